@@ -57,7 +57,7 @@ final class AccountLimitsCommand implements Callable<Integer> {
         "recipients per hour: " + limits.recipientsPerHour().map(String::valueOf).orElse(DEFAULT));
     out.println(
         "recipients per day:  " + limits.recipientsPerDay().map(String::valueOf).orElse(DEFAULT));
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private Optional<Integer> parse(String text) {

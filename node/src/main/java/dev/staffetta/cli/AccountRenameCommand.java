@@ -35,6 +35,6 @@ final class AccountRenameCommand implements Callable<Integer> {
             isChanged
                 ? "%s is now %s; the old address is an alias".formatted(from, to)
                 : "the account already has the address " + to);
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 }

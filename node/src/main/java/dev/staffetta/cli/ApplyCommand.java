@@ -88,7 +88,7 @@ final class ApplyCommand implements Callable<Integer> {
       throw new CommandFailedException(
           file + " is only partly applied; fix the cause and apply it again");
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private String read() throws CommandFailedException {

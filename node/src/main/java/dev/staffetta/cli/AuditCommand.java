@@ -75,7 +75,7 @@ final class AuditCommand implements Callable<Integer> {
     if (after.isPresent()) {
       spec.commandLine().getErr().println("There are older records; --limit 0 shows all.");
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private static List<String> row(AuditEntry record) {

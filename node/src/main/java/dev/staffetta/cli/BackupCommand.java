@@ -199,7 +199,7 @@ final class BackupCommand implements Runnable {
                 QuantityFormat.bytes(pruned.freedBytes())));
     pruned.warning().ifPresent(lines::add);
     options.print(pruned, lines);
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private static Listing listing(Repository repository) {

@@ -138,13 +138,13 @@ final class BackupOptions {
   /** Prints what went wrong, if anything did, and returns the exit code. */
   int exitCode(String summary, List<String> problems) {
     if (problems.isEmpty()) {
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
     PrintWriter err = command.commandLine().getErr();
     err.println("staffetta: " + summary + ":");
     problems.forEach(problem -> err.println("  " + problem));
     err.flush();
-    return Staffetta.FAILED;
+    return ExitCodes.FAILURE;
   }
 
   private <T> T run(String place, Function<ObjectStorage, Repository> opening, Work<T> work)

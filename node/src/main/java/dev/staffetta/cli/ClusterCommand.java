@@ -100,7 +100,7 @@ final class ClusterCommand implements Callable<Integer> {
     out.flush();
     cluster.reportWhenReplicated(clients.get(0));
     cluster.awaitEnd();
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   /** By the first node that lives: any of them may have died since it started. */

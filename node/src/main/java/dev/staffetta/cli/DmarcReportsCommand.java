@@ -60,7 +60,7 @@ final class DmarcReportsCommand implements Callable<Integer> {
       TablePrinter.print(out, rows);
     }
     out.flush();
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private static List<String> row(

@@ -63,7 +63,7 @@ final class DomainCheckCommand implements Callable<Integer> {
                       .map(DomainCheckFinding::remark)
                       .orElse("no node")));
     }
-    return report.right() ? Staffetta.DONE : Staffetta.FAILED;
+    return report.right() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
   }
 
   private static void print(DomainCheckReport report, PrintWriter out) {

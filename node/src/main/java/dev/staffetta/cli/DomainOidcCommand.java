@@ -103,7 +103,7 @@ final class DomainOidcCommand implements Runnable {
       TablePrinter.print(out, rows);
     }
     out.flush();
-    return check.usable() ? Staffetta.DONE : Staffetta.FAILED;
+    return check.usable() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
   }
 
   @Command(

@@ -25,7 +25,7 @@ final class DomainRecordsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     print(access.client().domains().records(name), spec.commandLine().getOut());
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   static void print(DomainZone zone, PrintWriter out) {

@@ -52,7 +52,7 @@ final class DomainSetCommand implements Callable<Integer> {
               + "' lists the settings");
     }
     access.client().policy().changeSettings(domain, changes);
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   /** The values of arguments like {@code max-accounts=50} by name, in a mutable map. */

@@ -48,6 +48,6 @@ final class DomainShowCommand implements Callable<Integer> {
                   .toList());
     }
     out.flush();
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 }

@@ -120,7 +120,7 @@ final class ExportCommand implements Callable<Integer> {
             bytes.get(),
             vanished);
     spec.commandLine().getOut().println(isJson ? AdminJson.write(result) : line(result));
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private ArchiveWriter open(Path directory) throws CommandFailedException {

@@ -67,7 +67,7 @@ final class ForwardCommand implements Callable<Integer> {
     AdminClient client = access.client();
     if (ends) {
       client.addresses().removeForward(address.get());
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
     if (!targets.isEmpty()) {
       client.addresses().forward(address.orElseThrow(), targets, keeps, replaces);
@@ -82,7 +82,7 @@ final class ForwardCommand implements Callable<Integer> {
       forwards.forEach(forward -> out.println(text(forward)));
     }
     out.flush();
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private List<AliasesClient.Forward> known(AdminClient client) throws CommandFailedException {

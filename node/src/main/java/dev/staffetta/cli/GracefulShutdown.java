@@ -21,7 +21,7 @@ final class GracefulShutdown {
               boolean isSignal = !hasReturned;
               stop.run();
               if (isSignal) {
-                Runtime.getRuntime().halt(Staffetta.DONE);
+                Runtime.getRuntime().halt(ExitCodes.SUCCESS);
               }
             },
             "stop");

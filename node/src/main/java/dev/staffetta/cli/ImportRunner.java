@@ -284,7 +284,7 @@ final class ImportRunner {
               + QuantityFormat.duration(elapsed)
               + part(result.failedAccounts(), "incomplete"));
     }
-    return result.failedAccounts() == 0 ? Staffetta.DONE : Staffetta.FAILED;
+    return result.failedAccounts() == 0 ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
   }
 
   ParameterException usage(String message) {

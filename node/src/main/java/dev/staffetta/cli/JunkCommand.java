@@ -57,7 +57,7 @@ final class JunkCommand implements Callable<Integer> {
       print(out, "evidence of legitimate mail:", reasons.forGood());
     }
     out.flush();
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private static String subject(AccountsClient.SpamExplanation reasons) {

@@ -51,7 +51,7 @@ final class PrepareCommand implements Callable<Integer> {
     } finally {
       delete(directory);
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   /** Most of a small incremental backup's time would otherwise go into loading classes. */

@@ -88,7 +88,7 @@ final class RecoverCommand implements Callable<Integer> {
       printRestored(out, outcome);
     }
     out.println("Mail clients will resynchronize: every mailbox gets a new UIDVALIDITY.");
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private void printRestored(PrintWriter out, SingleNodeRecovery.Outcome outcome) {

@@ -132,7 +132,7 @@ final class RestoreCommand implements Callable<Integer> {
             (repository, progress) ->
                 new SettingsRestorer(repository.manifest(chosen(repository))).extractTo(directory));
     options.print(Map.of("files", files), files);
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private int restoreCluster() throws CommandFailedException {

@@ -68,7 +68,7 @@ final class ServeCommand implements Callable<Integer> {
       stopAtEndOfInput(node);
     }
     if (!awaitStart(node)) {
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
     PrintWriter out = spec.commandLine().getOut();
     node.listeners().stream().map(ServeCommand::line).forEach(out::println);
@@ -85,7 +85,7 @@ final class ServeCommand implements Callable<Integer> {
     if (failure.isPresent()) {
       throw new CommandFailedException(failure.get());
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private static String line(Listeners.Status listener) {

@@ -97,7 +97,7 @@ final class SetupCommand implements Callable<Integer> {
       } else {
         found(file, DomainInputValidator.domain(domain.get()), questions, out);
       }
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     } catch (SetupException | IllegalArgumentException e) {
       throw new CommandFailedException(e.getMessage(), e);
     } catch (CommandFailedException e) {

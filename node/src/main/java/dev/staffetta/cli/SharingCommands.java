@@ -72,7 +72,7 @@ final class SharingCommands {
       access.client().sharing().list(accounts.owner).granted().stream()
           .filter(share -> share.grantee().equalsIgnoreCase(user))
           .forEach(this::warnIfInactive);
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
 
     private void warnIfInactive(SharingRoutes.Share share) {
@@ -105,7 +105,7 @@ final class SharingCommands {
           .printf(
               "%s %s shared with %s%n",
               accounts.owner, isChanged ? "is no longer" : "was not", accounts.user);
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
   }
 
@@ -138,7 +138,7 @@ final class SharingCommands {
       } else {
         new TablePrinter(out, List.of("OWNER", "USER", "FOLDER", "ACCESS")).add(rows);
       }
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
 
     private static List<List<String>> rows(SharingRoutes.Share share) {

@@ -134,7 +134,7 @@ final class SieveTestCommand implements Callable<Integer> {
     if (report.error().isPresent()) {
       throw new CommandFailedException("the script failed: " + report.error().get());
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private SieveProgram program(CompiledSieveScript compiled)

@@ -47,10 +47,6 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Exit codes: 0 success, 1 failure, 2 usage error."})
 public final class Staffetta implements Runnable {
-  static final int DONE = 0;
-  static final int FAILED = 1;
-  static final int WRONG_USAGE = 2;
-
   @Spec private CommandSpec spec;
 
   private Staffetta() {}
@@ -127,7 +123,7 @@ public final class Staffetta implements Runnable {
             ? failure.getMessage()
             : "unexpected failure in '" + command.getCommandName() + "': " + failure;
     command.getErr().println("staffetta: " + line);
-    return FAILED;
+    return ExitCodes.FAILURE;
   }
 
   private static int wrongUsage(ParameterException wrong, String[] arguments) {
@@ -139,7 +135,7 @@ public final class Staffetta implements Runnable {
     command
         .getErr()
         .println("Try '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
-    return WRONG_USAGE;
+    return ExitCodes.USAGE_ERROR;
   }
 
   /** The version in the jar's manifest. */

@@ -53,7 +53,7 @@ final class StatusCommand implements Callable<Integer> {
     if (isJson) {
       out.println(AdminJson.write(new StatusOutput(status, postmasters(client))));
       out.flush();
-      return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;
+      return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
     }
     List<List<String>> nodes = new ArrayList<>();
     nodes.add(
@@ -122,7 +122,7 @@ final class StatusCommand implements Callable<Integer> {
     NodeCommand.printMoves(out, status.moves());
     new SplitFormatter(status).print(out);
     out.flush();
-    return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;
+    return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
   }
 
   /**

@@ -65,7 +65,7 @@ final class StoreCommand implements Runnable {
     if (isNotAwaited) {
       out.println(isJson ? AdminJson.write(started) : "verification started");
       out.flush();
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
     Map<Integer, Long> rounds =
         started.partitions().stream()
@@ -150,13 +150,13 @@ final class StoreCommand implements Runnable {
 
   private int report(List<String> problems) {
     if (problems.isEmpty()) {
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
     PrintWriter err = spec.commandLine().getErr();
     err.println("staffetta: not all data is verified and intact:");
     problems.forEach(problem -> err.println("  " + problem));
     err.flush();
-    return Staffetta.FAILED;
+    return ExitCodes.FAILURE;
   }
 
   private static void pause() throws CommandFailedException {

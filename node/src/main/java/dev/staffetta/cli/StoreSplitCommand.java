@@ -69,7 +69,7 @@ final class StoreSplitCommand implements Callable<Integer> {
     if (isJson) {
       print(AdminJson.write(split));
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private ClusterStatus await(int target) throws CommandFailedException {

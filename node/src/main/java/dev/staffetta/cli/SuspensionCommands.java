@@ -101,7 +101,7 @@ final class SuspensionCommands {
         client.suspend(subject, name, inbound.orElse("keep"));
       }
       spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
   }
 
@@ -113,7 +113,7 @@ final class SuspensionCommands {
       IdentitiesClient client = access.client().identities();
       client.resume(subject, name);
       spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
   }
 

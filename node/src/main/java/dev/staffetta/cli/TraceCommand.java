@@ -96,7 +96,7 @@ final class TraceCommand implements Callable<Integer> {
       throw new CommandFailedException(
           "no delivery or refusal matches; the message may not have reached this cluster, or be too old");
     }
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   private int traceMessage(AdminClient client, Map<String, String> query)
@@ -130,7 +130,7 @@ final class TraceCommand implements Callable<Integer> {
                   : "but some queues did not respond: " + page.silent()));
     }
     QueueFormatter.printUnavailableQueues(spec.commandLine().getErr(), page.silent());
-    return Staffetta.DONE;
+    return ExitCodes.SUCCESS;
   }
 
   /** A node of the previous release can trace only outbound mail. */

@@ -145,7 +145,7 @@ final class UsageCommands {
         table.add(rows);
       }
       out().flush();
-      return Staffetta.DONE;
+      return ExitCodes.SUCCESS;
     }
 
     /** Not before the first answer, so that a command that fails prints nothing. */

@@ -18,12 +18,12 @@ final class CliReference {
 
   private static final List<Entry> EXIT_CODES =
       List.of(
-          new Entry(Integer.toString(Staffetta.DONE), "Success."),
+          new Entry(Integer.toString(ExitCodes.SUCCESS), "Success."),
           new Entry(
-              Integer.toString(Staffetta.FAILED),
+              Integer.toString(ExitCodes.FAILURE),
               "Failure. One line on standard error says why and what to do. Each configuration"
                   + " error, and each account that an import could not create, gets its own line."),
-          new Entry(Integer.toString(Staffetta.WRONG_USAGE), "Usage error."));
+          new Entry(Integer.toString(ExitCodes.USAGE_ERROR), "Usage error."));
 
   private static final List<Entry> FILES =
       List.of(

@@ -35,7 +35,7 @@ record CliRun(int exitCode, String out, String err) {
 
   /** The error output of a run that must have failed. */
   String failed() {
-    assertThat(exitCode).as(out + err).isEqualTo(Staffetta.FAILED);
+    assertThat(exitCode).as(out + err).isEqualTo(ExitCodes.FAILURE);
     return err;
   }
 
