@@ -1,6 +1,9 @@
 package dev.staffetta.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.QuotaAdministration;

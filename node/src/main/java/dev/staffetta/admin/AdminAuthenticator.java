@@ -2,6 +2,9 @@ package dev.staffetta.admin;
 
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.access.ConsoleCookie;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Role;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,6 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

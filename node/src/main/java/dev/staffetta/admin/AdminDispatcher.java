@@ -1,6 +1,16 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.admin.audit.Auditor;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminResponses;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.PathTemplate;
+import dev.staffetta.admin.endpoint.Payload;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.time.Duration;

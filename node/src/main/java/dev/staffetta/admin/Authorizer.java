@@ -1,5 +1,10 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.PathTemplate;
+import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.model.Refusal;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,30 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.access.AdministratorCommand;
+import dev.staffetta.cli.access.AuditCommand;
+import dev.staffetta.cli.access.TokenCommand;
+import dev.staffetta.cli.account.AccountCommands;
+import dev.staffetta.cli.backup.BackupCommand;
+import dev.staffetta.cli.backup.RestoreCommand;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.cluster.NodeCommand;
+import dev.staffetta.cli.cluster.StatusCommand;
+import dev.staffetta.cli.cluster.StoreCommand;
+import dev.staffetta.cli.cluster.TlsCommand;
+import dev.staffetta.cli.domain.AliasCommand;
+import dev.staffetta.cli.domain.ApplyCommand;
+import dev.staffetta.cli.domain.DomainCommands;
+import dev.staffetta.cli.migrate.ExportCommand;
+import dev.staffetta.cli.migrate.ImportCommand;
+import dev.staffetta.cli.queue.QueueCommand;
+import dev.staffetta.cli.queue.TraceCommand;
+import dev.staffetta.cli.server.ClusterCommand;
+import dev.staffetta.cli.server.PrepareCommand;
+import dev.staffetta.cli.server.RecoverCommand;
+import dev.staffetta.cli.server.ServeCommand;
+import dev.staffetta.cli.server.SetupCommand;
+import dev.staffetta.cli.terminal.EscapedOutput;
+import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.node.ControlCharacterEscaper;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,7 +80,7 @@ public final class Staffetta implements Runnable {
   }
 
   /** The command as picocli runs it. */
-  static CommandLine commandLine() {
+  public static CommandLine commandLine() {
     return commandLine(CommandLine.defaultFactory());
   }
 

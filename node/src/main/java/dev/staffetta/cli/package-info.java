@@ -1,7 +1,6 @@
 /**
- * The {@code staffetta} command line: one class per command, and the formatting of their output.
- * Administrative commands call a running node's admin API through {@code dev.staffetta.cli.client};
- * {@code serve} and {@code cluster} start nodes, the latter through {@code
- * dev.staffetta.cli.local}.
+ * The {@code staffetta} command line. {@link dev.staffetta.cli.Staffetta} lists the commands, which
+ * are in a subpackage for each topic. Administrative commands call a running node's admin API
+ * through {@code dev.staffetta.cli.client}.
  */
 package dev.staffetta.cli;

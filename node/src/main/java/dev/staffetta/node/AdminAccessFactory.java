@@ -1,9 +1,9 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.AdminServices;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.audit.Auditor;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.Settings;
 import dev.staffetta.domain.DomainRemovals;
 import dev.staffetta.sharding.RollingUpgradeGate;

@@ -1,6 +1,6 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.AdminServices;
+import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.backup.restore.NodeRestoreTarget;
 import dev.staffetta.backup.restore.RestoreTarget;
 import dev.staffetta.backup.schedule.BackupScheduler;

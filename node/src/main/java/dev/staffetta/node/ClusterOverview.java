@@ -1,12 +1,12 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.ClusterStatus.BalanceStatus;
-import dev.staffetta.admin.ClusterStatus.MoveStatus;
-import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.PlacementStatus;
-import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
-import dev.staffetta.admin.ClusterStatus.SplitStatus;
-import dev.staffetta.admin.ClusterStatus.VerificationStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.BalanceStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.MoveStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PlacementStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.SplitStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.VerificationStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeProfile;
@@ -97,7 +97,7 @@ record ClusterOverview(
   }
 
   private NodeStatus node(
-      String name, List<dev.staffetta.admin.ClusterStatus.PartitionStatus> partitions) {
+      String name, List<dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus> partitions) {
     Optional<NodeMember> member = members.stream().filter(m -> m.node().equals(name)).findFirst();
     Optional<NodeStatusReport> report = member.flatMap(NodeMember::report);
     Optional<NodeRecord> record = records.stream().filter(r -> r.node().equals(name)).findFirst();
@@ -108,7 +108,7 @@ record ClusterOverview(
     Set<Integer> counted =
         partitions.stream()
             .filter(p -> p.replicas().stream().anyMatch(r -> r.node().equals(name)))
-            .map(dev.staffetta.admin.ClusterStatus.PartitionStatus::number)
+            .map(dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus::number)
             .collect(Collectors.toSet());
     return new NodeStatus(
         name,
@@ -171,16 +171,16 @@ record ClusterOverview(
   }
 
   /** All partitions, each as its leader says, or whoever knows most of it. */
-  List<dev.staffetta.admin.ClusterStatus.PartitionStatus> partitions() {
+  List<dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus> partitions() {
     int count = partitionCount();
-    List<dev.staffetta.admin.ClusterStatus.PartitionStatus> all = new ArrayList<>();
+    List<dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus> all = new ArrayList<>();
     for (int p = 0; p < count; p++) {
       all.add(partition(p));
     }
     return all;
   }
 
-  private dev.staffetta.admin.ClusterStatus.PartitionStatus partition(int number) {
+  private dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus partition(int number) {
     Map<String, PartitionStatus> byNode = new HashMap<>();
     // Nodes learn of a split at different times.
     reports().stream()
@@ -207,7 +207,7 @@ record ClusterOverview(
     boolean isReady =
         leader.isPresent()
             && (byNode.containsKey(leader.get()) ? byNode.get(leader.get()).leads() : told.leads());
-    return new dev.staffetta.admin.ClusterStatus.PartitionStatus(
+    return new dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus(
         number,
         leader.orElse("none"),
         leader.isEmpty() ? "no leader" : isReady ? "ready" : "changing leader",

@@ -1,6 +1,6 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.InboundMailQueries;
+import dev.staffetta.admin.mail.InboundMailQueries;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;

@@ -1,6 +1,6 @@
 package dev.staffetta.setup;
 
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.config.NodeAddress;
 import dev.staffetta.listen.OwnerOnlyFile;
 import dev.staffetta.listen.PeerCertificateProvider;

@@ -1,7 +1,7 @@
 package dev.staffetta.setup;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.config.ClusterSettings;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenerSettings;

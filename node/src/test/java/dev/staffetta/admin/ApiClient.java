@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

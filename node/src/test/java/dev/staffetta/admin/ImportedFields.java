@@ -2,6 +2,10 @@ package dev.staffetta.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admin.account.AccountCsvParser;
+import dev.staffetta.admin.account.ImportedPassword;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.ForwardTargetParser;
 import java.util.List;
 import java.util.function.Supplier;
 

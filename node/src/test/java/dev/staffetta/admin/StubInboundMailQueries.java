@@ -1,5 +1,6 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.mail.InboundMailQueries;
 import dev.staffetta.dmarc.DmarcPolicy;
 import dev.staffetta.dmarc.report.DmarcDisposition;
 import dev.staffetta.dmarc.report.DmarcReportRow;

@@ -2,6 +2,8 @@ package dev.staffetta.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.node.TestNode;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

@@ -1,28 +1,28 @@
 package dev.staffetta.cli;
 
 import com.typesafe.config.ConfigFactory;
-import dev.staffetta.admin.AdminOperations;
 import dev.staffetta.admin.AdminServer;
-import dev.staffetta.admin.AdminServices;
 import dev.staffetta.admin.AdminToken;
-import dev.staffetta.admin.ClusterStatus;
-import dev.staffetta.admin.ClusterStatus.BalanceStatus;
-import dev.staffetta.admin.ClusterStatus.DestinationStatus;
-import dev.staffetta.admin.ClusterStatus.ListenerStatus;
-import dev.staffetta.admin.ClusterStatus.MoveStatus;
-import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.PartitionStatus;
-import dev.staffetta.admin.ClusterStatus.QueueStatus;
-import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
-import dev.staffetta.admin.InboundMailQueries;
 import dev.staffetta.admin.MetricsEndpoint;
-import dev.staffetta.admin.NodeChange;
-import dev.staffetta.admin.NodeInvitation;
-import dev.staffetta.admin.SplitTarget;
 import dev.staffetta.admin.StubDomainDnsAdvisor;
 import dev.staffetta.admin.StubInboundMailQueries;
 import dev.staffetta.admin.StubQueueAdmin;
-import dev.staffetta.admin.VerificationRounds;
+import dev.staffetta.admin.cluster.AdminOperations;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.BalanceStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.DestinationStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.ListenerStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.MoveStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.cluster.NodeChange;
+import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.cluster.SplitTarget;
+import dev.staffetta.admin.cluster.VerificationRounds;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.mail.InboundMailQueries;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.dnsrecords.DomainDnsAdvisor;
@@ -139,32 +139,32 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     return server.url();
   }
 
-  AdminClient client() throws IOException {
+  public AdminClient client() throws IOException {
     return new AdminClient(
         URI.create(url()), AdminToken.readOrCreate(data.resolve("admin-token")).value());
   }
 
   /** What goes wrong with the mail of this node. */
-  PortFaultInjector faults() {
+  public PortFaultInjector faults() {
     return mail.faults();
   }
 
   /** What the commands have printed. */
-  String out() {
+  public String out() {
     return out.toString();
   }
 
   /** What the commands have complained of. */
-  String err() {
+  public String err() {
     return err.toString();
   }
 
-  void forgetOutput() {
+  public void forgetOutput() {
     out.getBuffer().setLength(0);
   }
 
   /** Whether an account takes this password. */
-  boolean logsIn(String address, String password) {
+  public boolean logsIn(String address, String password) {
     return mail.accounts()
         .authenticate(address, password, InetAddress.getLoopbackAddress(), () -> {})
         .handle((account, refusal) -> refusal == null)
@@ -180,7 +180,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
         .join();
   }
 
-  int runWithPassword(String password, String... words) {
+  public int runWithPassword(String password, String... words) {
     System.setIn(new ByteArrayInputStream((password + "\n").getBytes(StandardCharsets.UTF_8)));
     String[] all = Arrays.copyOf(words, words.length + 1);
     all[words.length] = "--password-stdin";
@@ -188,7 +188,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
   }
 
   /** Runs a command that administers the node of this test, unless it says another. */
-  int run(String... words) {
+  public int run(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     boolean administers =
         words.length > 0

@@ -1,5 +1,6 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.terminal.ExitCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

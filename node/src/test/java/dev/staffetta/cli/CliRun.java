@@ -3,7 +3,8 @@ package dev.staffetta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.terminal.ExitCodes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
@@ -11,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** One run of the command line in this process. */
-record CliRun(int exitCode, String out, String err) {
-  static CliRun of(Object... arguments) {
+public record CliRun(int exitCode, String out, String err) {
+  public static CliRun of(Object... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
@@ -24,17 +25,17 @@ record CliRun(int exitCode, String out, String err) {
   }
 
   /** The output of a run that must have succeeded. */
-  String succeeded() {
+  public String succeeded() {
     assertThat(exitCode).as(err).isZero();
     return out;
   }
 
-  JsonNode json() {
+  public JsonNode json() {
     return AdminJson.read(succeeded(), JsonNode.class);
   }
 
   /** The error output of a run that must have failed. */
-  String failed() {
+  public String failed() {
     assertThat(exitCode).as(out + err).isEqualTo(ExitCodes.FAILURE);
     return err;
   }

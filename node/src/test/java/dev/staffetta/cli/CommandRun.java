@@ -3,7 +3,7 @@ package dev.staffetta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.node.TestNode;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,9 +2,9 @@ package dev.staffetta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.admin.AccountBatchReader;
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.DirectoryListRoute;
+import dev.staffetta.admin.account.AccountBatchReader;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.cli.client.AccountImportUploader;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.server.SetupCommandTest;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.setup.FaultInjectingFiles;
 import dev.staffetta.setup.FaultInjectingFiles.Fault;

@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.cli.server.SetupCommandTest;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.SettingsLoader;

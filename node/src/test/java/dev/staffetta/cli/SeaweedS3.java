@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.s3.model.ObjectLockRule;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /** SeaweedFS as an S3 service with one bucket: on loopback, without telemetry. */
-final class SeaweedS3 implements AutoCloseable {
-  static final String BUCKET = "backups";
+public final class SeaweedS3 implements AutoCloseable {
+  public static final String BUCKET = "backups";
 
   private static final String SECRET = "secret-of-this-test";
   private static final String USERS =
@@ -41,7 +41,7 @@ final class SeaweedS3 implements AutoCloseable {
   private final Process server;
   private final String endpoint;
 
-  SeaweedS3(Path directory) throws IOException {
+  public SeaweedS3(Path directory) throws IOException {
     Path weed =
         Path.of(
             System.getProperty(
@@ -91,11 +91,11 @@ final class SeaweedS3 implements AutoCloseable {
     }
   }
 
-  String endpoint() {
+  public String endpoint() {
     return endpoint;
   }
 
-  Path credentialsFile() {
+  public Path credentialsFile() {
     return directory.resolve("credentials");
   }
 
@@ -105,7 +105,7 @@ final class SeaweedS3 implements AutoCloseable {
   }
 
   /** Creates a versioned bucket; with {@code isLocked} it retains each object for a day. */
-  void createVersionedBucket(String name, boolean isLocked) {
+  public void createVersionedBucket(String name, boolean isLocked) {
     try (S3Client client = client()) {
       client.createBucket(request -> request.bucket(name).objectLockEnabledForBucket(isLocked));
       if (isLocked) {
@@ -124,7 +124,7 @@ final class SeaweedS3 implements AutoCloseable {
   }
 
   /** The size of all versions of a bucket's packs. */
-  long packBytes(String bucket) {
+  public long packBytes(String bucket) {
     try (S3Client client = client()) {
       return client
           .listObjectVersionsPaginator(request -> request.bucket(bucket))

@@ -2,6 +2,11 @@ package dev.staffetta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.cli.server.ExistingSettings;
+import dev.staffetta.cli.server.MachineOptions;
+import dev.staffetta.cli.server.SetupCommand;
+import dev.staffetta.cli.server.SetupCommandTest;
+import dev.staffetta.cli.terminal.TerminalPrompter;
 import dev.staffetta.setup.NodeSetupOptions;
 import dev.staffetta.setup.SettingsFile;
 import java.io.IOException;

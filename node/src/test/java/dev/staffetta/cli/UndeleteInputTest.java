@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.cli.terminal.Confirmation;
+import dev.staffetta.cli.terminal.PastTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,8 +1,8 @@
 package dev.staffetta.fuzz;
 
-import dev.staffetta.admin.AccountBatchReader;
-import dev.staffetta.admin.AccountCsvParser;
 import dev.staffetta.admin.ImportedFields;
+import dev.staffetta.admin.account.AccountBatchReader;
+import dev.staffetta.admin.account.AccountCsvParser;
 import org.apache.pekko.util.ByteString;
 
 /** A file of accounts to import. */

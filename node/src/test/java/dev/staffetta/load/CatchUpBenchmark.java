@@ -3,7 +3,7 @@ package dev.staffetta.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.staffetta.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

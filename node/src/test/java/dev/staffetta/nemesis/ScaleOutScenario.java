@@ -1,9 +1,9 @@
 package dev.staffetta.nemesis;
 
 import com.google.errorprone.annotations.FormatMethod;
-import dev.staffetta.admin.ClusterStatus;
-import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.fault.StoreAudit;

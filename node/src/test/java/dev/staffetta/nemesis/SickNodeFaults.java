@@ -1,6 +1,6 @@
 package dev.staffetta.nemesis;
 
-import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis;
 
-import dev.staffetta.admin.ClusterStatus;
-import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.RealisticMail;
 import dev.staffetta.nemesis.fault.Breakpoints;

@@ -2,9 +2,9 @@ package dev.staffetta.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.admin.ClusterStatus.BalanceStatus;
-import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.SplitStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.BalanceStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.SplitStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;

@@ -1,6 +1,6 @@
 package dev.staffetta.node;
 
-import dev.staffetta.admin.AdminRecords;
+import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.sharding.RollingUpgradeGate;
 
 /** Gives tests of other packages the admin records in a node's store. */

@@ -1,11 +1,11 @@
 package dev.staffetta.admin.access;
 
 import dev.staffetta.account.password.RandomSecret;
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.Stages;
-import dev.staffetta.admin.Tenancy;
 import dev.staffetta.admin.access.Administrators.Grant;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.domain.DomainRemovals;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;

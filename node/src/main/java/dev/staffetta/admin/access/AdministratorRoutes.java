@@ -1,12 +1,12 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.AdminRequest;
-import dev.staffetta.admin.DomainSource;
-import dev.staffetta.admin.Endpoint;
-import dev.staffetta.admin.Role;
-import dev.staffetta.admin.Stages;
 import dev.staffetta.admin.access.Administrators.Administrator;
 import dev.staffetta.admin.access.Administrators.Grant;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.time.Instant;

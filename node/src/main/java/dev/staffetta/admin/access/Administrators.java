@@ -1,8 +1,8 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.Stages;
-import dev.staffetta.admin.Tenancy;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AccountNoteStore;

@@ -1,10 +1,10 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.AdminRequest;
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.DomainSource;
-import dev.staffetta.admin.Endpoint;
-import dev.staffetta.admin.Role;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.BrowserSessions.Outcome;

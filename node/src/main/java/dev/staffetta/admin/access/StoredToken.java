@@ -1,7 +1,7 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.Tenancy;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Tenancy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

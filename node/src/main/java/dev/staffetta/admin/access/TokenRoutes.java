@@ -1,15 +1,15 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.AddressValidator;
-import dev.staffetta.admin.AdminRequest;
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.DomainSource;
-import dev.staffetta.admin.Endpoint;
-import dev.staffetta.admin.Parameter;
-import dev.staffetta.admin.Role;
-import dev.staffetta.admin.Stages;
-import dev.staffetta.admin.Tenancy;
-import dev.staffetta.admin.TimeInput;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.Refusal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,7 +1,7 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.Tenancy;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.staffetta.admin.apply;
 
-import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.admin.account.ImportedPassword;
 import dev.staffetta.admin.apply.ApplyResult.Change;
 import dev.staffetta.admin.apply.Declaration.Account;
 import dev.staffetta.admin.apply.Declaration.At;

@@ -1,6 +1,6 @@
 package dev.staffetta.admin.apply;
 
-import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.admin.account.ImportedPassword;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;

@@ -1,14 +1,14 @@
 package dev.staffetta.admin.apply;
 
-import dev.staffetta.admin.AddressValidator;
-import dev.staffetta.admin.ForwardTargetParser;
-import dev.staffetta.admin.ImportedPassword;
-import dev.staffetta.admin.ListPolicyBody;
+import dev.staffetta.admin.account.ImportedPassword;
 import dev.staffetta.admin.apply.Declaration.Account;
 import dev.staffetta.admin.apply.Declaration.Alias;
 import dev.staffetta.admin.apply.Declaration.At;
 import dev.staffetta.admin.apply.Declaration.Domain;
 import dev.staffetta.admin.apply.YamlReader.Entry;
+import dev.staffetta.admin.domain.ListPolicyBody;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.ForwardTargetParser;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;

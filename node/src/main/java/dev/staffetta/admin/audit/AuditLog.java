@@ -1,8 +1,8 @@
 package dev.staffetta.admin.audit;
 
 import com.google.common.primitives.Longs;
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.Stages;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;

@@ -1,6 +1,6 @@
 package dev.staffetta.admin.audit;
 
-import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.endpoint.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.staffetta.admin.audit;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.AdminRequest;
-import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.Refusal;
 import java.time.Clock;

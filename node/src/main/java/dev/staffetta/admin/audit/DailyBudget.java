@@ -1,7 +1,7 @@
 package dev.staffetta.admin.audit;
 
 import com.google.common.cache.CacheBuilder;
-import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.endpoint.Caller;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,10 +1,10 @@
 package dev.staffetta.admin.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.AdminRequest;
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.Parameter;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Parameter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Primitives;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,13 +4,13 @@ import static dev.staffetta.cli.client.AdminConnection.parameter;
 import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.access.AdministratorRoutes.AdministratorInfo;
 import dev.staffetta.admin.access.TokenRoutes.NewToken;
 import dev.staffetta.admin.access.TokenRoutes.TokenInfo;
 import dev.staffetta.admin.access.TokenRoutes.TokenPage;
 import dev.staffetta.admin.access.TokenRoutes.TokenRequest;
 import dev.staffetta.admin.audit.AuditRoutes.AuditPage;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.staffetta.cli.client;
 
-import dev.staffetta.admin.AccountBatchReader;
-import dev.staffetta.admin.AccountImporter;
+import dev.staffetta.admin.account.AccountBatchReader;
+import dev.staffetta.admin.account.AccountImporter;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

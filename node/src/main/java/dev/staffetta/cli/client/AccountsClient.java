@@ -3,8 +3,8 @@ package dev.staffetta.cli.client;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AccountImporter;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.account.AccountImporter;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,11 +5,11 @@ import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.ClusterStatus;
-import dev.staffetta.admin.NodeInvitation;
-import dev.staffetta.admin.SplitTarget;
-import dev.staffetta.admin.VerificationRounds;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.cluster.SplitTarget;
+import dev.staffetta.admin.cluster.VerificationRounds;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Stream;

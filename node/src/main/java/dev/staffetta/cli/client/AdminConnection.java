@@ -1,8 +1,8 @@
 package dev.staffetta.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.DirectoryListRoute;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
 import dev.staffetta.ports.DirectoryListing;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package dev.staffetta.cli.client;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

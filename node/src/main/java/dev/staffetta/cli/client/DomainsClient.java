@@ -2,8 +2,8 @@ package dev.staffetta.cli.client;
 
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.PostmasterLookup;
+import dev.staffetta.admin.domain.PostmasterLookup;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.dnsrecords.DomainCheckReport;
 import dev.staffetta.dnsrecords.DomainZone;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.staffetta.cli.client;
 
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.IdentityRoutes.AliasDomainsResponse;
-import dev.staffetta.admin.IdentityRoutes.ChangeResponse;
-import dev.staffetta.admin.IdentityRoutes.SuspensionResponse;
+import dev.staffetta.admin.account.IdentityRoutes.AliasDomainsResponse;
+import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
 import dev.staffetta.admin.apply.ApplyResult;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.staffetta.cli.client;
 
 import com.fasterxml.jackson.databind.MappingIterator;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.migrate.FolderInfo;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.ImportFolder;

@@ -3,12 +3,12 @@ package dev.staffetta.cli.client;
 import static dev.staffetta.cli.client.AdminConnection.parameter;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.DomainSettingsRoutes;
-import dev.staffetta.admin.LoadRoutes;
-import dev.staffetta.admin.OidcRoutes;
-import dev.staffetta.admin.TraceRoutes;
-import dev.staffetta.admin.UsageRoutes;
+import dev.staffetta.admin.account.UsageRoutes;
+import dev.staffetta.admin.cluster.LoadRoutes;
+import dev.staffetta.admin.domain.DomainSettingsRoutes;
+import dev.staffetta.admin.domain.OidcRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.TraceRoutes;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.Map;

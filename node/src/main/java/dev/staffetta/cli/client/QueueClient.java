@@ -4,8 +4,8 @@ import static dev.staffetta.cli.client.AdminConnection.parameter;
 import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.QueueMessage;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.QueueMessage;
 import dev.staffetta.ports.QueueAdmin;
 import java.util.Locale;
 import java.util.Optional;

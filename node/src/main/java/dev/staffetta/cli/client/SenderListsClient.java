@@ -2,7 +2,7 @@ package dev.staffetta.cli.client;
 
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.List;
 import java.util.Map;
 

@@ -2,9 +2,9 @@ package dev.staffetta.cli.client;
 
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.IdentityRoutes.ChangeResponse;
-import dev.staffetta.admin.SharingRoutes.SharesResponse;
+import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.account.SharingRoutes.SharesResponse;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.Map;
 
 /** The admin API client for grants between accounts. A change tells whether it changed anything. */

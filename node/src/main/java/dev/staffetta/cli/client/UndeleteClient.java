@@ -4,8 +4,8 @@ import static dev.staffetta.cli.client.AdminConnection.parameter;
 import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.UndeleteRoutes;
+import dev.staffetta.admin.account.UndeleteRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.stream.Stream;
 

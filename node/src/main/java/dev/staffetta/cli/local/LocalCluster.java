@@ -1,6 +1,6 @@
 package dev.staffetta.cli.local;
 
-import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.node.Node;

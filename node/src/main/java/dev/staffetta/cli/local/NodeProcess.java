@@ -1,6 +1,6 @@
 package dev.staffetta.cli.local;
 
-import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.InvalidSettingsException;

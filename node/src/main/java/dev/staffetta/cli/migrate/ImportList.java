@@ -1,6 +1,6 @@
 package dev.staffetta.cli.migrate;
 
-import dev.staffetta.admin.AccountCsvParser;
+import dev.staffetta.admin.account.AccountCsvParser;
 import dev.staffetta.cli.client.CommandFailedException;
 import java.io.BufferedReader;
 import java.io.IOException;

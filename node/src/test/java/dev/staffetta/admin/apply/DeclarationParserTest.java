@@ -3,7 +3,7 @@ package dev.staffetta.admin.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.admin.account.ImportedPassword;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

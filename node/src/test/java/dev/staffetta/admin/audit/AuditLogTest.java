@@ -3,9 +3,9 @@ package dev.staffetta.admin.audit;
 import static dev.staffetta.node.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.admin.AdminRecords;
-import dev.staffetta.admin.Caller;
-import dev.staffetta.admin.Tenancy;
+import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.node.TestAdminRecords;
 import dev.staffetta.node.TestNode;

@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.fault;
 
-import dev.staffetta.admin.AdminJson;
-import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;

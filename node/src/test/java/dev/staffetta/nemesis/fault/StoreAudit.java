@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.nemesis.load.HistoryRecorder;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.history.Folder;
 import java.io.IOException;

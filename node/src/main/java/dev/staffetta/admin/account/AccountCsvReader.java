@@ -1,0 +1,56 @@
+package dev.staffetta.admin.account;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.StringJoiner;
+
+/**
+ * Reads a list of accounts as one {@link AccountCsvParser.Row} for each line. A row that spans
+ * several lines is returned for its first, and the others are ignored rows.
+ *
+ * <p>Not thread-safe.
+ */
+final class AccountCsvReader {
+  private static final int MAX_LINES_PER_ROW = 100;
+
+  private final Iterator<String> lines;
+  private final AccountCsvParser parser;
+  private final Deque<String> upcoming = new ArrayDeque<>();
+  private long nextLine;
+  private int continuationLines;
+
+  /** Reads lines that begin with this line of their file; only line 1 can begin a header. */
+  AccountCsvReader(Iterator<String> lines, long firstLine) {
+    this.lines = lines;
+    this.parser = new AccountCsvParser(firstLine == 1);
+    this.nextLine = firstLine;
+  }
+
+  boolean hasNext() {
+    return continuationLines > 0 || !upcoming.isEmpty() || lines.hasNext();
+  }
+
+  /** The number of the line that {@link #next} reads. */
+  long nextLine() {
+    return nextLine;
+  }
+
+  AccountCsvParser.Row next() {
+    long number = nextLine++;
+    if (continuationLines > 0) {
+      continuationLines--;
+      return new AccountCsvParser.Row.Ignored();
+    }
+    while (upcoming.size() < MAX_LINES_PER_ROW && lines.hasNext()) {
+      upcoming.add(lines.next());
+    }
+    int count = parser.countLinesOfRow(upcoming);
+    continuationLines = count - 1;
+    StringJoiner row = new StringJoiner("\n");
+    for (int i = 0; i < count; i++) {
+      row.add(upcoming.remove());
+    }
+    return parser.read(row.toString(), number);
+  }
+}

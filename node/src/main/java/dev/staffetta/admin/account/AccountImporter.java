@@ -1,0 +1,229 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Directory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Creates an account for each line {@code address,password}, several at a time. A line that fails
+ * does not affect the others.
+ *
+ * <p>{@link AccountCsvReader} parses the lines. A password may already be hashed ({@link
+ * ImportedPassword}). Existing accounts are left unchanged, so a corrected file can be imported
+ * again. Each request carries only a few lines, so that it is answered quickly; a long file is sent
+ * in many requests, several at a time.
+ */
+public final class AccountImporter {
+  /** Most lines of one request. */
+  static final int MAX_LINES = 100;
+
+  /** What is waited for is the store, which takes many as one. */
+  private static final int PARALLELISM = 64;
+
+  private final Directory directory;
+  private final boolean makesDomains;
+  private final Consumer<String> domainCheck;
+
+  /** Accounts that were added together with their domains, until their lines are counted. */
+  private final Set<AccountId> addedWithDomain = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The import of a request's lines.
+   *
+   * @param makesDomains whether a domain that is missing is made
+   * @param domainCheck throws a {@link Refusal} for a domain that the caller does not administer
+   */
+  AccountImporter(Directory directory, boolean makesDomains, Consumer<String> domainCheck) {
+    this.directory = directory;
+    this.makesDomains = makesDomains;
+    this.domainCheck = domainCheck;
+  }
+
+  /**
+   * How a request's lines went.
+   *
+   * @param added how many accounts were made
+   * @param failures the lines that could not be done, in order
+   * @param present how many accounts were there before, and stay as they are
+   */
+  public record Result(int added, List<Failure> failures, int present) {
+    public Result {
+      failures = List.copyOf(failures);
+    }
+  }
+
+  /**
+   * A line that could not be done.
+   *
+   * @param line its number in the file
+   * @param address as far as it could be read
+   */
+  public record Failure(long line, String address, String error) {}
+
+  /** A line that could be read, or why it could not. */
+  private sealed interface Entry {
+    record Account(long line, AccountId account, ImportedPassword password) implements Entry {}
+
+    record Unreadable(Failure failure) implements Entry {}
+  }
+
+  /**
+   * Makes the accounts of some lines.
+   *
+   * @param firstLine number of the first of them in its file, from 1
+   */
+  CompletionStage<Result> run(String csv, long firstLine, Materializer materializer) {
+    List<String> lines = csv.lines().toList();
+    if (lines.size() > MAX_LINES) {
+      throw new IllegalArgumentException(
+          "at most " + MAX_LINES + " lines a request, not " + lines.size());
+    }
+    AccountCsvReader rows = new AccountCsvReader(lines.iterator(), firstLine);
+    List<Entry> entries = new ArrayList<>();
+    while (rows.hasNext()) {
+      entry(rows.nextLine(), rows.next()).ifPresent(entries::add);
+    }
+    return domains(entries)
+        .thenCompose(
+            done ->
+                Source.from(entries)
+                    .mapAsync(PARALLELISM, this::add)
+                    .runWith(Sink.seq(), materializer))
+        .thenApply(AccountImporter::result);
+  }
+
+  private Optional<Entry> entry(long line, AccountCsvParser.Row row) {
+    if (row instanceof AccountCsvParser.Row.Unreadable unreadable) {
+      return Optional.of(
+          new Entry.Unreadable(new Failure(line, unreadable.address(), unreadable.error())));
+    }
+    if (!(row instanceof AccountCsvParser.Row.Account account)) {
+      return Optional.empty();
+    }
+    try {
+      AccountId id = AddressValidator.account(account.address());
+      domainCheck.accept(id.domain());
+      return Optional.of(new Entry.Account(line, id, ImportedPassword.of(account.password())));
+    } catch (IllegalArgumentException | Refusal e) {
+      return Optional.of(
+          new Entry.Unreadable(new Failure(line, account.address(), e.getMessage())));
+    }
+  }
+
+  /**
+   * Makes the domains that are missing, with their accounts if they can; why one cannot be made,
+   * its accounts will say.
+   */
+  private CompletionStage<Void> domains(List<Entry> entries) {
+    Map<String, List<Directory.NewAccount>> byDomain = new TreeMap<>();
+    for (Entry entry : entries) {
+      if (makesDomains && entry instanceof Entry.Account line) {
+        byDomain
+            .computeIfAbsent(line.account().domain(), name -> new ArrayList<>())
+            .add(
+                line.password() instanceof ImportedPassword.Hashed hashed
+                    ? new Directory.NewAccount(line.account(), hashed.hash(), true)
+                    : new Directory.NewAccount(
+                        line.account(), ((ImportedPassword.Plain) line.password()).text(), false));
+      }
+    }
+    return CompletableFuture.allOf(
+        byDomain.entrySet().stream()
+            .map(
+                domain ->
+                    addDomain(domain.getKey(), domain.getValue())
+                        .handle((done, failure) -> null)
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletionStage<Void> addDomain(String name, List<Directory.NewAccount> accounts) {
+    return directory
+        .importDomain(name, accounts)
+        .thenCompose(
+            added -> {
+              addedWithDomain.addAll(added);
+              return added.isEmpty()
+                  ? directory.addDomain(name)
+                  : CompletableFuture.completedStage(null);
+            });
+  }
+
+  /** What became of a line. */
+  private sealed interface Outcome {
+    record Added() implements Outcome {}
+
+    record Present() implements Outcome {}
+
+    record Failed(Failure failure) implements Outcome {}
+  }
+
+  private static Result result(List<Outcome> outcomes) {
+    List<Failure> failures = new ArrayList<>();
+    int present = 0;
+    for (Outcome outcome : outcomes) {
+      if (outcome instanceof Outcome.Failed failed) {
+        failures.add(failed.failure());
+      } else if (outcome instanceof Outcome.Present) {
+        present++;
+      }
+    }
+    return new Result(outcomes.size() - failures.size() - present, failures, present);
+  }
+
+  private CompletionStage<Outcome> add(Entry entry) {
+    if (entry instanceof Entry.Unreadable unreadable) {
+      return CompletableFuture.completedFuture(new Outcome.Failed(unreadable.failure()));
+    }
+    Entry.Account line = (Entry.Account) entry;
+    if (addedWithDomain.remove(line.account())) {
+      return CompletableFuture.completedFuture(new Outcome.Added());
+    }
+    return added(line.account(), line.password())
+        .<CompletionStage<Outcome>>handle(
+            (done, failure) ->
+                failure == null
+                    ? CompletableFuture.completedFuture(new Outcome.Added())
+                    : whyNot(line, Refusal.of(failure)))
+        .thenCompose(outcome -> outcome);
+  }
+
+  /** An address may be taken by an account, which is well, or by an alias. */
+  private CompletionStage<Outcome> whyNot(Entry.Account line, Refusal refusal) {
+    boolean isForHash =
+        line.password() instanceof ImportedPassword.Hashed && refusal.code() == Refusal.Code.CANNOT;
+    String why = refusal.getMessage() + (isForHash ? ImportedPassword.BUT_PLAIN : "");
+    Outcome failed = new Outcome.Failed(new Failure(line.line(), line.account().address(), why));
+    return refusal.code() == Refusal.Code.ALREADYEXISTS
+        ? directory
+            .findAccount(line.account().mailAddress())
+            .thenApply(
+                found ->
+                    found
+                            .filter(there -> there.address().equals(line.account().address()))
+                            .isPresent()
+                        ? new Outcome.Present()
+                        : failed)
+        : CompletableFuture.completedFuture(failed);
+  }
+
+  private CompletionStage<Void> added(AccountId account, ImportedPassword password) {
+    return password instanceof ImportedPassword.Hashed hashed
+        ? directory.importAccount(account, hashed.hash())
+        : directory.addAccountWithFastHash(account, ((ImportedPassword.Plain) password).text());
+  }
+}

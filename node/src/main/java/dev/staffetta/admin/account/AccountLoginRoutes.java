@@ -1,0 +1,126 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.TwoFactorAuth;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Admin API routes for an account's app passwords and two-factor authentication. */
+public final class AccountLoginRoutes {
+  private final AppPasswords appPasswords;
+  private final TwoFactorAuth secondFactors;
+
+  public AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth secondFactors) {
+    this.appPasswords = appPasswords;
+    this.secondFactors = secondFactors;
+  }
+
+  public List<Endpoint> endpoints() {
+    String passwords = "/v1/accounts/{account}/app-passwords";
+    String twoFactor = "/v1/accounts/{account}/two-factor";
+    return List.of(
+        Endpoint.get(passwords, "listAppPasswords", "List an account's app passwords")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(AppPasswordResponse.class, request -> list(request.account())),
+        Endpoint.post(
+                passwords, "addAppPassword", "Create an app password, by default for all protocols")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(AppPasswordBody.class, "name", "opens")
+            .returns(
+                NewAppPassword.class,
+                request -> add(request.account(), request.body(AppPasswordBody.class))),
+        Endpoint.delete(passwords, "removeAppPasswords", "Remove all app passwords of an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> appPasswords.removeAll(request.account())),
+        Endpoint.delete(passwords + "/{name}", "removeAppPassword", "Remove an app password")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request -> appPasswords.remove(request.account(), request.path("name"))),
+        Endpoint.get(twoFactor, "getTwoFactor", "Show whether an account uses TOTP")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                TwoFactorResponse.class,
+                request ->
+                    secondFactors.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
+        Endpoint.delete(twoFactor, "disableTwoFactor", "Disable TOTP for an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> secondFactors.disable(request.account())));
+  }
+
+  private CompletionStage<List<AppPasswordResponse>> list(AccountId account) {
+    return appPasswords
+        .list(account)
+        .thenApply(all -> all.stream().map(AppPasswordResponse::of).toList());
+  }
+
+  private CompletionStage<NewAppPassword> add(AccountId account, AppPasswordBody body) {
+    return appPasswords
+        .add(account, body.required(), body.protocols())
+        .thenApply(NewAppPassword::new);
+  }
+
+  /**
+   * A request's body that makes an app password.
+   *
+   * @param opens protocols; missing: all
+   */
+  record AppPasswordBody(Optional<String> name, Optional<List<String>> opens) {
+    String required() {
+      return name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"));
+    }
+
+    Set<MailProtocol> protocols() {
+      return opens
+          .map(named -> named.stream().map(AppPasswordBody::protocol).collect(Collectors.toSet()))
+          .orElseGet(() -> Set.of(MailProtocol.values()));
+    }
+
+    private static MailProtocol protocol(String name) {
+      return Arrays.stream(MailProtocol.values())
+          .filter(protocol -> protocol.name().equalsIgnoreCase(name))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "'" + name + "' is not a protocol; use imap, pop3, smtp or jmap"));
+    }
+  }
+
+  /** The only time that an app password is told. */
+  record NewAppPassword(String password) {}
+
+  /**
+   * An app password as the API shows it.
+   *
+   * @param made a time of UTC, as in 2026-01-02T03:04:05Z
+   * @param lastUsed a day of UTC; null: never yet
+   */
+  record AppPasswordResponse(
+      String name, List<String> opens, String made, Optional<String> lastUsed) {
+    static AppPasswordResponse of(AppPassword password) {
+      return new AppPasswordResponse(
+          password.name(),
+          password.opens().stream()
+              .sorted()
+              .map(protocol -> protocol.name().toLowerCase(Locale.ROOT))
+              .toList(),
+          password.made().toString(),
+          password.lastUsed().map(LocalDate::toString));
+    }
+  }
+
+  /** Whether pages ask for more than the password. */
+  record TwoFactorResponse(boolean on) {}
+}

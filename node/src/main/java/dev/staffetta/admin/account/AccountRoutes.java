@@ -1,0 +1,186 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.Identities;
+import dev.staffetta.ports.Quotas;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Admin API routes for accounts. */
+public final class AccountRoutes {
+  private final Directory directory;
+  private final AdminServices services;
+
+  public AccountRoutes(Directory directory, AdminServices services) {
+    this.services = services;
+    this.directory = directory;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        new DirectoryListRoute<AccountId>(
+                directory::listing, DirectoryListing::accounts, AccountId::address)
+            .serve(
+                Endpoint.get("/v1/accounts", "listAccounts", "List accounts"),
+                String.class,
+                AccountId::address),
+        Endpoint.post(
+                "/v1/accounts/import", "importAccounts", "Add accounts from up to 100 lines of CSV")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(
+                Parameter.number("first-line", "The number of the first line in its file"),
+                Parameter.flag("make-domains", "Add missing domains; for operators only"))
+            .textBody("text/csv")
+            .returns(AccountImporter.Result.class, this::importAccounts),
+        Endpoint.post(
+                "/v1/accounts/parse-csv",
+                "parseAccountCsv",
+                "Split a whole CSV file in UTF-8 into requests for importAccounts; changes nothing")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .unaudited()
+            .query(Parameter.number("min-password-length", "Reject shorter plain passwords"))
+            .streamedBody("text/csv")
+            .returnsList(AccountBatchReader.Batch.class, AccountCsvUpload::parse),
+        Endpoint.put("/v1/accounts/{address}", "addAccount", "Add an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(PasswordBody.class)
+            .returnsNothing(this::add),
+        Endpoint.delete(
+                "/v1/accounts/{account}",
+                "removeAccount",
+                "Remove an account; it can be restored for a time")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request ->
+                    IdentityRoutes.requireRemovable(
+                            request, directory, services.supplier(Identities.class))
+                        .thenCompose(allowed -> remove(request.account()))),
+        Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(PasswordBody.class)
+            .returnsNothing(request -> directory.setPassword(request.account(), password(request))),
+        Endpoint.get(
+                "/v1/accounts/{account}/quota",
+                "getQuota",
+                "Show an account's quota in bytes; a limit of 0 is unlimited")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                QuotaResponse.class,
+                request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
+        Endpoint.put(
+                "/v1/accounts/{account}/quota",
+                "setQuota",
+                "Set an account's quota in bytes: 0 for unlimited, none for the default")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(QuotaBody.class, "limit")
+            .returnsNothing(
+                request ->
+                    directory.setQuota(request.account(), request.body(QuotaBody.class).octets())),
+        Endpoint.get(
+                "/v1/accounts/{account}/last-login",
+                "getLastLogin",
+                "Show the day (UTC) of an account's last login")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                LastLoginResponse.class,
+                request ->
+                    directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
+  }
+
+  /** The lookup is only for the audit record, so its failure is not the request's. */
+  private CompletionStage<Void> add(AdminRequest request) {
+    return directory
+        .addAccount(new AccountId(request.address().toString()), password(request))
+        .thenCompose(
+            added ->
+                directory.findAccount(request.address()).exceptionally(failure -> Optional.empty()))
+        .thenAccept(found -> found.ifPresent(request::auditAccount));
+  }
+
+  public CompletionStage<Void> remove(AccountId account) {
+    return services
+        .find(AccessControl.class)
+        .map(access -> access.demote(account))
+        .orElseGet(() -> CompletableFuture.completedStage(null))
+        .thenCompose(demoted -> directory.removeAccount(account));
+  }
+
+  private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {
+    boolean makesDomains = request.flag("make-domains");
+    if (makesDomains) {
+      request.requireOperator("add domains");
+    }
+    return new AccountImporter(directory, makesDomains, request::requireDomain)
+        .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
+  }
+
+  private static String password(AdminRequest request) {
+    return request.body(PasswordBody.class).required();
+  }
+
+  /**
+   * A last login as the API shows it; both null: none is known.
+   *
+   * @param day of UTC, as in 2026-01-02
+   * @param protocol of that day's first login
+   */
+  record LastLoginResponse(Optional<String> day, Optional<String> protocol) {
+    static LastLoginResponse of(Optional<Directory.LastLogin> last) {
+      return new LastLoginResponse(
+          last.map(login -> login.day().toString()),
+          last.map(login -> login.protocol().name().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /** A request's body that sets a password. */
+  record PasswordBody(Optional<String> password) {
+    String required() {
+      return AddressValidator.password(
+          password.orElseThrow(() -> new IllegalArgumentException("'password' is missing")));
+    }
+  }
+
+  /**
+   * A request's body that sets a quota.
+   *
+   * @param limit octets; 0: none; missing: what the settings say
+   */
+  record QuotaBody(Optional<Long> limit) {
+    OptionalLong octets() {
+      if (limit.isEmpty()) {
+        return OptionalLong.empty();
+      }
+      if (limit.get() < 0) {
+        throw new IllegalArgumentException("'limit' is negative");
+      }
+      return OptionalLong.of(limit.get() == 0 ? Quotas.UNLIMITED : limit.get());
+    }
+  }
+
+  /**
+   * A quota as the API shows it.
+   *
+   * @param used octets
+   * @param limit octets; 0: none
+   */
+  public record QuotaResponse(long used, long limit) {
+    static QuotaResponse of(Quotas.Quota quota) {
+      return new QuotaResponse(quota.used(), quota.isLimited() ? quota.limit() : 0);
+    }
+  }
+}

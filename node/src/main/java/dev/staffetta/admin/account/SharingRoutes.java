@@ -1,0 +1,203 @@
+package dev.staffetta.admin.account;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.staffetta.admin.account.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Sharing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes that share an account with another, end that, and list grants. */
+public final class SharingRoutes {
+  private static final String SHARES = "/v1/accounts/{account}/shares";
+  private static final String SHARE = SHARES + "/{grantee}";
+
+  private final Directory directory;
+  private final Supplier<Sharing> sharing;
+  private final Supplier<Folders> folders;
+
+  public SharingRoutes(Directory directory, AdminServices services) {
+    this.directory = directory;
+    this.sharing = services.supplier(Sharing.class);
+    this.folders = services.supplier(Folders.class);
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(SHARES, "listShares", "List the grants by an account, and those to it")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(SharesResponse.class, this::list),
+        Endpoint.put(
+                SHARE,
+                "shareAccount",
+                "Give the account at the address grantee all folders of this one, or change how")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ShareBody.class, "readOnly", "sendAs")
+            .returns(ChangeResponse.class, this::share),
+        Endpoint.delete(
+                SHARE, "unshareAccount", "End all grants to an account, of single folders too")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(ChangeResponse.class, this::unshare));
+  }
+
+  private CompletionStage<SharesResponse> list(AdminRequest request) {
+    AccountId account = request.account();
+    CompletionStage<List<Share>> granted =
+        sharing
+            .get()
+            .grantsBy(account)
+            .thenCompose(
+                all ->
+                    all.isEmpty()
+                        ? CompletableFuture.completedStage(List.of())
+                        : folders
+                            .get()
+                            .tree(account)
+                            .thenCompose(tree -> Stages.map(all, one -> describe(one, tree))));
+    CompletionStage<List<Share>> received =
+        sharing
+            .get()
+            .grantsTo(account)
+            .thenCompose(all -> Stages.filter(all, one -> maySee(request.caller(), one)))
+            .thenCompose(
+                all ->
+                    Stages.map(
+                        all,
+                        one ->
+                            folders
+                                .get()
+                                .tree(one.owner())
+                                .thenCompose(tree -> describe(one, tree))));
+    return granted.thenCombine(received, SharesResponse::new);
+  }
+
+  /** A grant that is not in force must not show another tenant's folders. */
+  private CompletionStage<Boolean> maySee(Caller caller, Access grant) {
+    return caller.administers(grant.owner().domain())
+        ? CompletableFuture.completedStage(true)
+        : isActive(grant);
+  }
+
+  private CompletionStage<Boolean> isActive(Access grant) {
+    return sharing.get().access(grant.user(), grant.owner()).thenApply(now -> !now.isEmpty());
+  }
+
+  private CompletionStage<Share> describe(Access grant, FolderTree tree) {
+    List<FolderShare> single = new ArrayList<>();
+    tree.folders()
+        .forEach(
+            (name, folder) -> {
+              Rights rights =
+                  folder.mailbox().map(id -> grant.folderGrant(id.number())).orElse(Rights.NONE);
+              if (!rights.isEmpty()) {
+                single.add(new FolderShare(name, rights.toString()));
+              }
+            });
+    return sharing
+        .get()
+        .access(grant.user(), grant.owner())
+        .thenApply(
+            now ->
+                new Share(
+                    grant.owner().address(),
+                    grant.user().address(),
+                    grant.team().isPresent(),
+                    grant.team().filter(TeamGrant::isReadOnly).isPresent(),
+                    grant.maySendAs(),
+                    single,
+                    !now.isEmpty(),
+                    Optional.of(true).filter(any -> isReduced(grant, now))));
+  }
+
+  private static boolean isReduced(Access stored, Access inForce) {
+    return !inForce.isEmpty()
+        && !inForce.equals(stored)
+        && inForce.equals(stored.whileOwnerIsSuspended());
+  }
+
+  private CompletionStage<ChangeResponse> share(AdminRequest request) {
+    ShareBody body =
+        request.text().isBlank()
+            ? new ShareBody(Optional.empty(), Optional.empty())
+            : request.body(ShareBody.class);
+    TeamGrant grant = new TeamGrant(body.readOnly().orElse(false), body.sendAs().orElse(false));
+    return requireGrantee(request, grantee(request))
+        .thenCompose(grantee -> sharing.get().share(request.account(), grantee, grant))
+        .thenApply(ChangeResponse::new);
+  }
+
+  /** The owner's administrator may end any of its grants, also one to another tenant. */
+  private CompletionStage<ChangeResponse> unshare(AdminRequest request) {
+    MailAddress address = grantee(request);
+    return sharing
+        .get()
+        .grantsBy(request.account())
+        .thenCompose(
+            all ->
+                all.stream()
+                    .map(Access::user)
+                    .filter(user -> user.mailAddress().equals(address))
+                    .findFirst()
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> requireGrantee(request, address)))
+        .thenCompose(grantee -> sharing.get().unshare(request.account(), grantee))
+        .thenApply(ChangeResponse::new);
+  }
+
+  private CompletionStage<AccountId> requireGrantee(AdminRequest request, MailAddress address) {
+    request.requireDomain(address.domain());
+    return directory.requireAccount(address);
+  }
+
+  private static MailAddress grantee(AdminRequest request) {
+    return AddressValidator.address(request.path("grantee"));
+  }
+
+  record ShareBody(Optional<Boolean> readOnly, Optional<Boolean> sendAs) {}
+
+  /** The grants that an account has made, and those that it has received. */
+  public record SharesResponse(List<Share> granted, List<Share> received) {}
+
+  /**
+   * All that one account has granted to another.
+   *
+   * @param allFolders whether there is a team grant, which {@code readOnly} and {@code sendAs}
+   *     describe
+   * @param folders the grants of single folders
+   * @param active false while nothing of it is in force, because of a suspension or because the
+   *     domains may not share
+   * @param teamGrantOnly present if send-as and the single folders are inactive, since the owner is
+   *     suspended
+   */
+  public record Share(
+      String owner,
+      String grantee,
+      boolean allFolders,
+      boolean readOnly,
+      boolean sendAs,
+      List<FolderShare> folders,
+      boolean active,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> teamGrantOnly) {}
+
+  /** A folder's name, and the letters of RFC 4314. */
+  public record FolderShare(String name, String rights) {}
+}

@@ -1,0 +1,258 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.Identities;
+import dev.staffetta.undelete.DeletedItem;
+import dev.staffetta.undelete.DeletedMail;
+import dev.staffetta.undelete.RemovedAccounts;
+import dev.staffetta.undelete.Selection;
+import dev.staffetta.undelete.Undelete;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes that list, restore and purge deleted mail and removed accounts. */
+public final class UndeleteRoutes {
+  private static final int DEFAULT_LIMIT = 250;
+  private static final String FOLDER_GRANTS = "any grants on the deleted folders; share them again";
+
+  private final Supplier<Undelete> undelete;
+  private final Supplier<Identities> identities;
+
+  /**
+   * A page of what can be restored at an address.
+   *
+   * @param removedAccounts that had the address, the newest first; only on the first page
+   * @param items the deleted folders and messages of the account that has it now
+   * @param next the value of {@code after} for the next page; null on the last
+   */
+  public record ListResponse(
+      List<RemovedAccounts.Removal> removedAccounts,
+      List<DeletedItem> items,
+      Optional<String> next) {}
+
+  /**
+   * What to restore; by default everything, or the removed account if none has the address.
+   *
+   * @param since a duration ago, a date, or RFC 3339
+   * @param after the {@code next} of the response before
+   * @param removal the id of a removed account
+   * @param as another address for a removed account
+   */
+  public record UndeleteBody(
+      Optional<String> folder,
+      Optional<String> since,
+      Optional<List<String>> ids,
+      Optional<Boolean> replacedDrafts,
+      Optional<Boolean> ignoreQuota,
+      Optional<String> removal,
+      Optional<String> as,
+      Optional<String> after) {
+    /** The request for the next page. */
+    public UndeleteBody withAfter(Optional<String> cursor) {
+      return new UndeleteBody(folder, since, ids, replacedDrafts, ignoreQuota, removal, as, cursor);
+    }
+  }
+
+  /**
+   * What one request restored.
+   *
+   * @param account the address of a removed account that was restored
+   * @param overQuota messages that stay deleted because they do not fit the quota
+   * @param next the value of {@code after} to continue with; null when all is done
+   * @param notRestored what does not come back with the account or the folders
+   */
+  public record UndeleteResponse(
+      Optional<String> account,
+      long messages,
+      long bytes,
+      List<String> folders,
+      long overQuota,
+      Optional<String> next,
+      List<String> notRestored) {
+    /** A node of 0.2.0 sends no {@code notRestored}. */
+    public UndeleteResponse {
+      notRestored = Objects.requireNonNullElse(notRestored, List.of());
+    }
+  }
+
+  /**
+   * What one request erased.
+   *
+   * @param hasMore whether the request has to be repeated
+   */
+  public record PurgeResponse(long accounts, long messages, boolean hasMore) {}
+
+  public UndeleteRoutes(Supplier<Undelete> undelete, Supplier<Identities> identities) {
+    this.identities = identities;
+    this.undelete = undelete;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/accounts/{address}/deleted",
+                "listDeleted",
+                "List the deleted folders and messages, and the removed accounts, of an address")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .sensitive()
+            .query(
+                Parameter.text("folder", "Only this folder and those below it"),
+                Parameter.text(
+                    "since", "Only what was deleted since then: 2h, a date, or RFC 3339"),
+                Parameter.flag("replaced-drafts", "Include drafts that a newer version replaced"),
+                Parameter.text("after", "The field 'next' of the page before"),
+                Parameter.number("limit", "The maximum number of items; default 250"))
+            .returns(ListResponse.class, this::list),
+        Endpoint.post(
+                "/v1/accounts/{address}/undelete",
+                "undelete",
+                "Restore deleted mail or a removed account; repeat with 'after' while 'next' is set")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(UndeleteBody.class, "folder", "since", "ignoreQuota", "removal", "as")
+            .returns(UndeleteResponse.class, this::undelete),
+        Endpoint.post(
+                "/v1/accounts/{address}/purge",
+                "purge",
+                "Erase the deleted mail and removed accounts of an address; repeat while 'hasMore'")
+            .returns(PurgeResponse.class, this::purge));
+  }
+
+  private CompletionStage<ListResponse> list(AdminRequest request) {
+    Selection selection =
+        new Selection(
+            request.query("folder"),
+            request.query("since").map(UndeleteRoutes::time),
+            List.of(),
+            request.flag("replaced-drafts"));
+    Optional<String> after = request.query("after");
+    int limit = request.integer("limit").orElse(DEFAULT_LIMIT);
+    RemovedAccounts accounts = undelete.get().accounts();
+    return accounts
+        .list(request.address(), request.caller().isOperator())
+        .thenCompose(
+            removed ->
+                existing(request)
+                    .thenCompose(
+                        account -> {
+                          if (account.isEmpty() && removed.isEmpty()) {
+                            throw RemovedAccounts.nothingAt(request.address());
+                          }
+                          return account
+                              .map(id -> undelete.get().mail().list(id, selection, after, limit))
+                              .orElseGet(
+                                  () ->
+                                      CompletableFuture.completedStage(
+                                          new DeletedMail.Listing(List.of(), Optional.empty())));
+                        })
+                    .thenApply(
+                        page ->
+                            new ListResponse(
+                                after.isEmpty() ? removed : List.of(), page.items(), page.next())));
+  }
+
+  private CompletionStage<UndeleteResponse> undelete(AdminRequest request) {
+    UndeleteBody body = request.body(UndeleteBody.class);
+    Selection selection =
+        new Selection(
+            body.folder(),
+            body.since().map(UndeleteRoutes::time),
+            body.ids().orElse(List.of()),
+            body.replacedDrafts().orElse(false));
+    boolean ignoresQuota = body.ignoreQuota().orElse(false);
+    if (ignoresQuota) {
+      request.requireOperator("ignore the quota");
+    }
+    if (body.removal().isPresent() || body.as().isPresent()) {
+      return restoreAccount(request, body, selection);
+    }
+    return existing(request)
+        .thenCompose(
+            account ->
+                account.isEmpty()
+                    ? restoreAccount(request, body, selection)
+                    : undelete
+                        .get()
+                        .mail()
+                        .restore(account.get(), selection, body.after(), ignoresQuota)
+                        .thenApply(
+                            done ->
+                                new UndeleteResponse(
+                                    Optional.empty(),
+                                    done.messages(),
+                                    done.bytes(),
+                                    done.folders(),
+                                    done.overQuota(),
+                                    done.next(),
+                                    done.folders().isEmpty()
+                                        ? List.of()
+                                        : List.of(FOLDER_GRANTS))));
+  }
+
+  private CompletionStage<UndeleteResponse> restoreAccount(
+      AdminRequest request, UndeleteBody body, Selection selection) {
+    MailAddress target = body.as().map(AddressValidator::address).orElse(request.address());
+    request.requireDomain(target.domain());
+    return IdentityRoutes.requireMayMove(
+            request, request.address().domain(), target.domain(), identities)
+        .thenCompose(
+            allowed ->
+                undelete
+                    .get()
+                    .accounts()
+                    .restore(
+                        new RemovedAccounts.Restore(
+                            request.address(),
+                            body.removal(),
+                            target,
+                            selection,
+                            request.caller().isOperator())))
+        .thenApply(
+            back ->
+                new UndeleteResponse(
+                    Optional.of(back.account().address()),
+                    0,
+                    0,
+                    List.of(),
+                    0,
+                    Optional.empty(),
+                    back.notRestored()));
+  }
+
+  private CompletionStage<PurgeResponse> purge(AdminRequest request) {
+    return undelete
+        .get()
+        .accounts()
+        .purge(request.address())
+        .thenApply(done -> new PurgeResponse(done.accounts(), done.messages(), done.hasMore()));
+  }
+
+  /** The account that has the address now, if the caller has authority over it. */
+  private CompletionStage<Optional<AccountId>> existing(AdminRequest request) {
+    return undelete
+        .get()
+        .accounts()
+        .findExisting(request.address())
+        .thenCompose(
+            found ->
+                found
+                    .map(account -> request.requireAuthorityOver(account).thenApply(ok -> found))
+                    .orElseGet(() -> CompletableFuture.completedStage(found)));
+  }
+
+  private static Instant time(String text) {
+    return TimeInput.past("since", text, Instant.now());
+  }
+}

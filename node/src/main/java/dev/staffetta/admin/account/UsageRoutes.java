@@ -1,0 +1,127 @@
+package dev.staffetta.admin.account;
+
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.UsageReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Admin API routes for the usage of accounts and domains, as JSON and as CSV. */
+public final class UsageRoutes {
+  /** A domain takes several requests, so its pages are shorter than those of other lists. */
+  private static final int MAX_DOMAINS_PER_PAGE = 200;
+
+  private final DirectoryListRoute<UsageReport.AccountUsage> accounts;
+  private final DirectoryListRoute<UsageReport.DomainUsage> domains;
+
+  /** An account's storage; without a quota it has no limit. */
+  public record AccountUsageBody(String address, long usedBytes, Optional<Long> quotaBytes) {
+    public static final List<String> COLUMNS = List.of("address", "used_bytes", "quota_bytes");
+
+    static AccountUsageBody of(UsageReport.AccountUsage usage) {
+      return new AccountUsageBody(
+          usage.account().address(),
+          usage.quota().used(),
+          Optional.of(usage.quota()).filter(Quotas.Quota::isLimited).map(Quotas.Quota::limit));
+    }
+
+    public List<String> cells() {
+      return List.of(address, Long.toString(usedBytes), cell(quotaBytes));
+    }
+  }
+
+  /** A domain's totals, each with its limit if it has one. */
+  public record DomainUsageBody(
+      String domain,
+      long accounts,
+      Optional<Integer> maxAccounts,
+      long aliases,
+      Optional<Integer> maxAliases,
+      long usedBytes,
+      Optional<Long> maxStorageBytes) {
+    public static final List<String> COLUMNS =
+        List.of(
+            "domain",
+            "accounts",
+            "max_accounts",
+            "aliases",
+            "max_aliases",
+            "used_bytes",
+            "max_storage_bytes");
+
+    static DomainUsageBody of(UsageReport.DomainUsage usage) {
+      DomainSettings limits = usage.settings();
+      return new DomainUsageBody(
+          usage.domain(),
+          usage.accounts(),
+          limits.get(DomainSettings.MAX_ACCOUNTS),
+          usage.aliases(),
+          limits.get(DomainSettings.MAX_ALIASES),
+          usage.usedBytes(),
+          limits.get(DomainSettings.MAX_STORAGE));
+    }
+
+    public List<String> cells() {
+      return List.of(
+          domain,
+          Long.toString(accounts),
+          cell(maxAccounts),
+          Long.toString(aliases),
+          cell(maxAliases),
+          Long.toString(usedBytes),
+          cell(maxStorageBytes));
+    }
+  }
+
+  public UsageRoutes(Directory directory, Supplier<UsageReport> usage) {
+    this.accounts =
+        new DirectoryListRoute<>(
+            directory::listing,
+            (listing, query) -> usage.get().accounts(query),
+            item -> item.account().address());
+    this.domains =
+        new DirectoryListRoute<>(
+            directory::listing,
+            (listing, query) ->
+                usage.get().domains(query.withLimit(Math.min(query.limit(), MAX_DOMAINS_PER_PAGE))),
+            UsageReport.DomainUsage::domain);
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        accounts.serve(
+            Endpoint.get(
+                "/v1/usage/accounts", "listAccountUsage", "List the storage that accounts use"),
+            AccountUsageBody.class,
+            AccountUsageBody::of),
+        accounts.serveCsv(
+            Endpoint.get(
+                "/v1/usage/accounts.csv",
+                "exportAccountUsage",
+                "List the storage that accounts use, as CSV"),
+            AccountUsageBody.COLUMNS,
+            item -> AccountUsageBody.of(item).cells()),
+        domains.serve(
+            Endpoint.get(
+                "/v1/usage/domains",
+                "listDomainUsage",
+                "List the accounts, aliases and storage that domains use"),
+            DomainUsageBody.class,
+            DomainUsageBody::of),
+        domains.serveCsv(
+            Endpoint.get(
+                "/v1/usage/domains.csv",
+                "exportDomainUsage",
+                "List the accounts, aliases and storage that domains use, as CSV"),
+            DomainUsageBody.COLUMNS,
+            item -> DomainUsageBody.of(item).cells()));
+  }
+
+  private static String cell(Optional<? extends Number> limit) {
+    return limit.map(String::valueOf).orElse("");
+  }
+}

@@ -1,0 +1,99 @@
+package dev.staffetta.admin.apply;
+
+import dev.staffetta.admin.account.AccountRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.ports.DeclaredPasswords;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Identities;
+import dev.staffetta.ports.Sharing;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.dispatch.Dispatchers;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** The admin API route that applies a file of declared domains, accounts and aliases. */
+public final class ApplyRoutes {
+
+  private static final int MAX_FILE_BYTES = 4 << 20;
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+
+  private final Directory directory;
+  private final AdminServices services;
+
+  public ApplyRoutes(Directory directory, AdminServices services) {
+    this.directory = directory;
+    this.services = services;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.post(
+                "/v1/apply",
+                "apply",
+                "Apply declared domains, accounts and aliases, in YAML or JSON; the response has changed, dryRun, changes and errors")
+            .query(
+                Parameter.flag("dry-run", "Only report what would change"),
+                Parameter.flag("prune", "Remove what the declared domains do not list"))
+            .streamedBody("application/yaml")
+            .timeout(TIMEOUT)
+            .streams("application/json", this::apply));
+  }
+
+  /** An invalid file is refused before the response begins. Spaces keep a long run's alive. */
+  private CompletionStage<Source<ByteString, ?>> apply(AdminRequest request) {
+    boolean isDryRun = request.flag("dry-run");
+    boolean prunes = request.flag("prune");
+    ApplyPorts cluster =
+        new ApplyPorts(
+            directory,
+            services.supplier(DomainSettingsStore.class).get(),
+            services.supplier(Identities.class).get(),
+            services.supplier(DeclaredPasswords.class).get(),
+            services.supplier(DeliveryService.class).get(),
+            services.supplier(Sharing.class).get(),
+            new AccountRoutes(directory, services)::remove);
+    Materializer materializer = request.materializer();
+    Executor blocking =
+        materializer.system().dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
+    return request.stream()
+        .runFold(ByteString.emptyByteString(), ApplyRoutes::append, materializer)
+        .thenApplyAsync(file -> DeclarationParser.parse(file.utf8String()), blocking)
+        .thenApply(
+            declared -> {
+              // Lists the run in the audit log of each domain.
+              declared.domains().keySet().forEach(request::requireDomain);
+              return declared;
+            })
+        .thenCompose(
+            declared ->
+                CurrentState.load(declared, cluster, materializer)
+                    .thenApplyAsync(
+                        current -> Planner.plan(declared, current, cluster, prunes), blocking))
+        .thenApply(
+            steps -> {
+              request.audit("steps", steps.size());
+              return Source.completionStage(PlanRunner.run(steps, isDryRun, materializer))
+                  .map(result -> ByteString.fromString(AdminJson.write(result)))
+                  .keepAlive(KEEP_ALIVE, () -> ByteString.fromString(" "));
+            });
+  }
+
+  private static ByteString append(ByteString file, ByteString more) {
+    if (file.size() + more.size() > MAX_FILE_BYTES) {
+      throw new IllegalArgumentException("the file is larger than 4 MiB; split it by domain");
+    }
+    return file.concat(more);
+  }
+}

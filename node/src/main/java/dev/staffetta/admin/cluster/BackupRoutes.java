@@ -1,0 +1,176 @@
+package dev.staffetta.admin.cluster;
+
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.EndpointBuilder;
+import dev.staffetta.admin.endpoint.Payload;
+import dev.staffetta.backup.proto.BackupStatus;
+import dev.staffetta.backup.proto.ContentsRequest;
+import dev.staffetta.backup.proto.FolderStep;
+import dev.staffetta.backup.proto.RecordsRequest;
+import dev.staffetta.backup.proto.RestoreStep;
+import dev.staffetta.backup.restore.RestoreTarget;
+import dev.staffetta.backup.source.BackupSource;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * What {@code staffetta backup create} reads and {@code staffetta restore} writes. Only operators
+ * with a writable token may use these. Bodies are the protobuf messages of export.proto and
+ * restore.proto. No destination, passphrase or S3 credential ever reaches a node this way.
+ */
+public final class BackupRoutes {
+  private static final String BINARY = "application/octet-stream";
+  private static final int MAX_REQUEST_BYTES = 4 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(55);
+
+  private final Supplier<BackupSource> source;
+  private final Supplier<RestoreTarget> target;
+
+  public BackupRoutes(AdminServices services) {
+    this.source = services.supplier(BackupSource.class);
+    this.target = services.supplier(RestoreTarget.class);
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        binary(
+            Endpoint.post(
+                "/v1/backup/begin",
+                "beginBackup",
+                "Describe the cluster for a backup, with its settings and keys"),
+            (request, body) -> source.get().describe()),
+        binary(
+            Endpoint.post(
+                    "/v1/backup/records",
+                    "readBackupRecords",
+                    "Read a partition's records for a backup")
+                .unaudited(),
+            (request, body) -> source.get().records(parse(RecordsRequest.parser(), body))),
+        binary(
+            Endpoint.post(
+                    "/v1/backup/contents", "readBackupContents", "Read message bytes for a backup")
+                .unaudited(),
+            (request, body) -> source.get().contents(parse(ContentsRequest.parser(), body))),
+        binary(
+            Endpoint.post(
+                "/v1/backup/end", "endBackup", "Record a complete backup for the metrics"),
+            (request, body) -> end(body)),
+        binary(
+            Endpoint.post(
+                "/v1/restore/steps",
+                "applyRestoreStep",
+                "Create a domain, account or alias of a backup if it is missing"),
+            this::applyStep),
+        binary(
+            Endpoint.post(
+                    "/v1/restore/folders",
+                    "beginRestoredFolder",
+                    "Find or create the folder for a backup's messages")
+                .unaudited(),
+            (request, body) ->
+                target
+                    .get()
+                    .apply(
+                        RestoreStep.newBuilder()
+                            .setFolder(parse(FolderStep.parser(), body))
+                            .build())),
+        binary(
+            Endpoint.post(
+                    "/v1/restore/messages",
+                    "appendRestoredMessages",
+                    "Add messages of a backup to a folder")
+                .unaudited(),
+            (request, body) -> target.get().append(() -> body)));
+  }
+
+  private MessageLite end(InputStream body) {
+    BackupStatus status = parse(BackupStatus.parser(), body);
+    source.get().recordSuccess(Instant.ofEpochMilli(status.getLastSuccessMillis()));
+    return status;
+  }
+
+  private MessageLite applyStep(AdminRequest request, InputStream body) {
+    RestoreStep step = parse(RestoreStep.parser(), body);
+    request.audit(
+        step.getStepCase().name().toLowerCase(Locale.ROOT),
+        switch (step.getStepCase()) {
+          case DOMAIN -> step.getDomain().getName();
+          case ACCOUNT -> step.getAccount().getAddress();
+          case FOLDER -> step.getFolder().getAddress() + " " + step.getFolder().getName();
+          case ALIAS -> step.getAlias().getAddress();
+          case SETTINGS -> step.getSettings().getDomain();
+          case GRANT ->
+              step.getGrant().getOwner().getKey() + " " + step.getGrant().getGrantee().getKey();
+          case FINISH -> step.getFinish().getAccount() + step.getFinish().getDomain();
+          case CLUSTER, STEP_NOT_SET -> "";
+        });
+    return target.get().apply(step);
+  }
+
+  /** Runs a handler where it may block. */
+  private static Endpoint binary(
+      EndpointBuilder endpoint, BiFunction<AdminRequest, InputStream, MessageLite> handler) {
+    return endpoint
+        .streamedBody(BINARY)
+        .timeout(TIMEOUT)
+        .responds(
+            new Payload.Bytes(BINARY),
+            request -> {
+              Executor blocking =
+                  request
+                      .materializer()
+                      .system()
+                      .dispatchers()
+                      .lookup("pekko.actor.default-blocking-io-dispatcher");
+              InputStream body =
+                  request.stream()
+                      .runWith(StreamConverters.asInputStream(TIMEOUT), request.materializer());
+              return CompletableFuture.supplyAsync(
+                  () -> respond(body, input -> handler.apply(request, input)), blocking);
+            });
+  }
+
+  private static HttpResponse respond(
+      InputStream body, Function<InputStream, MessageLite> handler) {
+    try (InputStream input = new BufferedInputStream(body)) {
+      byte[] reply = handler.apply(input).toByteArray();
+      // Closing a body that has not been read to its end would close the connection.
+      ByteStreams.exhaust(ByteStreams.limit(input, MAX_REQUEST_BYTES));
+      return HttpResponse.create()
+          .withEntity(ContentTypes.APPLICATION_OCTET_STREAM, ByteString.fromArrayUnsafe(reply));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot read the request: " + e.getMessage(), e);
+    }
+  }
+
+  private static <T> T parse(Parser<T> parser, InputStream body) {
+    try {
+      byte[] bytes = body.readNBytes(MAX_REQUEST_BYTES + 1);
+      if (bytes.length > MAX_REQUEST_BYTES) {
+        throw new IllegalArgumentException("the request is larger than 4 MiB");
+      }
+      return parser.parseFrom(bytes);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the request is not the expected protobuf message", e);
+    }
+  }
+}

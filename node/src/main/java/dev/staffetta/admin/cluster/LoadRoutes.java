@@ -1,0 +1,61 @@
+package dev.staffetta.admin.cluster;
+
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admission.AccountLoad;
+import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.ports.Directory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The admin API route that shows which accounts use most of this node. */
+public final class LoadRoutes {
+  private static final int MAX_ACCOUNTS = 20;
+
+  private final Directory directory;
+  private final Supplier<AdmissionControl> admission;
+
+  /** See {@link AccountLoad}. */
+  public record AccountLoadBody(
+      String address, double load, int pending, int sessions, long refused) {}
+
+  public LoadRoutes(Directory directory, Supplier<AdmissionControl> admission) {
+    this.directory = directory;
+    this.admission = admission;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/load/accounts",
+                "listBusiestAccounts",
+                "List the 20 accounts that use most of this node")
+            .returnsList(AccountLoadBody.class, request -> busiest()));
+  }
+
+  private CompletionStage<List<AccountLoadBody>> busiest() {
+    List<CompletableFuture<AccountLoadBody>> rows =
+        admission.get().top(MAX_ACCOUNTS).stream().map(this::withCurrentAddress).toList();
+    return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> rows.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** The list is needed most when the cluster is slow, so an earlier address will do. */
+  private CompletableFuture<AccountLoadBody> withCurrentAddress(AccountLoad load) {
+    return directory
+        .withCurrentAddress(load.account())
+        .exceptionally(failure -> load.account())
+        .toCompletableFuture()
+        .completeOnTimeout(load.account(), 1, TimeUnit.SECONDS)
+        .thenApply(
+            account ->
+                new AccountLoadBody(
+                    account.address(),
+                    load.load(),
+                    load.pending(),
+                    load.sessions(),
+                    load.refused()));
+  }
+}

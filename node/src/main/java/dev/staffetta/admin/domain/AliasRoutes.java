@@ -1,0 +1,234 @@
+package dev.staffetta.admin.domain;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DirectoryListRoute;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.ForwardTargetParser;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
+ * adds to them.
+ */
+public final class AliasRoutes {
+  private final Directory directory;
+
+  private final PostmasterLookup postmasters;
+
+  public AliasRoutes(Directory directory) {
+    this.directory = directory;
+
+    this.postmasters = new PostmasterLookup(directory);
+  }
+
+  public List<Endpoint> endpoints() {
+    String alias = "/v1/aliases/{address}";
+    String forward = "/v1/forwards/{account}";
+    return List.of(
+        new DirectoryListRoute<Aliases.Alias>(
+                directory::listing, DirectoryListing::aliases, item -> item.address().toString())
+            .serve(
+                Endpoint.get("/v1/aliases", "listAliases", "List aliases"),
+                AliasBody.class,
+                AliasBody::of),
+        Endpoint.put(alias, "setAlias", "Create an alias, or replace its targets")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets")
+            .returnsNothing(
+                request ->
+                    targets(request)
+                        .thenCompose(all -> directory.addAlias(request.address(), all))),
+        Endpoint.post(alias, "extendAlias", "Add targets to an alias")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets")
+            .returns(
+                AliasBody.class,
+                request ->
+                    targets(request)
+                        .thenCompose(all -> directory.extendAlias(request.address(), all))
+                        .thenApply(AliasBody::of)),
+        Endpoint.get(alias, "getAlias", "Show an alias and its list settings")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                AliasBody.class, request -> require(request.address()).thenApply(AliasBody::of)),
+        Endpoint.patch(
+                alias + "/list",
+                "changeListSettings",
+                "Change who may post to an alias, and how it changes messages")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ListPolicyBody.class, "post", "senders", "listId", "name", "rewriteFrom")
+            .returns(AliasBody.class, this::changeList),
+        Endpoint.delete(alias, "removeAlias", "Remove an alias")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> directory.removeAlias(request.address())),
+        new DirectoryListRoute<Aliases.Forward>(
+                directory::listing, DirectoryListing::forwards, item -> item.account().address())
+            .serve(
+                Endpoint.get(
+                    "/v1/forwards", "listForwards", "List the accounts whose mail is forwarded"),
+                ForwardBody.class,
+                ForwardBody::of),
+        Endpoint.put(forward, "setForward", "Forward an account's mail, replacing any targets")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets", "keep")
+            .returnsNothing(request -> forward(request).thenCompose(directory::forward)),
+        Endpoint.post(forward, "extendForward", "Add targets to an account's forwarding")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets", "keep")
+            .returns(
+                ForwardBody.class,
+                request ->
+                    forward(request)
+                        .thenCompose(directory::extendForward)
+                        .thenApply(ForwardBody::of)),
+        Endpoint.delete(forward, "removeForward", "Stop forwarding an account's mail")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> directory.removeForward(request.account())),
+        Endpoint.get(
+                "/v1/postmasters",
+                "listPostmasters",
+                "List the postmaster recipients of the first 20 domains")
+            .returns(PostmasterLookup.PostmasterList.class, request -> postmasters.list()),
+        Endpoint.get(
+                "/v1/postmasters/{domain}",
+                "getPostmaster",
+                "Show a domain's postmaster recipients")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                PostmasterLookup.PostmasterBody.class,
+                request ->
+                    directory
+                        .postmaster(request.domain())
+                        .thenApply(PostmasterLookup.PostmasterBody::of)));
+  }
+
+  private CompletionStage<Aliases.Alias> require(MailAddress address) {
+    String name = AccountId.fold(address.localPart()) + "@" + address.domain();
+    return directory
+        .listing()
+        .aliases(
+            DirectoryListing.Query.ALL.withDomain(address.domain()).withPrefix(name).withLimit(1))
+        .thenApply(
+            page ->
+                page.items().stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new Refusal(Refusal.Code.NONEXISTENT, "there is no alias " + address)));
+  }
+
+  private CompletionStage<AliasBody> changeList(AdminRequest request) {
+    ListPolicyBody changes = request.body(ListPolicyBody.class);
+    return require(request.address())
+        .thenCompose(
+            alias ->
+                withPlainSenders(request, alias.policy(), changes.applyTo(alias.policy()))
+                    .thenCompose(
+                        policy ->
+                            directory
+                                .setListPolicy(alias.address(), List.of(), policy)
+                                .thenApply(
+                                    done ->
+                                        AliasBody.of(
+                                            new Aliases.Alias(
+                                                alias.address(),
+                                                alias.targets(),
+                                                policy.unlessPlain())))));
+  }
+
+  /**
+   * Lets a tenant name another tenant's account in lower case and without a subaddress only. Each
+   * spelling is indexed, and renaming or removing that account has to visit them all.
+   */
+  private static CompletionStage<ListPolicy> withPlainSenders(
+      AdminRequest request, ListPolicy before, ListPolicy wanted) {
+    List<MailAddress> senders = new ArrayList<>();
+    List<MailAddress> subaddresses = new ArrayList<>();
+    for (MailAddress sender : wanted.senders()) {
+      if (request.caller().administers(sender.domain()) || before.senders().contains(sender)) {
+        senders.add(sender);
+      } else {
+        senders.add(new MailAddress(AccountId.fold(sender.localPart()), sender.domain()));
+        if (sender.localPart().contains("+")) {
+          subaddresses.add(sender);
+        }
+      }
+    }
+    return request
+        .requireTargets(subaddresses)
+        .handle(
+            (allowed, failure) -> {
+              if (failure == null) {
+                return wanted.withSenders(senders);
+              }
+              Refusal refusal = Refusal.of(failure);
+              throw refusal.code() == Refusal.Code.NOPERM
+                  ? new Refusal(
+                      Refusal.Code.NOPERM,
+                      "name a sender in another tenant's domain without its +detail")
+                  : refusal;
+            });
+  }
+
+  private static CompletionStage<List<MailAddress>> targets(AdminRequest request) {
+    List<MailAddress> targets = request.body(TargetsBody.class).required();
+    return request.requireTargets(targets).thenApply(allowed -> targets);
+  }
+
+  private static CompletionStage<Aliases.Forward> forward(AdminRequest request) {
+    boolean keepsCopy = request.body(TargetsBody.class).keep().orElse(false);
+    return targets(request)
+        .thenApply(all -> new Aliases.Forward(request.account(), all, keepsCopy));
+  }
+
+  /**
+   * A request's body that leads mail on.
+   *
+   * @param keep whether a copy stays, where it is an account's
+   */
+  record TargetsBody(Optional<List<String>> targets, Optional<Boolean> keep) {
+    List<MailAddress> required() {
+      List<String> named = targets.orElse(List.of());
+      if (named.isEmpty()) {
+        throw new IllegalArgumentException("'targets' names no address");
+      }
+      return named.stream().map(ForwardTargetParser::address).toList();
+    }
+  }
+
+  /** An alias as the API shows it; a plain one has no {@code list}. */
+  record AliasBody(
+      String address,
+      List<String> targets,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListPolicyBody> list) {
+    static AliasBody of(Aliases.Alias alias) {
+      return new AliasBody(
+          alias.address().toString(),
+          ForwardTargetParser.texts(alias.targets()),
+          alias.list().map(ListPolicyBody::of));
+    }
+  }
+
+  /** An account that forwards its mail, as the API shows it. */
+  record ForwardBody(String address, List<String> targets, boolean keep) {
+    static ForwardBody of(Aliases.Forward forward) {
+      return new ForwardBody(
+          forward.account().address(),
+          ForwardTargetParser.texts(forward.targets()),
+          forward.keepsCopy());
+    }
+  }
+}

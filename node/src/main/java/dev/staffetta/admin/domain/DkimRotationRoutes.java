@@ -1,0 +1,52 @@
+package dev.staffetta.admin.domain;
+
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.ports.DkimRotation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Admin API routes for the rotation of a domain's DKIM keys. */
+public record DkimRotationRoutes(Supplier<DkimRotation> rotation) {
+  /**
+   * How far a rotation is.
+   *
+   * @param pending new keys, which sign once their records are published
+   * @param retiring old keys, which are removed at {@code retireAt}
+   */
+  record DkimRotationBody(
+      List<DomainRoutes.DkimKeyBody> pending,
+      List<DomainRoutes.DkimKeyBody> retiring,
+      Optional<String> retireAt,
+      Optional<String> nextRotation) {
+    static DkimRotationBody of(DkimRotation.Status status) {
+      return new DkimRotationBody(
+          status.pending().stream().map(DomainRoutes.DkimKeyBody::of).toList(),
+          status.retiring().stream().map(DomainRoutes.DkimKeyBody::of).toList(),
+          status.retireAt().map(Instant::toString),
+          status.nextRotation().map(Instant::toString));
+    }
+  }
+
+  public List<Endpoint> endpoints() {
+    String path = "/v1/domains/{domain}/dkim-rotation";
+    return List.of(
+        Endpoint.get(path, "getDkimRotation", "Show how far a domain's DKIM key rotation is")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                DkimRotationBody.class,
+                request -> rotation.get().status(request.domain()).thenApply(DkimRotationBody::of)),
+        Endpoint.post(
+                path,
+                "rotateDkimKeys",
+                "Start a DKIM key rotation, or look now for the records that it waits for")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                DkimRotationBody.class,
+                request ->
+                    rotation.get().rotate(request.domain()).thenApply(DkimRotationBody::of)));
+  }
+}

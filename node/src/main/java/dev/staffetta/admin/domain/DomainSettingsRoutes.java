@@ -1,0 +1,145 @@
+package dev.staffetta.admin.domain;
+
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.model.DomainSetting;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.SendingLimits;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes for the settings of a domain, and for the sending limits of its accounts. */
+public final class DomainSettingsRoutes {
+  private final Supplier<DomainSettingsStore> settings;
+  private final Supplier<SendingLimits> sendingLimits;
+
+  /**
+   * A setting that a domain can have.
+   *
+   * @param type count, size, duration, host, choice, text or secret
+   */
+  public record SettingDefinition(
+      String name,
+      String type,
+      String syntax,
+      List<String> choices,
+      boolean operatorOnly,
+      String description) {
+    static SettingDefinition of(DomainSetting<?> setting) {
+      return new SettingDefinition(
+          setting.name(),
+          setting.type().name(),
+          setting.type().syntax(),
+          setting.type().choices(),
+          setting.access() == DomainSetting.Access.OPERATOR,
+          setting.description());
+    }
+  }
+
+  /** The settings that are set, without the values of secrets. */
+  public record DomainSettingsBody(String domain, Map<String, String> settings) {}
+
+  /** Changes of settings; an empty or null value unsets. */
+  record SettingChanges(Optional<Map<String, String>> settings) {}
+
+  /** An account's own sending limits; a missing one has its default. */
+  public record SendingLimitsBody(
+      Optional<Integer> recipientsPerHour, Optional<Integer> recipientsPerDay) {}
+
+  public DomainSettingsRoutes(AdminServices services) {
+    this.settings = services.supplier(DomainSettingsStore.class);
+    this.sendingLimits = services.supplier(SendingLimits.class);
+  }
+
+  public List<Endpoint> endpoints() {
+    String domain = "/v1/domains/{domain}/settings";
+    String account = "/v1/accounts/{account}/sending-limits";
+    return List.of(
+        Endpoint.get(
+                "/v1/domain-settings",
+                "listDomainSettingDefinitions",
+                "List the settings that a domain can have")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returnsList(
+                SettingDefinition.class,
+                request ->
+                    CompletableFuture.completedStage(
+                        DomainSettings.table().stream().map(SettingDefinition::of).toList())),
+        Endpoint.get(domain, "getDomainSettings", "Show the settings of a domain that are set")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(DomainSettingsBody.class, request -> shown(request.domain())),
+        Endpoint.patch(
+                domain,
+                "changeDomainSettings",
+                "Change settings of a domain; an empty value restores the default")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(SettingChanges.class)
+            .returns(DomainSettingsBody.class, this::change),
+        Endpoint.get(account, "getSendingLimits", "Show an account's own sending limits")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                SendingLimitsBody.class,
+                request ->
+                    sendingLimits
+                        .get()
+                        .of(request.account())
+                        .thenApply(
+                            limits ->
+                                new SendingLimitsBody(
+                                    limits.recipientsPerHour(), limits.recipientsPerDay()))),
+        Endpoint.put(account, "setSendingLimits", "Replace an account's own sending limits")
+            .body(SendingLimitsBody.class, "recipientsPerHour", "recipientsPerDay")
+            .returnsNothing(
+                request -> {
+                  SendingLimitsBody body = request.body(SendingLimitsBody.class);
+                  return sendingLimits
+                      .get()
+                      .set(
+                          request.account(),
+                          new SendingLimits.Limits(
+                              body.recipientsPerHour(), body.recipientsPerDay()));
+                }));
+  }
+
+  private CompletionStage<DomainSettingsBody> change(AdminRequest request) {
+    Map<String, String> changes = new TreeMap<>();
+    request
+        .body(SettingChanges.class)
+        .settings()
+        .orElseThrow(() -> new IllegalArgumentException("'settings' is missing"))
+        .forEach((name, text) -> changes.put(name, Objects.requireNonNullElse(text, "")));
+    changes.forEach(
+        (name, text) -> {
+          DomainSetting<?> setting = DomainSettings.named(name);
+          request.audit(
+              name,
+              text.isBlank()
+                  ? "(default)"
+                  : setting.type().isSecret() ? DomainSettings.HIDDEN : setting.canonical(text));
+          if (setting.access() != DomainSetting.Access.DOMAIN_ADMIN) {
+            request.requireOperator("change " + name);
+          }
+        });
+    return settings
+        .get()
+        .change(request.domain(), changes)
+        .thenCompose(changed -> shown(request.domain()));
+  }
+
+  private CompletionStage<DomainSettingsBody> shown(String domain) {
+    return settings
+        .get()
+        .current(domain)
+        .thenApply(found -> new DomainSettingsBody(domain, found.shown()));
+  }
+}

@@ -1,0 +1,52 @@
+package dev.staffetta.admin.domain;
+
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.ports.SingleSignOn;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/** Admin API routes for OpenID Connect. A provider itself is a group of domain settings. */
+public record OidcRoutes(Supplier<SingleSignOn> singleSignOn) {
+  /**
+   * One result of a check.
+   *
+   * @param state ok, warning or error
+   */
+  public record OidcFinding(String state, String subject, String remark) {}
+
+  /** The results of a check; {@code usable} unless one of them is an error. */
+  public record OidcCheck(boolean usable, List<OidcFinding> findings) {
+    static OidcCheck of(List<SingleSignOn.Finding> findings) {
+      return new OidcCheck(
+          findings.stream().noneMatch(one -> one.severity() == SingleSignOn.Severity.ERROR),
+          findings.stream()
+              .map(
+                  one ->
+                      new OidcFinding(
+                          one.severity().name().toLowerCase(Locale.ROOT),
+                          one.subject(),
+                          one.remark()))
+              .toList());
+    }
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/domains/{domain}/oidc-check",
+                "checkOidc",
+                "Test a domain's OpenID Connect settings against its provider")
+            .returns(
+                OidcCheck.class,
+                request -> singleSignOn.get().check(request.domain()).thenApply(OidcCheck::of)),
+        Endpoint.delete(
+                "/v1/accounts/{account}/oidc-link",
+                "unlinkOidc",
+                "Detach an account from its user at the provider, removing its app passwords and sessions")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> singleSignOn.get().unlink(request.account())));
+  }
+}

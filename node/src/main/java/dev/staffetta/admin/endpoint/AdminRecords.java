@@ -1,0 +1,99 @@
+package dev.staffetta.admin.endpoint;
+
+import com.google.common.primitives.Bytes;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The store's partition that holds tokens, the index of administrators and the audit log. Values
+ * are JSON. Every read goes to the leader, so it sees all acknowledged changes.
+ */
+public final class AdminRecords {
+  public static final byte TOKENS = (byte) 0xA0;
+  public static final byte ADMINISTRATORS = (byte) 0xA1;
+  public static final byte AUDIT = (byte) 0xA3;
+
+  private static final int PARTITION = 0;
+
+  private final Store store;
+  private final RollingUpgradeGate upgrade;
+
+  public AdminRecords(Store store, RollingUpgradeGate upgrade) {
+    this.store = store;
+    this.upgrade = upgrade;
+  }
+
+  /** A key of parts that contain no zero character. It is a prefix of the keys with more parts. */
+  public static byte[] key(byte prefix, String... parts) {
+    byte[] text = (String.join("\0", parts) + "\0").getBytes(StandardCharsets.UTF_8);
+    return Bytes.concat(new byte[] {prefix}, text);
+  }
+
+  /** The last part of a {@link #key}. */
+  public static String lastPart(byte[] key) {
+    String text = new String(key, 1, key.length - 2, StandardCharsets.UTF_8);
+    return text.substring(text.lastIndexOf('\0') + 1);
+  }
+
+  public static byte[] encode(Object value) {
+    return AdminJson.write(value).getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static <T> T decode(byte[] value, Class<T> type) {
+    return AdminJson.read(new String(value, StandardCharsets.UTF_8), type);
+  }
+
+  /** The values of keys, in order. */
+  public CompletionStage<List<Optional<byte[]>>> get(List<byte[]> keys) {
+    return keys.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : store.getAtLeader(PARTITION, keys);
+  }
+
+  /** The records of those keys that have one, in order. */
+  public <T> CompletionStage<List<T>> get(List<byte[]> keys, Class<T> type) {
+    return get(keys)
+        .thenApply(
+            values ->
+                values.stream().flatMap(Optional::stream).map(one -> decode(one, type)).toList());
+  }
+
+  /** The first pairs of a range. Refused during a rolling upgrade, when a leader may not scan. */
+  public CompletionStage<List<KeyValueScan.Pair>> scan(KeyRange range, int limit) {
+    return upgrade.orRefuse(
+        Feature.ADMIN_RECORDS, () -> store.scanAtLeader(PARTITION, range, limit));
+  }
+
+  /**
+   * Writes a batch, even when the disk is nearly full: these records are small and bounded, and
+   * revoking access or deleting mail must remain possible.
+   *
+   * @return false if a requirement of the batch did not hold
+   */
+  public CompletionStage<Boolean> write(WriteBatch.Builder batch) {
+    return store
+        .writeAtLeader(PARTITION, batch.markFreesSpace().build())
+        .thenApply(written -> true)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof RequirementNotMetException
+                        || failure.getCause() instanceof RequirementNotMetException
+                    ? CompletableFuture.completedStage(false)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** Whether this node is the one to do maintenance. */
+  public boolean isMaintainedHere() {
+    return store.leads(PARTITION) && upgrade.isOpen(Feature.ADMIN_RECORDS);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.staffetta.admin.endpoint;
+
+import dev.staffetta.model.Refusal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The services behind the admin API, by type. The API listens before the node has joined its
+ * cluster, so services are bound later than the routes that use them. Thread-safe.
+ */
+public final class AdminServices {
+  private final Map<Class<?>, Object> bound = new ConcurrentHashMap<>();
+
+  /** Makes a service available. */
+  public <T> void bind(Class<T> type, T service) {
+    bound.put(type, service);
+  }
+
+  /** The service, if it is bound. */
+  public <T> Optional<T> find(Class<T> type) {
+    return Optional.ofNullable(bound.get(type)).map(type::cast);
+  }
+
+  /** For handlers. Until the service is bound, the supplier refuses the request with status 503. */
+  public <T> Supplier<T> supplier(Class<T> type) {
+    return () ->
+        find(type)
+            .orElseThrow(
+                () ->
+                    new Refusal(
+                        Refusal.Code.UNAVAILABLE,
+                        "this node is not in its cluster yet, try again later"));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.staffetta.admin.endpoint;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The authenticated sender of an admin request.
+ *
+ * @param id a token's id or an account's key; otherwise empty
+ * @param name a token's name or an account's address
+ * @param isOperator whether the scope is the whole cluster
+ * @param tenancies the scope otherwise, sorted by domain; empty for an operator
+ * @param expires when the caller's access ends
+ */
+public record Caller(
+    Kind kind,
+    String id,
+    String name,
+    boolean isOperator,
+    List<Tenancy> tenancies,
+    boolean isReadOnly,
+    Optional<Instant> expires) {
+
+  /** How a caller has authenticated. */
+  public enum Kind {
+    NONE,
+    /** With the content of {@code admin.token-file}. */
+    FILE,
+    TOKEN,
+    ACCOUNT
+  }
+
+  /** The holder of the {@code admin-token} file. */
+  public static final Caller ROOT =
+      new Caller(Kind.FILE, "", "admin-token", true, List.of(), false, Optional.empty());
+
+  /** The caller of an endpoint that needs no credentials. */
+  public static final Caller ANONYMOUS =
+      new Caller(Kind.NONE, "", "anonymous", false, List.of(), true, Optional.empty());
+
+  public Caller {
+    tenancies = tenancies.stream().sorted(Comparator.comparing(Tenancy::domain)).toList();
+  }
+
+  /** The names of {@link #tenancies}. */
+  public List<String> domains() {
+    return tenancies.stream().map(Tenancy::domain).toList();
+  }
+
+  /** Whether a domain, in its normalized form, is in the caller's scope. */
+  public boolean administers(String domain) {
+    return isOperator || tenancy(domain).isPresent();
+  }
+
+  /** Whether the caller may learn of something that happened in a domain at a time. */
+  public boolean maySee(String domain, Instant time) {
+    return isOperator || tenancy(domain).filter(own -> !time.isBefore(own.start())).isPresent();
+  }
+
+  /** Empty for an operator, and for a domain outside the scope. */
+  public Optional<Tenancy> tenancy(String domain) {
+    return tenancies.stream().filter(own -> own.domain().equals(domain)).findFirst();
+  }
+}

@@ -1,0 +1,154 @@
+package dev.staffetta.admin.endpoint;
+
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DirectoryListing.Page;
+import dev.staffetta.ports.DirectoryListing.Query;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Serves a list of the directory as a JSON array: one page if the request has a {@code limit}, and
+ * else all of it as a stream. A domain administrator gets only their domains.
+ *
+ * @param list fetches a page
+ * @param name an item's domain name or address
+ */
+public record DirectoryListRoute<T>(
+    Supplier<DirectoryListing> listing,
+    BiFunction<DirectoryListing, Query, CompletionStage<Page<T>>> list,
+    Function<T, String> name) {
+  /** The response header with the {@code after} of the next page, percent-encoded. */
+  public static final String NEXT_CURSOR = "Next-Cursor";
+
+  /** Finishes an endpoint whose elements are made by {@code convert}. */
+  public <B> Endpoint serve(EndpointBuilder endpoint, Class<B> element, Function<T, B> convert) {
+    return declare(endpoint)
+        .streamsList(
+            element, request -> items(request).thenApply(items -> items.map(convert::apply)));
+  }
+
+  /** Finishes an endpoint that responds with CSV: a heading, and a row for each item. */
+  public Endpoint serveCsv(
+      EndpointBuilder endpoint, List<String> columns, Function<T, List<String>> cells) {
+    return declare(endpoint)
+        .streams(
+            "text/csv; charset=UTF-8",
+            request ->
+                items(request)
+                    .thenApply(
+                        items ->
+                            Source.single(columns)
+                                .concat(items.map(cells::apply))
+                                .map(row -> ByteString.fromString(CsvLine.of(row) + "\r\n"))));
+  }
+
+  private static EndpointBuilder declare(EndpointBuilder endpoint) {
+    return endpoint
+        .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+        .query(
+            Parameter.text("domain", "Only this domain; by default all of the caller's"),
+            Parameter.text("prefix", "Only names or addresses that begin with this"),
+            Parameter.number(
+                "limit",
+                "Return one page of at most this many items, up to 1000; by default all items"),
+            Parameter.text("after", "Continue after this cursor, from the header " + NEXT_CURSOR))
+        .responseHeader(
+            NEXT_CURSOR,
+            "With 'limit': the percent-encoded 'after' of the next page; absent on the last page");
+  }
+
+  /** The first page is fetched before the response begins, so that its failure has a status. */
+  private CompletionStage<Source<T, NotUsed>> items(AdminRequest request) {
+    request.queryDomain().ifPresent(request::requireDomain);
+    Optional<Integer> limit = request.integer("limit");
+    Query query =
+        new Query(
+            request.queryDomain(),
+            request.query("prefix").orElse(""),
+            request.query("after").orElse(""),
+            limit.orElse(DirectoryListing.MAX_LIMIT));
+    Function<Query, CompletionStage<Page<T>>> pages =
+        request.caller().isOperator() || query.domain().isPresent()
+            ? this::page
+            : wanted ->
+                inTurn(
+                    request.caller().domains().stream()
+                        .filter(domain -> domain.compareTo(domainOf(wanted.after())) >= 0)
+                        .iterator(),
+                    wanted,
+                    List.of());
+    return pages
+        .apply(query)
+        .thenCompose(page -> requireDomainExists(query, page))
+        .thenApply(
+            page -> {
+              Source<T, NotUsed> first = Source.from(page.items());
+              if (page.next().isEmpty()) {
+                return first;
+              }
+              if (limit.isEmpty()) {
+                return first.concat(
+                    DirectoryListing.all(query.withAfter(page.next().get()), pages));
+              }
+              request.setResponseHeader(
+                  NEXT_CURSOR, URLEncoder.encode(page.next().get(), StandardCharsets.UTF_8));
+              return first;
+            });
+  }
+
+  private CompletionStage<Page<T>> page(Query query) {
+    return list.apply(listing.get(), query);
+  }
+
+  private static String domainOf(String cursor) {
+    return cursor.substring(cursor.lastIndexOf('@') + 1);
+  }
+
+  /** Fills a page from one domain after another. */
+  private CompletionStage<Page<T>> inTurn(Iterator<String> domains, Query query, List<T> found) {
+    if (!domains.hasNext()) {
+      return CompletableFuture.completedStage(new Page<>(found, Optional.empty()));
+    }
+    return page(query.withDomain(domains.next()))
+        .thenCompose(
+            page -> {
+              List<T> all = Stream.concat(found.stream(), page.items().stream()).toList();
+              return page.next().isEmpty() && all.size() <= query.limit()
+                  ? inTurn(domains, query, all)
+                  : CompletableFuture.completedStage(
+                      new Page<>(
+                          all.subList(0, query.limit()),
+                          Optional.of(name.apply(all.get(query.limit() - 1)))));
+            });
+  }
+
+  private CompletionStage<Page<T>> requireDomainExists(Query query, Page<T> page) {
+    if (query.domain().isEmpty() || !page.items().isEmpty()) {
+      return CompletableFuture.completedStage(page);
+    }
+    return listing
+        .get()
+        .hasDomain(query.domain().get())
+        .thenApply(
+            exists -> {
+              if (!exists) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT, "there is no domain " + query.domain().get());
+              }
+              return page;
+            });
+  }
+}

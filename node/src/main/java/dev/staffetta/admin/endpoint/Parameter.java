@@ -1,0 +1,34 @@
+package dev.staffetta.admin.endpoint;
+
+/**
+ * A query parameter of an {@link Endpoint}. The audit log records its value, so it must not carry a
+ * secret.
+ */
+public record Parameter(String name, Kind kind, boolean isRequired, String description) {
+  /** The type of a value. */
+  public enum Kind {
+    TEXT,
+    NUMBER,
+    FLAG
+  }
+
+  /** An optional string. */
+  public static Parameter text(String name, String description) {
+    return new Parameter(name, Kind.TEXT, false, description);
+  }
+
+  /** An optional whole number. */
+  public static Parameter number(String name, String description) {
+    return new Parameter(name, Kind.NUMBER, false, description);
+  }
+
+  /** An optional boolean, false by default. */
+  public static Parameter flag(String name, String description) {
+    return new Parameter(name, Kind.FLAG, false, description);
+  }
+
+  /** The same parameter, but a request without it is rejected. */
+  public Parameter required() {
+    return new Parameter(name, kind, true, description);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.staffetta.admin.mail;
+
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.dmarc.report.DmarcReportRow;
+import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
+import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Admin API routes for inbound mail. */
+public final class InboundMailRoutes {
+  private final InboundMailQueries incoming;
+
+  public InboundMailRoutes(InboundMailQueries incoming) {
+    this.incoming = incoming;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/accounts/{account}/junk",
+                "explainSpamVerdict",
+                "Explain a message's spam verdict")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .sensitive()
+            .query(Parameter.text("message-id", "The message's Message-ID").required())
+            .returns(
+                SpamVerdictExplainer.VerdictExplanation.class,
+                request -> explain(request.account(), request.query("message-id").orElseThrow())),
+        Endpoint.get(
+                "/v1/reported-domains",
+                "listReportedDomains",
+                "List the domains that have received DMARC reports")
+            .returnsList(String.class, request -> incoming.reportedDomains()),
+        Endpoint.get(
+                "/v1/domains/{domain}/reports",
+                "listDmarcReports",
+                "List received DMARC reports, newest first")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(ReportBody.class, request -> reports(request.caller(), request.domain())));
+  }
+
+  private CompletionStage<SpamVerdictExplainer.VerdictExplanation> explain(
+      AccountId account, String messageId) {
+    return incoming
+        .explain(account, messageId)
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () ->
+                        new Refusal(
+                            Refusal.Code.NONEXISTENT,
+                            account
+                                + " has no message "
+                                + messageId
+                                + "; one that was refused is in the log")));
+  }
+
+  private CompletionStage<List<ReportBody>> reports(Caller caller, String domain) {
+    return incoming
+        .reports(domain)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(report -> caller.maySee(domain, report.begin()))
+                    .map(ReportBody::of)
+                    .toList());
+  }
+
+  /**
+   * A DMARC report as the API shows it.
+   *
+   * @param organization as it calls itself
+   * @param sender the domain that vouches for the report
+   * @param omitted messages of rows that were too many to keep
+   */
+  record ReportBody(
+      String domain,
+      String organization,
+      String sender,
+      String begin,
+      String end,
+      String policy,
+      List<ReportRowBody> mails,
+      long omitted) {
+    static ReportBody of(ReceivedDmarcReport report) {
+      return new ReportBody(
+          report.policy().domain(),
+          report.organization(),
+          report.sender(),
+          report.begin().toString(),
+          report.end().toString(),
+          report.policy().policy().text(),
+          report.rows().stream().map(ReportRowBody::of).toList(),
+          report.omitted());
+    }
+  }
+
+  /**
+   * Messages that are alike.
+   *
+   * @param from the author's domain
+   * @param dkim whether a signature vouches for it
+   * @param spf whether the sender does
+   */
+  record ReportRowBody(
+      String client, long count, String from, String disposition, boolean dkim, boolean spf) {
+    static ReportRowBody of(DmarcReportRow row) {
+      return new ReportRowBody(
+          row.mail().client(),
+          row.count(),
+          row.mail().headerFrom(),
+          row.mail().disposition().text(),
+          row.mail().isDkimAligned(),
+          row.mail().isSpfAligned());
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package dev.staffetta.admin.mail;
+
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.DomainSource;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Role;
+import dev.staffetta.config.DomainName;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.QueuedMessage;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.QueueAdmin.Change;
+import dev.staffetta.ports.QueueAdmin.Selection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** Admin API routes for the outbound queue. A tenant sees what {@link QueueScope} allows. */
+public final class QueueRoutes {
+  private static final int PAGE_SIZE = 100;
+  private static final int MAX_READS_PER_PAGE = 20;
+
+  private final QueueAdmin queues;
+  private final Directory directory;
+  private final QueueScope scope;
+
+  public QueueRoutes(QueueAdmin queues, Directory directory) {
+    this.directory = directory;
+    this.scope = new QueueScope(directory);
+    this.queues = queues;
+  }
+
+  public List<Endpoint> endpoints() {
+    Parameter destination = Parameter.text("domain", "Only messages for this destination");
+    Parameter after = Parameter.text("after", "The 'next' of the previous response");
+    return List.of(
+        Endpoint.get("/v1/queue", "listQueue", "List queued outbound messages")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(destination, after, Parameter.number("limit", "100 by default, at most 500"))
+            .returns(
+                QueueMessage.Page.class, request -> list(request).thenApply(QueueMessage.Page::of)),
+        Endpoint.get(
+                "/v1/queue/{name}",
+                "getQueuedMessage",
+                "Show a message by its queue ID, even after it has left the queue")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returns(QueueMessage.class, request -> show(request).thenApply(QueueMessage::of)),
+        Endpoint.post(
+                "/v1/queue/{name}",
+                "changeQueue",
+                "Change a batch of messages; the name is retry, hold, release, cancel or bounce")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(
+                destination,
+                Parameter.text("submitter", "Only this account's messages; tenants must give it"),
+                after)
+            .returns(QueueAdmin.Changed.class, this::changeMany),
+        Endpoint.post(
+                "/v1/queue/{name}/{change}",
+                "changeQueuedMessage",
+                "Change a message by its queue ID: retry, hold, release, cancel or bounce")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returns(QueueAdmin.Changed.class, this::changeOne),
+        Endpoint.get(
+                "/v1/trace", "traceOutbound", "Show the delivery history of an outbound message")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(
+                Parameter.text(
+                        "message", "A Message-ID, the id returned to the sender, or a queue ID")
+                    .required())
+            .returns(
+                QueueMessage.Page.class,
+                request ->
+                    queues
+                        .trace(request.query("message").orElseThrow())
+                        .thenCompose(page -> visible(request, page))
+                        .thenApply(QueueMessage.Page::of)));
+  }
+
+  private CompletionStage<QueueAdmin.Page> list(AdminRequest request) {
+    int limit = request.integer("limit").orElse(PAGE_SIZE);
+    return request.caller().isOperator()
+        ? queues.list(destination(request), request.query("after"), limit)
+        : tenantPage(request, any -> true, request.query("after"), 1)
+            .thenCompose(page -> endingAtOwnMessage(page, Math.max(1, limit)));
+  }
+
+  /** A tenant's page may be short or empty and still have a next one. */
+  private CompletionStage<QueueAdmin.Page> tenantPage(
+      AdminRequest request, Predicate<QueuedMessage> isWanted, Optional<String> after, int reads) {
+    return queues
+        .list(destination(request), after, QueueAdmin.MAX_PAGE_SIZE)
+        .thenApply(
+            page ->
+                new QueueAdmin.Page(
+                    page.messages().stream().filter(isWanted).toList(), page.next(), page.silent()))
+        .thenCompose(page -> visible(request, page))
+        .thenCompose(
+            page ->
+                page.messages().isEmpty()
+                        && page.next().isPresent()
+                        && page.silent() == 0
+                        && reads < MAX_READS_PER_PAGE
+                    ? tenantPage(request, isWanted, page.next(), reads + 1)
+                    : CompletableFuture.completedStage(page));
+  }
+
+  /** A cursor has a queue ID, which would confirm a guess of another tenant's destination. */
+  private CompletionStage<QueueAdmin.Page> endingAtOwnMessage(QueueAdmin.Page page, int limit) {
+    List<QueuedMessage> own = page.messages().stream().limit(limit).toList();
+    boolean isAtEndOfQueue = page.next().isEmpty() || page.silent() > 0;
+    return own.isEmpty() || (isAtEndOfQueue && own.size() == page.messages().size())
+        ? CompletableFuture.completedStage(page)
+        : queues
+            .cursorAfter(own.get(own.size() - 1))
+            .thenApply(next -> new QueueAdmin.Page(own, Optional.of(next), 0));
+  }
+
+  private CompletionStage<QueueAdmin.Page> visible(AdminRequest request, QueueAdmin.Page page) {
+    return scope
+        .visible(request.caller(), page.messages())
+        .thenApply(own -> new QueueAdmin.Page(own, page.next(), page.silent()));
+  }
+
+  /** Another tenant's message gets the same answer as one that does not exist. */
+  private CompletionStage<QueuedMessage> show(AdminRequest request) {
+    ContentId id = id(request.path("name"));
+    return queues
+        .show(id)
+        .thenCompose(message -> scope.visible(request.caller(), List.of(message)))
+        .thenApply(
+            own ->
+                own.stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new Refusal(
+                                Refusal.Code.NONEXISTENT, "nothing is known of a message " + id)));
+  }
+
+  private CompletionStage<QueueAdmin.Changed> changeOne(AdminRequest request) {
+    Change change = permitted(request, request.path("change"));
+    Selection one = new Selection.Single(id(request.path("name")));
+    return request.caller().isOperator()
+        ? queues.change(change, one, Optional.empty())
+        : show(request)
+            .thenCompose(
+                own -> directory.withCurrentAddress(own.options().submitter().orElseThrow()))
+            .thenAccept(submitter -> request.requireDomain(submitter.domain()))
+            .thenCompose(allowed -> queues.change(change, one, Optional.empty()));
+  }
+
+  private CompletionStage<QueueAdmin.Changed> changeMany(AdminRequest request) {
+    Change change = permitted(request, request.path("name"));
+    Optional<String> domain = request.query("domain");
+    Optional<String> submitter = request.query("submitter");
+    Optional<String> after = request.query("after");
+    if (domain.isPresent() && submitter.isPresent()) {
+      throw new IllegalArgumentException("give 'domain' or 'submitter', not both");
+    }
+    if (submitter.isPresent()) {
+      return submitter(request, AddressValidator.address(submitter.get()))
+          .thenCompose(
+              account ->
+                  request.caller().isOperator()
+                      ? queues.change(change, new Selection.OfSubmitter(account), after)
+                      : changeVisible(request, change, account));
+    }
+    request.requireOperator("change messages without naming their 'submitter'");
+    if (domain.isPresent()) {
+      return queues.change(change, new Selection.OfDomain(destination(domain.get())), after);
+    }
+    if (change != Change.RETRY) {
+      throw new IllegalArgumentException(
+          "'domain' is missing, or 'submitter'; only retry is for all messages");
+    }
+    return queues.flush(after);
+  }
+
+  /** A tenant changes only what the list shows them, not what others forward of their mail. */
+  private CompletionStage<QueueAdmin.Changed> changeVisible(
+      AdminRequest request, Change change, AccountId submitter) {
+    Predicate<QueuedMessage> isSubmitted =
+        message ->
+            message
+                .options()
+                .submitter()
+                .filter(account -> account.key().equalsIgnoreCase(submitter.key()))
+                .isPresent();
+    return tenantPage(request, isSubmitted, request.query("after"), 1)
+        .thenCompose(page -> endingAtOwnMessage(page, PAGE_SIZE))
+        .thenCompose(
+            page ->
+                queues
+                    .change(change, new Selection.Listed(page.messages()), Optional.empty())
+                    .thenApply(
+                        done ->
+                            new QueueAdmin.Changed(
+                                done.changed(), done.busy(), page.next(), page.silent())));
+  }
+
+  /** An operator may also name a removed account, whose key is usually its address. */
+  private CompletionStage<AccountId> submitter(AdminRequest request, MailAddress address) {
+    request.requireDomain(address.domain());
+    return request.caller().isOperator()
+        ? directory
+            .findAccount(address)
+            .thenApply(found -> found.orElseGet(() -> new AccountId(address.toString())))
+        : directory.requireAccount(address);
+  }
+
+  /** A hold is the operator's means against abuse, so a tenant must not lift it. */
+  private static Change permitted(AdminRequest request, String word) {
+    Change change = change(word);
+    if (change == Change.HOLD || change == Change.RELEASE) {
+      request.requireOperator("hold or release messages");
+    }
+    return change;
+  }
+
+  private static Change change(String word) {
+    for (Change change : Change.values()) {
+      if (change.name().toLowerCase(Locale.ROOT).equals(word)) {
+        return change;
+      }
+    }
+    throw new IllegalArgumentException(
+        "'" + word + "' is neither a message's id nor retry, hold, release, cancel or bounce");
+  }
+
+  private static ContentId id(String written) {
+    if (!written.matches("[0-9a-fA-F]{32}")) {
+      throw new IllegalArgumentException(
+          "'" + written + "' is not the id of a message: 32 hexadecimal digits");
+    }
+    return new ContentId(
+        Long.parseUnsignedLong(written.substring(0, 16), 16),
+        Long.parseUnsignedLong(written.substring(16), 16));
+  }
+
+  private static Optional<String> destination(AdminRequest request) {
+    return request.query("domain").map(QueueRoutes::destination);
+  }
+
+  /** As envelopes have it: any text, since mail may wait for what no administrator would write. */
+  private static String destination(String written) {
+    return DomainName.normalize(written.strip());
+  }
+}

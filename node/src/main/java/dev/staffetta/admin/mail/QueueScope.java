@@ -1,0 +1,68 @@
+package dev.staffetta.admin.mail;
+
+import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.QueuedMessage;
+import dev.staffetta.ports.Directory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Selects the outbound messages that a caller may see: those that an account of their domains
+ * submitted. The envelope sender does not count, since inbound mail can forge it. A copy that
+ * another tenant forwards is left out, since it would show where they forward to.
+ */
+public final class QueueScope {
+  private final Directory directory;
+
+  public QueueScope(Directory directory) {
+    this.directory = directory;
+  }
+
+  /** The caller's part of one page of messages. */
+  public CompletionStage<List<QueuedMessage>> visible(Caller caller, List<QueuedMessage> page) {
+    if (caller.isOperator()) {
+      return CompletableFuture.completedStage(page);
+    }
+    Map<AccountId, CompletionStage<AccountId>> submitters = new HashMap<>();
+    return Stages.filter(
+        page,
+        message ->
+            message
+                .options()
+                .submitter()
+                .filter(any -> !isForwardedByOthers(caller, message))
+                .map(key -> submitters.computeIfAbsent(key, directory::withCurrentAddress))
+                .map(found -> found.thenApply(id -> caller.maySee(id.domain(), message.accepted())))
+                .orElseGet(() -> CompletableFuture.completedStage(false)));
+  }
+
+  private static boolean isForwardedByOthers(Caller caller, QueuedMessage message) {
+    return message
+        .forwardedBy()
+        .map(
+            domains ->
+                domains.stream().anyMatch(domain -> !caller.maySee(domain, message.accepted())))
+        .orElseGet(() -> mayBeForwarded(message));
+  }
+
+  /**
+   * For messages that an earlier release queued. Forwarding always left an ORCPT (RFC 3461 5.2.7),
+   * but the client may have chosen it, so it does not say whose alias that was.
+   */
+  private static boolean mayBeForwarded(QueuedMessage message) {
+    return message.recipients().stream()
+        .anyMatch(
+            recipient ->
+                message
+                    .options()
+                    .of(recipient.address())
+                    .originalRecipient()
+                    .filter(original -> !original.equalsIgnoreCase("rfc822;" + recipient.address()))
+                    .isPresent());
+  }
+}

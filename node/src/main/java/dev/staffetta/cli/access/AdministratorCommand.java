@@ -1,0 +1,79 @@
+package dev.staffetta.cli.access;
+
+import dev.staffetta.admin.access.AdministratorRoutes.AdministratorInfo;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta admin}: manages the accounts that administer domains. */
+@Command(
+    name = "admin",
+    description = "Manage domain administrators: accounts that log in to the admin console.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class AdministratorCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  /** An account, and the domain that it administers. */
+  static final class Appointment {
+    @Parameters(paramLabel = "ADDRESS", description = "The account.")
+    private String address = "";
+
+    @Option(
+        names = "--domain",
+        paramLabel = "DOMAIN",
+        description = "Default: the account's own domain.")
+    private Optional<String> domain = Optional.empty();
+
+    private String domain() {
+      return domain.orElseGet(() -> address.substring(address.lastIndexOf('@') + 1));
+    }
+  }
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Make an account an administrator of a domain.",
+        "It logs in at https://HOST/admin once the setting admin.https is on."
+      })
+  void add(@Mixin AdminApiOptions access, @Mixin Appointment who) throws CommandFailedException {
+    access.client().access().addAdministrator(who.domain(), who.address);
+  }
+
+  @Command(name = "list", description = "List a domain's administrators, one address per line.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "DOMAIN", description = "The domain.") String domain,
+      @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
+      throws CommandFailedException {
+    PrintWriter out = spec.commandLine().getOut();
+    List<AdministratorInfo> all = access.client().access().administrators(domain);
+    if (isJson) {
+      out.println(AdminJson.write(all));
+    } else {
+      all.forEach(
+          one -> out.println(one.address() + one.expires().map(" until "::concat).orElse("")));
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "End an account's administration of a domain. Its tokens lose the domain too.")
+  void remove(@Mixin AdminApiOptions access, @Mixin Appointment who) throws CommandFailedException {
+    access.client().access().removeAdministrator(who.domain(), who.address);
+  }
+}

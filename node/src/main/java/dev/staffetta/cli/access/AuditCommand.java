@@ -1,0 +1,100 @@
+package dev.staffetta.cli.access;
+
+import dev.staffetta.admin.audit.AuditRoutes.AuditEntry;
+import dev.staffetta.admin.audit.AuditRoutes.AuditPage;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AccessClient;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta audit}: prints the audit log. */
+@Command(name = "audit", description = "Show who changed what, when and from where, newest first.")
+public final class AuditCommand implements Callable<Integer> {
+  private static final int PAGE_SIZE = 500;
+
+  @Spec private CommandSpec spec;
+  @Mixin private AdminApiOptions access;
+
+  @Option(names = "--domain", paramLabel = "DOMAIN", description = "Only changes in this domain.")
+  private Optional<String> domain = Optional.empty();
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "From this time: an age such as 7d, a date, or an RFC 3339 time.")
+  private Optional<String> since = Optional.empty();
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Before this time.")
+  private Optional<String> until = Optional.empty();
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Show at most this many records; 0 for all. Default: 100.")
+  private int limit = 100;
+
+  @Option(names = "--json", description = "Print one JSON object per line.")
+  private boolean isJson;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    if (limit < 0) {
+      throw new ParameterException(spec.commandLine(), "--limit must not be negative");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    TablePrinter table =
+        new TablePrinter(out, List.of("TIME", "WHO", "FROM", "ACTION", "RESULT", "DETAILS"));
+    AccessClient client = access.client().access();
+    AccessClient.AuditFilter filter = new AccessClient.AuditFilter(domain, since, until);
+    int left = limit == 0 ? Integer.MAX_VALUE : limit;
+    Optional<String> after = Optional.empty();
+    do {
+      AuditPage page = client.audit(filter, after, Math.min(left, PAGE_SIZE));
+      if (isJson) {
+        page.records().forEach(record -> out.println(AdminJson.write(record)));
+      } else {
+        table.add(page.records().stream().map(AuditCommand::row).toList());
+      }
+      left -= page.records().size();
+      after = page.next();
+    } while (after.isPresent() && left > 0);
+    if (after.isPresent()) {
+      spec.commandLine().getErr().println("There are older records; --limit 0 shows all.");
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  private static List<String> row(AuditEntry record) {
+    Map<String, String> details = new TreeMap<>(record.details());
+    record.account().ifPresent(address -> details.put("account", address));
+    if (!details.containsKey("account") && !record.domains().isEmpty()) {
+      details.putIfAbsent("domain", String.join(",", record.domains()));
+    }
+    return List.of(
+        Instant.parse(record.time()).truncatedTo(ChronoUnit.SECONDS).toString(),
+        record.actor(),
+        record.client().orElse("-"),
+        record.action(),
+        record.result(),
+        details.entrySet().stream()
+            .map(one -> one.getKey() + "=" + one.getValue())
+            .collect(Collectors.joining(" ")));
+  }
+}

@@ -1,0 +1,115 @@
+package dev.staffetta.cli.access;
+
+import dev.staffetta.admin.access.TokenRoutes.NewToken;
+import dev.staffetta.admin.access.TokenRoutes.TokenInfo;
+import dev.staffetta.admin.access.TokenRoutes.TokenRequest;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta token}: manages the named tokens of the admin API. */
+@Command(
+    name = "token",
+    description = "Manage admin API tokens for the cluster or for some domains.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class TokenCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "create",
+      aliases = "add",
+      description = {
+        "Create a token and print it. It cannot be shown again.",
+        "It is never wider or longer-lived than the token that creates it, and is revoked with it."
+      })
+  void create(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "Shown in lists and in the audit log.")
+          String name,
+      @Option(
+              names = "--domain",
+              paramLabel = "DOMAIN",
+              description = "Limit it to this domain; may be repeated. Default: your own scope.")
+          List<String> domains,
+      @Option(names = "--read-only", description = "Allow no changes.") boolean isReadOnly,
+      @Option(
+              names = "--expires",
+              paramLabel = "TIME",
+              description =
+                  "A duration such as 90d, a date, or an RFC 3339 time. Default: when your own access ends.")
+          Optional<String> expires,
+      @Option(names = "--json", description = "Print the token and its details as JSON.")
+          boolean isJson)
+      throws CommandFailedException {
+    NewToken created =
+        access
+            .client()
+            .access()
+            .createToken(
+                new TokenRequest(
+                    Optional.of(name),
+                    Optional.ofNullable(domains),
+                    Optional.of(isReadOnly),
+                    expires));
+    spec.commandLine().getOut().println(isJson ? AdminJson.write(created) : created.token());
+  }
+
+  @Command(name = "list", description = "List the tokens within your scope.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--domain",
+              paramLabel = "DOMAIN",
+              description = "Only tokens for this domain.")
+          Optional<String> domain,
+      @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
+      throws CommandFailedException {
+    PrintWriter out = spec.commandLine().getOut();
+    List<TokenInfo> tokens = access.client().access().tokens(domain);
+    if (isJson) {
+      out.println(AdminJson.write(tokens));
+      return;
+    }
+    new TablePrinter(
+            out, List.of("NAME", "ID", "STATE", "ACCESS", "EXPIRES", "CREATED BY", "SCOPE"))
+        .add(tokens.stream().map(TokenCommand::row).toList());
+  }
+
+  @Command(
+      name = "revoke",
+      aliases = "remove",
+      description = "Revoke a token on all nodes, and the tokens that it created.")
+  void revoke(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The token's name, or its id.") String name)
+      throws CommandFailedException {
+    access.client().access().revokeToken(name);
+  }
+
+  private static List<String> row(TokenInfo token) {
+    return List.of(
+        token.name(),
+        token.id(),
+        token.state(),
+        token.readOnly() ? "read-only" : "read-write",
+        token.expires().orElse("never"),
+        token.createdBy(),
+        token.domains().isEmpty() ? "cluster" : String.join(", ", token.domains()));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code staffetta account app-password}: manages app passwords, each for one mail client or
+ * device.
+ */
+@Command(
+    name = "app-password",
+    description = {
+      "Manage app passwords: separate passwords for each mail client or device.",
+      "If a device is lost, remove its app password; other passwords keep working."
+    },
+    synopsisSubcommandLabel = "COMMAND")
+final class AccountAppPasswordCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "add",
+      description = "Create an app password and print it. It is shown only once.")
+  void add(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--for",
+              paramLabel = "PROTOCOLS",
+              description =
+                  "Protocols it is valid for, comma-separated: imap, smtp, pop3, jmap. Default: all.")
+          Optional<String> opens,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(paramLabel = "NAME", description = "A name for it, such as \"Mia's phone\".")
+          String name)
+      throws CommandFailedException {
+    Optional<List<String>> protocols = opens.map(named -> List.of(named.strip().split("[,\\s]+")));
+    spec.commandLine()
+        .getOut()
+        .println(access.client().accounts().addAppPassword(address, name, protocols));
+  }
+
+  @Command(name = "list", description = "List an account's app passwords, oldest first.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
+      throws CommandFailedException {
+    List<AccountsClient.AppPassword> all = access.client().accounts().appPasswords(address);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(all));
+    } else {
+      all.forEach(one -> out.println(text(one)));
+    }
+  }
+
+  private static String text(AccountsClient.AppPassword one) {
+    return "%s: %s, made on %s, %s"
+        .formatted(
+            one.name(),
+            String.join(" ", one.opens()).toUpperCase(Locale.ROOT),
+            one.made().substring(0, one.made().indexOf('T')),
+            one.lastUsed().map(day -> "last used on " + day).orElse("not used yet"));
+  }
+
+  @Command(
+      name = "remove",
+      description = "Remove an app password and close the sessions that use it.")
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--all", description = "Remove all app passwords of the account.")
+          boolean isAll,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(
+              paramLabel = "NAME",
+              arity = "0..1",
+              description = "The name of the app password.")
+          Optional<String> name)
+      throws CommandFailedException {
+    if (isAll == name.isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "specify the NAME of an app password, or --all");
+    }
+    if (isAll) {
+      access.client().accounts().removeAppPasswords(address);
+    } else {
+      access.client().accounts().removeAppPassword(address, name.get());
+    }
+  }
+}

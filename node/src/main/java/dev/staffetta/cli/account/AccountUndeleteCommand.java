@@ -1,0 +1,192 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.account.UndeleteRoutes.UndeleteBody;
+import dev.staffetta.admin.account.UndeleteRoutes.UndeleteResponse;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.UndeleteClient;
+import dev.staffetta.cli.terminal.PastTime;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta account undelete}. */
+@Command(
+    name = "undelete",
+    description = {
+      "Restore deleted messages and folders, or a removed account.",
+      "Messages return to their folders with their flags and dates. If no account has the address,"
+          + " the one that was removed last is restored with its mail, password and settings.",
+      "An interrupted run can be repeated. The exit code is 1 if messages do not fit the quota."
+    })
+final class AccountUndeleteCommand implements Callable<Integer> {
+  @Mixin private AdminApiOptions access;
+
+  @Option(names = "--list", description = "Only list what can be restored.")
+  private boolean isListing;
+
+  @Option(
+      names = "--folder",
+      paramLabel = "F",
+      description = "Only this folder and the folders below it.")
+  private Optional<String> folder;
+
+  @Option(
+      names = "--since",
+      paramLabel = "T",
+      description =
+          "Only what was deleted since then: 2h, 3d, 2026-03-01, or 2026-03-01T14:30 (local time,"
+              + " unless it has an offset).")
+  private Optional<String> since;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Only this message, as '--list --json' shows it. May be repeated.")
+  private List<String> ids = List.of();
+
+  @Option(
+      names = "--replaced-drafts",
+      description = "Include drafts that a newer version replaced.")
+  private boolean includesReplacedDrafts;
+
+  @Option(names = "--ignore-quota", description = "Restore messages beyond the account's quota.")
+  private boolean ignoresQuota;
+
+  @Option(
+      names = "--removal",
+      paramLabel = "ID",
+      description = "Restore this removed account, as '--list' shows it.")
+  private Optional<String> removal;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NEW-ADDRESS",
+      description = "Restore a removed account under another address.")
+  private Optional<String> newAddress;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Parameters(paramLabel = "ADDRESS", description = "The account, which may have been removed.")
+  private String address;
+
+  @Spec private CommandSpec spec;
+
+  /**
+   * The JSON output.
+   *
+   * @param account the address of a removed account that was restored
+   */
+  record Restored(
+      Optional<String> account,
+      long messages,
+      long bytes,
+      List<String> folders,
+      long overQuota,
+      List<String> notRestored) {
+    Restored plus(UndeleteResponse more) {
+      return new Restored(
+          more.account(),
+          messages + more.messages(),
+          bytes + more.bytes(),
+          Stream.concat(folders.stream(), more.folders().stream()).distinct().toList(),
+          overQuota + more.overQuota(),
+          Stream.concat(notRestored.stream(), more.notRestored().stream()).distinct().toList());
+    }
+
+    String describe() {
+      return "%s (%s) and %s"
+          .formatted(
+              QuantityFormat.count(messages, "message"),
+              QuantityFormat.bytes(bytes),
+              QuantityFormat.count(folders.size(), "folder"));
+    }
+  }
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    if (isListing && (!ids.isEmpty() || removal.isPresent() || newAddress.isPresent())) {
+      throw new ParameterException(
+          spec.commandLine(), "--list cannot be combined with --id, --removal or --as");
+    }
+    UndeleteBody request =
+        new UndeleteBody(
+            folder,
+            since.map(this::time).map(Instant::toString),
+            Optional.of(ids),
+            Optional.of(includesReplacedDrafts),
+            Optional.of(ignoresQuota),
+            removal,
+            newAddress,
+            Optional.empty());
+    UndeleteClient client = access.client().undelete();
+    if (isListing) {
+      new DeletedListPrinter(spec.commandLine().getOut(), isJson).print(client, address, request);
+    } else {
+      report(restore(client, request));
+    }
+    return 0;
+  }
+
+  private Restored restore(UndeleteClient client, UndeleteBody request)
+      throws CommandFailedException {
+    Restored total = new Restored(Optional.empty(), 0, 0, List.of(), 0, List.of());
+    Optional<String> cursor = Optional.empty();
+    do {
+      UndeleteResponse response = client.undelete(address, request.withAfter(cursor));
+      total = total.plus(response);
+      cursor = response.next();
+      if (cursor.isPresent() && !isJson) {
+        spec.commandLine().getErr().println(total.describe() + " so far");
+      }
+    } while (cursor.isPresent());
+    return total;
+  }
+
+  private void report(Restored total) throws CommandFailedException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(total));
+    } else if (total.account().isPresent()) {
+      out.println(total.account().get() + ": restored the account with its mail and settings");
+    } else if (total.messages() + total.overQuota() == 0 && total.folders().isEmpty()) {
+      out.println(address + ": nothing to restore");
+    } else {
+      out.println(address + ": restored " + total.describe());
+    }
+    if (!isJson && !total.notRestored().isEmpty()) {
+      out.println("Not restored:");
+      total.notRestored().forEach(line -> out.println("  " + line));
+    }
+    if (total.overQuota() > 0) {
+      throw new CommandFailedException(
+          "%s did not fit the quota of %s; raise it or add --ignore-quota, and run this again"
+              .formatted(QuantityFormat.count(total.overQuota(), "message"), address));
+    }
+  }
+
+  private Instant time(String text) {
+    return PastTime.parse(text, Clock.system(ZoneId.systemDefault()))
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    spec.commandLine(),
+                    "'%s' is not a time; use a value such as 2h, 3d, 2026-03-01 or 2026-03-01T14:30"
+                        .formatted(text)));
+  }
+}

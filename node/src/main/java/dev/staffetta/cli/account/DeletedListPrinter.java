@@ -1,0 +1,86 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.account.UndeleteRoutes.ListResponse;
+import dev.staffetta.admin.account.UndeleteRoutes.UndeleteBody;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.UndeleteClient;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.TablePrinter;
+import dev.staffetta.undelete.DeletedItem;
+import dev.staffetta.undelete.RemovedAccounts;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** Prints {@code staffetta account undelete --list} page by page, as a table or one JSON object. */
+final class DeletedListPrinter {
+  private final PrintWriter out;
+  private final boolean isJson;
+  private final TablePrinter table;
+  private long printed;
+
+  DeletedListPrinter(PrintWriter out, boolean isJson) {
+    this.out = out;
+    this.isJson = isJson;
+    this.table =
+        new TablePrinter(out, List.of("DELETED", "EXPIRES", "FOLDER", "SIZE", "FROM", "SUBJECT"));
+  }
+
+  void print(UndeleteClient client, String address, UndeleteBody request)
+      throws CommandFailedException {
+    ListResponse first = client.list(address, request);
+    if (isJson) {
+      out.print(
+          "{\"removedAccounts\":" + AdminJson.write(first.removedAccounts()) + ",\"items\":[");
+    } else {
+      first.removedAccounts().forEach(this::printRemoval);
+    }
+    ListResponse page = first;
+    printItems(page.items());
+    while (page.next().isPresent()) {
+      page = client.list(address, request.withAfter(page.next()));
+      printItems(page.items());
+    }
+    if (isJson) {
+      out.println("]}");
+    } else if (printed == 0 && first.removedAccounts().isEmpty()) {
+      out.println(address + ": nothing to restore");
+    }
+  }
+
+  private void printRemoval(RemovedAccounts.Removal removal) {
+    out.println(
+        "account removed %s%s: %s, expires %s (--removal %s)"
+            .formatted(
+                seconds(removal.removedAt()),
+                removal.fromEarlierDomain() ? ", before its domain was removed" : "",
+                QuantityFormat.bytes(removal.size()),
+                seconds(removal.expiresAt()),
+                removal.id()));
+  }
+
+  private void printItems(List<DeletedItem> items) {
+    if (isJson) {
+      items.forEach(item -> out.print((printed++ == 0 ? "" : ",") + AdminJson.write(item)));
+    } else if (!items.isEmpty()) {
+      table.add(items.stream().map(DeletedListPrinter::row).toList());
+      printed += items.size();
+    }
+  }
+
+  private static List<String> row(DeletedItem item) {
+    return List.of(
+        seconds(item.deletedAt()),
+        seconds(item.expiresAt()),
+        item.folder(),
+        item.describesFolder() ? "" : QuantityFormat.bytes(item.size()),
+        item.from(),
+        item.describesFolder() ? "(the folder itself)" : item.subject());
+  }
+
+  private static String seconds(String time) {
+    return Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

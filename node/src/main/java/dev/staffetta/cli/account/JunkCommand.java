@@ -1,0 +1,86 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.node.ControlCharacterEscaper;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta account spam}: explains why a message is classified as spam. */
+@Command(
+    name = "spam",
+    aliases = "junk",
+    description = {
+      "Explain why a message was or was not classified as spam.",
+      "Shows the results of the checks at delivery, then the evidence from the user's"
+          + " training."
+    })
+final class JunkCommand implements Callable<Integer> {
+  @Mixin private AdminApiOptions access;
+
+  @Parameters(paramLabel = "ADDRESS", description = "The account.")
+  private String address;
+
+  @Option(
+      names = "--why",
+      required = true,
+      paramLabel = "MESSAGE-ID",
+      description = "The Message-ID header of the message.")
+  private String messageId;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    AccountsClient.SpamExplanation reasons =
+        access.client().accounts().explainSpam(address, messageId);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(reasons));
+    } else {
+      out.println(
+          "in " + ControlCharacterEscaper.escape(reasons.folder()) + ": " + subject(reasons));
+      print(out, "at delivery:", reasons.found());
+      out.println(verdict(reasons));
+      print(out, "evidence of spam:", reasons.forJunk());
+      print(out, "evidence of legitimate mail:", reasons.forGood());
+    }
+    out.flush();
+    return ExitCodes.SUCCESS;
+  }
+
+  private static String subject(AccountsClient.SpamExplanation reasons) {
+    return reasons.subject().isEmpty()
+        ? "(no subject)"
+        : ControlCharacterEscaper.escape(reasons.subject());
+  }
+
+  private static String verdict(AccountsClient.SpamExplanation reasons) {
+    if (reasons.isOwn()) {
+      return "not spam: the user writes to its author, or it is a reply to the user";
+    }
+    return reasons.isJunk()
+        ? "spam, based on the user's training"
+        : "not spam, based on the user's training";
+  }
+
+  private static void print(PrintWriter out, String heading, List<String> lines) {
+    if (!lines.isEmpty()) {
+      out.println(heading);
+      lines.forEach(line -> out.println("  " + ControlCharacterEscaper.escape(line)));
+    }
+  }
+}

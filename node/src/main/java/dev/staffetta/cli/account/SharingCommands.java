@@ -1,0 +1,173 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.account.SharingRoutes;
+import dev.staffetta.admin.endpoint.AddressValidator;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The commands that share an account with another, end that, and list grants. */
+final class SharingCommands {
+  private SharingCommands() {}
+
+  /** The two accounts of a grant. */
+  static final class Accounts {
+    @Parameters(
+        index = "0",
+        paramLabel = "OWNER",
+        description = "The shared account, such as support@example.com.")
+    private String owner = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "USER",
+        description = "The account that has access, such as alice@example.com.")
+    private String user = "";
+  }
+
+  /** {@code staffetta account share}. */
+  @Command(
+      name = "share",
+      description = {
+        "Give a user all folders of another account, in IMAP, JMAP and webmail.",
+        "Running it again replaces the options."
+      })
+  static final class Share implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private AdminApiOptions access;
+    @Mixin private Accounts accounts;
+
+    @Option(names = "--read-only", description = "The user can read, but not change anything.")
+    private boolean isReadOnly;
+
+    @Option(
+        names = "--send-as",
+        description =
+            "The user can send with the shared account's address and aliases. A copy goes to its Sent folder.")
+    private boolean maySendAs;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      boolean isChanged =
+          access.client().sharing().share(accounts.owner, accounts.user, isReadOnly, maySendAs);
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "%s is %s shared with %s: %s%n",
+              accounts.owner,
+              isChanged ? "now" : "already",
+              accounts.user,
+              describe(isReadOnly, maySendAs));
+      String user = AddressValidator.address(accounts.user).toString();
+      access.client().sharing().list(accounts.owner).granted().stream()
+          .filter(share -> share.grantee().equalsIgnoreCase(user))
+          .forEach(this::warnIfInactive);
+      return ExitCodes.SUCCESS;
+    }
+
+    private void warnIfInactive(SharingRoutes.Share share) {
+      PrintWriter err = spec.commandLine().getErr();
+      if (!share.active()) {
+        err.printf(
+            "warning: the grant is inactive while %s or a domain is suspended, or the domains are in different sharing groups%n",
+            share.grantee());
+      } else if (share.teamGrantOnly().isPresent() && share.sendAs()) {
+        err.printf("warning: send-as is inactive while %s is suspended%n", share.owner());
+      }
+    }
+  }
+
+  /** {@code staffetta account unshare}. */
+  @Command(
+      name = "unshare",
+      description =
+          "End a user's access to another account, to single folders too. Open sessions lose it within five seconds.")
+  static final class Unshare implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private AdminApiOptions access;
+    @Mixin private Accounts accounts;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      boolean isChanged = access.client().sharing().unshare(accounts.owner, accounts.user);
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "%s %s shared with %s%n",
+              accounts.owner, isChanged ? "is no longer" : "was not", accounts.user);
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  /** {@code staffetta account shares}. */
+  @Command(
+      name = "shares",
+      description = "List who has access to an account, and which accounts it has access to.")
+  static final class Shares implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private AdminApiOptions access;
+
+    @Parameters(paramLabel = "ADDRESS", description = "The account.")
+    private String address = "";
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      SharingRoutes.SharesResponse shares = access.client().sharing().list(address);
+      PrintWriter out = spec.commandLine().getOut();
+      List<List<String>> rows =
+          Stream.concat(shares.granted().stream(), shares.received().stream())
+              .flatMap(share -> rows(share).stream())
+              .toList();
+      if (isJson) {
+        out.println(AdminJson.write(shares));
+      } else if (rows.isEmpty()) {
+        out.println("nothing is shared by or with " + address);
+      } else {
+        new TablePrinter(out, List.of("OWNER", "USER", "FOLDER", "ACCESS")).add(rows);
+      }
+      return ExitCodes.SUCCESS;
+    }
+
+    private static List<List<String>> rows(SharingRoutes.Share share) {
+      String state = share.active() ? "" : " (inactive)";
+      List<List<String>> rows = new ArrayList<>();
+      if (share.allFolders()) {
+        String how =
+            describe(share.readOnly(), share.sendAs())
+                + (share.teamGrantOnly().isPresent() && share.sendAs()
+                    ? " (send-as inactive)"
+                    : "");
+        rows.add(List.of(share.owner(), share.grantee(), "(all)", how + state));
+      }
+      for (SharingRoutes.FolderShare folder : share.folders()) {
+        rows.add(
+            List.of(
+                share.owner(),
+                share.grantee(),
+                folder.name(),
+                folder.rights() + (share.teamGrantOnly().isPresent() ? " (inactive)" : state)));
+      }
+      return rows;
+    }
+  }
+
+  private static String describe(boolean isReadOnly, boolean maySendAs) {
+    return (isReadOnly ? "read-only" : "read-write") + (maySendAs ? ", send-as" : "");
+  }
+}

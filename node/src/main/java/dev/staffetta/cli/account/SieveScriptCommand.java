@@ -1,0 +1,121 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.SieveScriptsClient;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.node.ControlCharacterEscaper;
+import dev.staffetta.sievefilter.SieveScriptFiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta account sieve}: manages an account's Sieve scripts. */
+@Command(
+    name = "sieve",
+    aliases = "rules",
+    subcommands = SieveTestCommand.class,
+    description = {
+      "Manage the Sieve scripts that filter an account's incoming mail.",
+      "An account can have several scripts; only one is active at a time."
+    },
+    synopsisSubcommandLabel = "COMMAND")
+final class SieveScriptCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "list", description = "List an account's scripts and show which is active.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
+      throws CommandFailedException {
+    List<SieveScriptsClient.ScriptSummary> all = access.client().rules().list(address);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(all));
+    } else {
+      all.forEach(
+          one ->
+              out.println(
+                  ControlCharacterEscaper.escape(one.name()) + (one.active() ? " (active)" : "")));
+    }
+  }
+
+  @Command(name = "show", description = "Print a script.")
+  void show(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
+      throws CommandFailedException {
+    PrintWriter out = spec.commandLine().getOut();
+    access.client().rules().show(address, name).text().lines().forEach(out::println);
+  }
+
+  @Command(
+      name = "put",
+      description = {
+        "Upload a script from a file, replacing any script with the same name.",
+        "An invalid script is rejected, and the error gives the line number."
+      })
+  void put(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--activate", description = "Also activate the script.") boolean isActivated,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(paramLabel = "NAME", description = "A name for the script, such as \"holidays\".")
+          String name,
+      @Parameters(paramLabel = "FILE", description = "The script, in UTF-8.") Path file)
+      throws CommandFailedException {
+    SieveScriptsClient rules = access.client().rules();
+    rules.put(address, name, text(file));
+    if (isActivated) {
+      rules.activate(address, name);
+    }
+  }
+
+  private static String text(Path file) throws CommandFailedException {
+    try {
+      return SieveScriptFiles.read(file);
+    } catch (IOException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+  }
+
+  @Command(name = "activate", description = "Make a script the active one.")
+  void activate(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
+      throws CommandFailedException {
+    access.client().rules().activate(address, name);
+  }
+
+  @Command(name = "off", description = "Deactivate the active Sieve script. Scripts are kept.")
+  void turnOff(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
+      throws CommandFailedException {
+    access.client().rules().deactivate(address);
+  }
+
+  @Command(name = "remove", description = "Remove an inactive script.")
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
+      throws CommandFailedException {
+    access.client().rules().remove(address, name);
+  }
+}

@@ -1,0 +1,230 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.SieveScriptsClient;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.config.DeliverySettings;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.node.ControlCharacterEscaper;
+import dev.staffetta.sieve.CompiledSieveScript;
+import dev.staffetta.sieve.ScriptReference;
+import dev.staffetta.sieve.SieveProgram;
+import dev.staffetta.sievefilter.OperatorScripts;
+import dev.staffetta.sievefilter.SieveDryRun;
+import dev.staffetta.sievefilter.SieveScriptFiles;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.pekko.util.ByteString;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta account sieve test}: shows what a script would do with a message. */
+@Command(
+    name = "test",
+    description = {
+      "Show what a script would do with a message. Nothing is delivered or sent.",
+      "Needs no running node, except with --account. The exit code is 1 if the script is invalid or fails."
+    })
+final class SieveTestCommand implements Callable<Integer> {
+  private static final MailAddress DEFAULT_RECIPIENT = new MailAddress("user", "example.com");
+
+  @Spec private CommandSpec spec;
+  @Mixin private AdminApiOptions access;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SCRIPT",
+      description = "The script file. It can include the files NAME.sieve beside it.")
+  private Path script = Path.of("");
+
+  @Parameters(index = "1", paramLabel = "MESSAGE", description = "The message file (.eml).")
+  private Path message = Path.of("");
+
+  @Option(
+      names = "--account",
+      paramLabel = "ADDRESS",
+      description = "Deliver to this account, whose stored scripts can be included.")
+  private Optional<String> account = Optional.empty();
+
+  @Option(
+      names = "--from",
+      paramLabel = "ADDRESS",
+      description = "The envelope sender; empty for the null sender. Default: the From address.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(
+      names = "--to",
+      paramLabel = "ADDRESS",
+      description = "The envelope recipient. Default: the account, or the first To address.")
+  private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--folder",
+      paramLabel = "NAME",
+      description =
+          "A folder that exists; repeat for each. Without it, fileinto assumes that its folder exists.")
+  private List<String> folders = new ArrayList<>();
+
+  @Option(names = "--spam", description = "Treat the message as spam.")
+  private boolean isSpam;
+
+  @Option(
+      names = "--before",
+      paramLabel = "FILE",
+      description = "An operator script to run first; may be repeated.")
+  private List<Path> before = new ArrayList<>();
+
+  @Option(
+      names = "--after",
+      paramLabel = "FILE",
+      description = "An operator script to run last; may be repeated.")
+  private List<Path> after = new ArrayList<>();
+
+  @Option(
+      names = "--global-directory",
+      paramLabel = "DIR",
+      description = "The scripts for 'include :global'.")
+  private Optional<Path> globalDirectory = Optional.empty();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    SieveDryRun.Report report;
+    try {
+      CompiledSieveScript compiled = SieveScriptFiles.compile(script);
+      compiled
+          .warnings()
+          .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      ByteString text = readMessage();
+      report =
+          SieveDryRun.run(program(compiled), text, scenario(MessageParser.parse(text).envelope()));
+    } catch (IOException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(report));
+    } else {
+      report.actions().forEach(line -> out.println(ControlCharacterEscaper.escape(line)));
+    }
+    out.flush();
+    if (report.error().isPresent()) {
+      throw new CommandFailedException("the script failed: " + report.error().get());
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  private SieveProgram program(CompiledSieveScript compiled)
+      throws IOException, CommandFailedException {
+    Map<String, String> stored = new HashMap<>();
+    if (account.isPresent()) {
+      SieveScriptsClient client = access.client().rules();
+      for (SieveScriptsClient.ScriptSummary each : client.list(account.get())) {
+        stored.put(each.name(), client.show(account.get(), each.name()).text());
+      }
+    }
+    Map<String, Path> files = SieveScriptFiles.list(script.toAbsolutePath().getParent());
+    ScriptReference name =
+        new ScriptReference(ScriptReference.Location.PERSONAL, SieveScriptFiles.nameOf(script));
+    OperatorScripts operator =
+        OperatorScripts.load(new DeliverySettings.Sieve(before, after, globalDirectory));
+    try {
+      return operator.around(
+          Optional.of(new SieveProgram.NamedScript(name, compiled)),
+          wanted -> {
+            Optional<String> text =
+                Optional.ofNullable(files.get(wanted.name()))
+                    .map(SieveTestCommand::readIncluded)
+                    .or(() -> Optional.ofNullable(stored.get(wanted.name())));
+            return text.isPresent()
+                ? Optional.of(CompiledSieveScript.compile(text.get()))
+                : Optional.empty();
+          });
+    } catch (UncheckedIOException e) {
+      throw new CommandFailedException(e.getCause().getMessage(), e);
+    }
+  }
+
+  private static String readIncluded(Path file) {
+    try {
+      return SieveScriptFiles.read(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** With CRLF line ends, as a delivered message has them. */
+  private ByteString readMessage() throws CommandFailedException {
+    try {
+      String octets = Files.readString(message, StandardCharsets.ISO_8859_1);
+      return ByteString.fromString(
+          octets.replace("\r\n", "\n").replace("\n", "\r\n"), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot read the message "
+              + message
+              + ": "
+              + (e instanceof NoSuchFileException ? "no such file" : e),
+          e);
+    }
+  }
+
+  private SieveDryRun.Scenario scenario(MessageEnvelope header) {
+    Optional<MailAddress> sender =
+        from.isPresent()
+            ? from.filter(text -> !text.isEmpty()).map(this::address)
+            : first(header.from());
+    MailAddress recipient =
+        to.or(() -> account)
+            .map(this::address)
+            .or(() -> first(header.to()))
+            .orElse(DEFAULT_RECIPIENT);
+    MailAddress owner = account.map(this::address).orElse(recipient);
+    return new SieveDryRun.Scenario(
+        sender,
+        recipient,
+        new AccountId(owner.localPart() + "@" + owner.domain()),
+        isSpam,
+        folders);
+  }
+
+  private MailAddress address(String text) {
+    return SmtpPathSyntax.address(text)
+        .orElseThrow(
+            () -> new ParameterException(spec.commandLine(), "'" + text + "' is not an address"));
+  }
+
+  private static Optional<MailAddress> first(List<HeaderAddress> addresses) {
+    return addresses.stream()
+        .flatMap(
+            each ->
+                SmtpPathSyntax.address(each.mailbox().orElse("") + "@" + each.host().orElse(""))
+                    .stream())
+        .findFirst();
+  }
+}

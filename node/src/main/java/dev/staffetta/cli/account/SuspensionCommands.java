@@ -1,0 +1,132 @@
+package dev.staffetta.cli.account;
+
+import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.IdentitiesClient;
+import dev.staffetta.cli.client.IdentitiesClient.Subject;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.model.Suspension;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The commands that suspend and resume accounts and domains. */
+public final class SuspensionCommands {
+
+  private SuspensionCommands() {}
+
+  /** {@code staffetta account suspend}. */
+  @Command(
+      name = "suspend",
+      description =
+          "Suspend an account: no login and no sending. Open sessions end, and no mail is deleted.")
+  static final class SuspendAccount extends Suspend {
+    @Parameters(paramLabel = "ADDRESS", description = "The account.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      return run(Subject.ACCOUNT, name);
+    }
+  }
+
+  /** {@code staffetta account resume}. */
+  @Command(name = "resume", description = "Lift an account's suspension.")
+  static final class ResumeAccount extends Resume {
+    @Parameters(paramLabel = "ADDRESS", description = "The account.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      return run(Subject.ACCOUNT, name);
+    }
+  }
+
+  /** {@code staffetta domain suspend}. */
+  @Command(
+      name = "suspend",
+      description =
+          "Suspend a domain: no login and no sending for any of its accounts. Open sessions end.")
+  public static final class SuspendDomain extends Suspend {
+    @Parameters(paramLabel = "NAME", description = "The domain.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      return run(Subject.DOMAIN, name);
+    }
+  }
+
+  /** {@code staffetta domain resume}. */
+  @Command(
+      name = "resume",
+      description = "Lift a domain's suspension. Accounts that are suspended themselves stay so.")
+  public static final class ResumeDomain extends Resume {
+    @Parameters(paramLabel = "NAME", description = "The domain.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      return run(Subject.DOMAIN, name);
+    }
+  }
+
+  abstract static class Suspend implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private AdminApiOptions access;
+
+    @Option(
+        names = "--inbound",
+        paramLabel = "keep|defer",
+        description =
+            "Deliver inbound mail (keep, the default), or have senders retry later (defer).")
+    private Optional<String> inbound = Optional.empty();
+
+    @Option(names = "--show", description = "Only show whether it is suspended.")
+    private boolean isShow;
+
+    final int run(Subject subject, String name) throws CommandFailedException {
+      if (inbound.isPresent() && (isShow || Suspension.parse(inbound.get()).isEmpty())) {
+        throw new ParameterException(
+            spec.commandLine(),
+            isShow ? "--show and --inbound exclude each other" : "--inbound must be keep or defer");
+      }
+      IdentitiesClient client = access.client().identities();
+      if (!isShow) {
+        client.suspend(subject, name, inbound.orElse("keep"));
+      }
+      spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  abstract static class Resume implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private AdminApiOptions access;
+
+    final int run(Subject subject, String name) throws CommandFailedException {
+      IdentitiesClient client = access.client().identities();
+      client.resume(subject, name);
+      spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
+      return ExitCodes.SUCCESS;
+    }
+  }
+
+  private static String describe(String name, SuspensionResponse state) {
+    if (!state.suspended()) {
+      return name + (state.domainSuspended() ? ": its domain is suspended" : ": active");
+    }
+    return "%s: suspended by %s; inbound mail is %s"
+        .formatted(
+            name,
+            state.by().equals(Optional.of("operator")) ? "the operator" : "a domain administrator",
+            state.inbound().equals(Optional.of("defer")) ? "deferred" : "kept");
+  }
+}

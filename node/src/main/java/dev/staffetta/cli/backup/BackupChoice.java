@@ -1,0 +1,82 @@
+package dev.staffetta.cli.backup;
+
+import dev.staffetta.backup.format.BackupChronology;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.cli.client.CommandFailedException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the backup that {@code --at} means. */
+final class BackupChoice {
+  static final String DESCRIPTION =
+      "A backup's ID, or a time such as 2026-01-31, 2026-01-31T14:00 or 2026-01-31T14:00+01:00, for the last backup that began by then. Times without a zone are UTC.";
+
+  private static final Pattern TIME =
+      Pattern.compile(
+          "(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d:\\d\\d)(?::(\\d\\d)(\\.\\d{1,9})?)?)? ?(?:UTC|(Z|[+-]\\d\\d(?::?\\d\\d)?))?");
+
+  private BackupChoice() {}
+
+  /** The backup that was made last, if {@code at} is empty. */
+  static BackupId choose(Repository repository, Optional<String> at) throws CommandFailedException {
+    return at.isEmpty()
+        ? BackupChronology.newest(repository, Instant.now()).orElseThrow(BackupChoice::noBackup)
+        : choose(repository.backups(), at);
+  }
+
+  /** By the dates of the backups alone, which are in order. */
+  static BackupId choose(List<BackupId> backups, Optional<String> at)
+      throws CommandFailedException {
+    if (backups.isEmpty()) {
+      throw noBackup();
+    }
+    Optional<BackupId> named = at.flatMap(BackupId::parse);
+    if (named.isPresent()) {
+      return named
+          .filter(backups::contains)
+          .orElseThrow(() -> new CommandFailedException("there is no backup " + at.get()));
+    }
+    Instant limit = at.isPresent() ? endOf(at.get()) : Instant.MAX;
+    return backups.stream()
+        .filter(id -> !id.time().isAfter(limit))
+        .max(Comparator.naturalOrder())
+        .orElseThrow(
+            () ->
+                new CommandFailedException(
+                    "there is no backup as old as that; the first is of " + backups.get(0).time()));
+  }
+
+  private static CommandFailedException noBackup() {
+    return new CommandFailedException("the destination has no finished backup");
+  }
+
+  /** The last moment of the day, minute or second that the text names. */
+  private static Instant endOf(String text) throws CommandFailedException {
+    String advice = "'" + text + "' is neither a backup's ID nor a time such as 2026-01-31T14:00";
+    Matcher parts = TIME.matcher(text.strip());
+    if (!parts.matches()) {
+      throw new CommandFailedException(advice);
+    }
+    try {
+      return LocalDateTime.parse(
+              "%sT%s:%s%s"
+                  .formatted(
+                      parts.group(1),
+                      Objects.requireNonNullElse(parts.group(2), "23:59"),
+                      Objects.requireNonNullElse(parts.group(3), "59"),
+                      Objects.requireNonNullElse(parts.group(4), ".999")))
+          .toInstant(ZoneOffset.of(Objects.requireNonNullElse(parts.group(5), "Z")));
+    } catch (DateTimeException e) {
+      throw new CommandFailedException(advice, e);
+    }
+  }
+}

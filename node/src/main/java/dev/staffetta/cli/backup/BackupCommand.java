@@ -1,0 +1,231 @@
+package dev.staffetta.cli.backup;
+
+import dev.staffetta.backup.BackupCreator;
+import dev.staffetta.backup.BackupPruner;
+import dev.staffetta.backup.BackupSummary;
+import dev.staffetta.backup.BackupVerifier;
+import dev.staffetta.backup.RetentionPolicy;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.BackupClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta backup}: creates and maintains backups. */
+@Command(
+    name = "backup",
+    description = "Create, list, verify and prune encrypted backups.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class BackupCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  /** What {@code list --json} prints. */
+  record Listing(List<BackupSummary> backups, List<String> problems) {}
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "create",
+      description = {
+        "Back up the whole cluster while mail flows.",
+        "Copies only the mail that DEST lacks, and resumes an interrupted run. This command writes the backup itself, as the user who runs it; the secret never reaches the server. A damaged record is skipped and reported: the backup is saved, and the exit code is 1."
+      })
+  int create(
+      @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
+      @Mixin BackupOptions options,
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--full",
+              description = "Copy everything again, for example after 'verify' found damage.")
+          boolean isFull)
+      throws CommandFailedException {
+    BackupClient cluster = new BackupClient(access::client);
+    BackupSummary made =
+        options.openOrCreate(
+            destination,
+            (repository, progress) ->
+                new BackupCreator(cluster, repository, BackupOptions.SCRATCH, progress)
+                    .create(isFull, Optional.empty()));
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "backup %s saved: %s, %s; wrote %s in %.1f s"
+            .formatted(
+                made.id(),
+                QuantityFormat.count(made.messages(), "message"),
+                QuantityFormat.bytes(made.messageBytes()),
+                QuantityFormat.bytes(made.writtenBytes()),
+                made.seconds()));
+    made.dkimWarning().ifPresent(lines::add);
+    options.print(made, lines);
+    return options.exitCode(
+        "the backup is saved, but skipped "
+            + QuantityFormat.count(made.skipped(), "damaged record"),
+        made.problems());
+  }
+
+  @Command(name = "list", description = "List the backups, oldest first. Needs no running node.")
+  int list(
+      @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
+      @Mixin BackupOptions options)
+      throws CommandFailedException {
+    Listing listing = options.open(destination, (repository, progress) -> listing(repository));
+    options.print(listing.backups(), List.of());
+    if (!options.isJson()) {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("ID", "TIME", "MESSAGES", "SIZE", "WRITTEN", "SKIPPED"));
+      listing.backups().stream().map(BackupCommand::row).forEach(rows::add);
+      TablePrinter.print(spec.commandLine().getOut(), rows);
+    }
+    return options.exitCode("not all backups can be read", listing.problems());
+  }
+
+  @Command(
+      name = "verify",
+      description = {
+        "Read and check every byte of the backups. Needs no running node.",
+        "The exit code is 1 if something is missing, truncated or damaged."
+      })
+  int verify(
+      @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
+      @Mixin BackupOptions options,
+      @Option(
+              names = "--at",
+              paramLabel = "TIME",
+              description = "Verify only one backup. " + BackupChoice.DESCRIPTION)
+          Optional<String> at)
+      throws CommandFailedException {
+    BackupVerifier.Result found =
+        options.read(
+            destination,
+            (repository, progress) -> {
+              List<BackupId> all = repository.backups();
+              BackupId chosen = BackupChoice.choose(all, at);
+              return new BackupVerifier(repository, progress)
+                  .verify(at.isPresent() ? List.of(chosen) : all);
+            });
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s, %s, %s read: %s"
+            .formatted(
+                QuantityFormat.count(found.backups(), "backup"),
+                QuantityFormat.count(found.messages(), "message"),
+                QuantityFormat.bytes(found.readBytes()),
+                found.problems().isEmpty() ? "intact" : "DAMAGED"));
+    found.damagedBackups().forEach(id -> lines.add(id + " is damaged"));
+    found
+        .incompleteBackups()
+        .forEach(id -> lines.add(id + " lacks records that were damaged in the cluster"));
+    options.print(found, lines);
+    return options.exitCode(
+        "make a new backup with 'staffetta backup create --full'", found.problems());
+  }
+
+  @Command(
+      name = "prune",
+      description = {
+        "Remove old backups and free their space. Needs no running node.",
+        "A backup stays if any --keep option selects it, and the newest always stays. Without such an option no backup is removed; only what interrupted runs left behind is."
+      })
+  int prune(
+      @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
+      @Mixin BackupOptions options,
+      @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N backups.")
+          Optional<Integer> last,
+      @Option(
+              names = "--keep-daily",
+              paramLabel = "N",
+              description = "Keep the last backup of each of N days (UTC).")
+          Optional<Integer> daily,
+      @Option(
+              names = "--keep-weekly",
+              paramLabel = "N",
+              description = "Keep the last backup of each of N weeks.")
+          Optional<Integer> weekly,
+      @Option(
+              names = "--keep-monthly",
+              paramLabel = "N",
+              description = "Keep the last backup of each of N months.")
+          Optional<Integer> monthly,
+      @Option(
+              names = "--max-unused",
+              paramLabel = "PERCENT",
+              defaultValue = "" + BackupPruner.DEFAULT_MAX_UNUSED_PERCENT,
+              description =
+                  "Rewrite a pack when more than this share of it is unused; 0 erases all mail that no backup has. Default: ${DEFAULT-VALUE}.")
+          int maxUnused,
+      @Option(names = "--dry-run", description = "Only show what would be removed.")
+          boolean isDryRun)
+      throws CommandFailedException {
+    List<Integer> counts =
+        Stream.of(last, daily, weekly, monthly).flatMap(Optional::stream).toList();
+    if (counts.stream().anyMatch(count -> count < 0) || maxUnused < 0 || maxUnused > 100) {
+      throw new ParameterException(
+          spec.commandLine(), "--keep options must not be negative, and --max-unused is 0 to 100");
+    }
+    RetentionPolicy policy =
+        counts.isEmpty()
+            ? RetentionPolicy.ALL
+            : new RetentionPolicy(
+                last.orElse(0), daily.orElse(0), weekly.orElse(0), monthly.orElse(0));
+    BackupPruner.Result pruned =
+        options.open(
+            destination,
+            (repository, progress) ->
+                new BackupPruner(repository, progress).prune(policy, maxUnused, isDryRun));
+    List<String> lines = new ArrayList<>();
+    pruned.removed().forEach(id -> lines.add((isDryRun ? "would remove " : "removed ") + id));
+    lines.add(
+        "%s kept in %s; %s %s"
+            .formatted(
+                QuantityFormat.count(pruned.kept().size(), "backup"),
+                QuantityFormat.bytes(pruned.remainingBytes()),
+                isDryRun ? "would free about" : "freed",
+                QuantityFormat.bytes(pruned.freedBytes())));
+    pruned.warning().ifPresent(lines::add);
+    options.print(pruned, lines);
+    return ExitCodes.SUCCESS;
+  }
+
+  private static Listing listing(Repository repository) {
+    Listing listing = new Listing(new ArrayList<>(), new ArrayList<>());
+    for (BackupId id : repository.backups()) {
+      try {
+        listing.backups().add(BackupSummary.of(id, repository.manifest(id)));
+      } catch (DamagedBackupException e) {
+        listing.problems().add(e.getMessage());
+      }
+    }
+    return listing;
+  }
+
+  private static List<String> row(BackupSummary backup) {
+    return List.of(
+        backup.id(),
+        Instant.parse(backup.time()).truncatedTo(ChronoUnit.SECONDS).toString(),
+        String.valueOf(backup.messages()),
+        QuantityFormat.bytes(backup.messageBytes()),
+        QuantityFormat.bytes(backup.writtenBytes()),
+        String.valueOf(backup.skipped()));
+  }
+}

@@ -1,0 +1,203 @@
+package dev.staffetta.cli.backup;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.backup.storage.S3Options;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that open a backup destination: its secret, and how to reach S3. */
+final class BackupOptions {
+  static final String PLACE = "A directory on this machine, or s3://BUCKET/PREFIX.";
+  static final Path SCRATCH = Path.of(System.getProperty("java.io.tmpdir"));
+
+  private static final String PASSPHRASE_VARIABLE = "STAFFETTA_BACKUP_PASSPHRASE";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description =
+          "The key that encrypts the backups. The first backup to a destination generates the file if it is missing.")
+  private Optional<Path> keyFile = Optional.empty();
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description =
+          "A file with the passphrase, instead of a key. Default: $"
+              + PASSPHRASE_VARIABLE
+              + ", or ask on a terminal.")
+  private Optional<Path> passphraseFile = Optional.empty();
+
+  @Option(
+      names = "--s3-endpoint",
+      paramLabel = "URL",
+      description = "An S3-compatible service. Default: $AWS_ENDPOINT_URL, or Amazon S3.")
+  private Optional<String> endpoint = Optional.empty();
+
+  @Option(
+      names = "--s3-region",
+      paramLabel = "REGION",
+      description = "Default: $AWS_REGION, or us-east-1.")
+  private Optional<String> region = Optional.empty();
+
+  @Option(
+      names = "--s3-credentials-file",
+      paramLabel = "FILE",
+      description =
+          "A file with aws_access_key_id and aws_secret_access_key. Default: $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.")
+  private Optional<Path> credentialsFile = Optional.empty();
+
+  @Option(
+      names = "--s3-virtual-hosts",
+      description = "Put the bucket into the endpoint's host name instead of the path.")
+  private boolean usesVirtualHosts;
+
+  @Option(
+      names = "--json",
+      description = "Print the result as JSON, and progress as JSON lines on standard error.")
+  private boolean isJson;
+
+  /** Work on a destination. */
+  interface Work<T> {
+    T run(Repository repository, Progress progress) throws CommandFailedException;
+  }
+
+  boolean isJson() {
+    return isJson;
+  }
+
+  /** Works on a destination that has backups. */
+  <T> T open(String place, Work<T> work) throws CommandFailedException {
+    return run(
+        place,
+        storage -> {
+          Repository.requireExists(storage);
+          return Repository.open(storage, secret(false));
+        },
+        work);
+  }
+
+  /** The same, while no prune can delete anything. */
+  <T> T read(String place, Work<T> work) throws CommandFailedException {
+    return open(
+        place,
+        (repository, progress) -> {
+          Optional<RepositoryLock> lock = RepositoryLock.forReading(repository.storage());
+          try {
+            return work.run(repository, progress);
+          } finally {
+            lock.ifPresent(RepositoryLock::close);
+          }
+        });
+  }
+
+  /** Works on a destination that is prepared first if it is new. */
+  <T> T openOrCreate(String place, Work<T> work) throws CommandFailedException {
+    return run(
+        place,
+        storage -> {
+          boolean isNew = !Repository.exists(storage);
+          Repository repository = Repository.openOrCreate(storage, secret(isNew));
+          if (isNew) {
+            PrintWriter err = command.commandLine().getErr();
+            err.printf(
+                "Keep %s safe, away from this machine and from the backups. Without it nobody can restore them; with it anyone can read all mail in them.%n",
+                keyFile.map(file -> "a copy of the key file " + file).orElse("the passphrase"));
+            err.flush();
+          }
+          return repository;
+        },
+        work);
+  }
+
+  /** Prints a result as JSON, or as the given lines. */
+  void print(Object result, List<String> lines) {
+    PrintWriter out = command.commandLine().getOut();
+    (isJson ? List.of(AdminJson.write(result)) : lines).forEach(out::println);
+    out.flush();
+  }
+
+  /** Prints what went wrong, if anything did, and returns the exit code. */
+  int exitCode(String summary, List<String> problems) {
+    if (problems.isEmpty()) {
+      return ExitCodes.SUCCESS;
+    }
+    PrintWriter err = command.commandLine().getErr();
+    err.println("staffetta: " + summary + ":");
+    problems.forEach(problem -> err.println("  " + problem));
+    err.flush();
+    return ExitCodes.FAILURE;
+  }
+
+  private <T> T run(String place, Function<ObjectStorage, Repository> opening, Work<T> work)
+      throws CommandFailedException {
+    if (keyFile.isPresent() && passphraseFile.isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "use either --key-file or --passphrase-file");
+    }
+    S3Options s3 =
+        new S3Options(endpoint, region, usesVirtualHosts, credentialsFile, System.getenv());
+    try (ObjectStorage storage = ObjectStorage.open(place, s3, SCRATCH)) {
+      Repository repository = opening.apply(storage);
+      Progress progress = new Progress();
+      try (BackupProgressPrinter printer =
+          new BackupProgressPrinter(progress, command.commandLine().getErr(), isJson)) {
+        return work.run(repository, progress);
+      }
+    } catch (BackupException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+  }
+
+  private BackupSecret secret(boolean isNew) {
+    if (isNew && keyFile.filter(Files::notExists).isPresent()) {
+      BackupSecret.generateKeyFile(keyFile.get());
+    }
+    return keyFile
+        .map(BackupSecret::ofKeyFile)
+        .or(() -> passphraseFile.map(BackupSecret::ofPassphraseFile))
+        .or(
+            () ->
+                Optional.ofNullable(System.getenv(PASSPHRASE_VARIABLE))
+                    .map(BackupSecret::ofPassphrase))
+        .orElseGet(() -> BackupSecret.ofPassphrase(ask(isNew)));
+  }
+
+  private static String ask(boolean isNew) {
+    String passphrase = prompt("Backup passphrase: ");
+    if (isNew && !passphrase.equals(prompt("Repeat it: "))) {
+      throw new BackupException("the passphrases differ");
+    }
+    return passphrase;
+  }
+
+  private static String prompt(String question) {
+    return Optional.ofNullable(System.console())
+        .map(console -> console.readPassword(question))
+        .map(String::new)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    "backups are encrypted: use --key-file FILE or --passphrase-file FILE, or set "
+                        + PASSPHRASE_VARIABLE));
+  }
+}

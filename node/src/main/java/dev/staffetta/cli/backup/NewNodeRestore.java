@@ -1,0 +1,217 @@
+package dev.staffetta.cli.backup;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.Problems;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.restore.ClusterRestorer;
+import dev.staffetta.backup.restore.SettingsRestorer;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.local.LocalNodeSettings;
+import dev.staffetta.cli.server.ServeCommand;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cluster.FoundingPolicy;
+import dev.staffetta.cluster.PeerTls;
+import dev.staffetta.config.InvalidSettingsException;
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.listen.InvalidCertificateException;
+import dev.staffetta.node.NodeDirectory;
+import dev.staffetta.node.NodeStartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * Restores a whole backup into the data directory of a new node: one with a configuration file, or
+ * else the first node of a local cluster, which also gets the old cluster's {@code staffetta.conf}.
+ */
+final class NewNodeRestore {
+  private static final String LOCAL_SETTINGS = "staffetta.conf";
+
+  private final Optional<Path> config;
+  private final Path localData;
+  private final Optional<Integer> partitions;
+
+  /**
+   * What was done, as {@code --json} prints it.
+   *
+   * @param settingsDirectory has the old node's settings, certificates and tokens
+   */
+  record Result(
+      String backup,
+      String dataDirectory,
+      int partitions,
+      long messages,
+      long messageBytes,
+      String settingsDirectory,
+      List<String> problems,
+      List<String> domainsWithoutDkimKey) {}
+
+  NewNodeRestore(Optional<Path> config, Path localData, Optional<Integer> partitions) {
+    this.config = config;
+    this.localData = localData.toAbsolutePath().normalize();
+    this.partitions = partitions;
+  }
+
+  Result restore(Repository repository, BackupId backup, boolean skipsDamaged, Progress progress)
+      throws CommandFailedException {
+    Manifest manifest = repository.manifest(backup);
+    SettingsRestorer files = new SettingsRestorer(manifest);
+    Settings settings = config.isPresent() ? ServeCommand.settings(config) : localSettings();
+    Path data = settings.node().dataDirectory().toAbsolutePath().normalize();
+    requireEmpty(settings, data);
+    int count = partitionCount(settings, manifest);
+    Path saved = data.resolve("restored-settings");
+    try (NodeDirectory directory = NodeDirectory.open(settings.node().directory())) {
+      requireEmpty(settings, data);
+      files.installCredentials(data);
+      ClusterRestorer restorer = new ClusterRestorer(repository, manifest, skipsDamaged, progress);
+      List<String> keyless = restorer.domainsWithoutDkimKey();
+      Problems problems = restorer.restore(settings, count, PeerTls.of(settings));
+      if (config.isEmpty()) {
+        SettingsRestorer.write(
+            data.resolve(LOCAL_SETTINGS), ByteString.copyFromUtf8(localSettingsText(files)));
+      }
+      files.extractTo(saved);
+      // A permit that stayed would let the node found an empty cluster after losing its disk.
+      Files.deleteIfExists(data.resolve(FoundingPolicy.PERMIT));
+      return new Result(
+          backup.text(),
+          data.toString(),
+          count,
+          manifest.getMessages(),
+          manifest.getMessageBytes(),
+          saved.toString(),
+          problems.descriptions(),
+          keyless);
+    } catch (DamagedBackupException e) {
+      throw new CommandFailedException(
+          e.getMessage() + "; nothing was restored, see --at and --skip-damaged", e);
+    } catch (NodeStartException | InvalidCertificateException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    } catch (IOException e) {
+      throw BackupException.cannot("write to " + data, e);
+    } finally {
+      handOver(data);
+    }
+  }
+
+  List<String> describe(Result result) {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "restored backup %s into %s: %s, %s, %s"
+                    .formatted(
+                        result.backup(),
+                        result.dataDirectory(),
+                        QuantityFormat.count(result.messages(), "message"),
+                        QuantityFormat.bytes(result.messageBytes()),
+                        QuantityFormat.count(result.partitions(), "partition")),
+                "The old settings, certificates and tokens are in "
+                    + result.settingsDirectory()
+                    + ".",
+                config.isPresent()
+                    ? "Start the node; add others with 'staffetta node invite'."
+                    : "Start it with 'staffetta cluster --data %s --nodes N'. Scheduled backups are off."
+                        .formatted(result.dataDirectory()),
+                "It will send the mail that was queued, and mail clients will resynchronize."));
+    List<String> keyless = result.domainsWithoutDkimKey();
+    if (!keyless.isEmpty()) {
+      lines.add(
+          "The backup has no DKIM key of %s (%s). They get new keys; publish their DNS records."
+              .formatted(
+                  QuantityFormat.count(keyless.size(), "domain"),
+                  Ascii.truncate(String.join(", ", keyless), 500, "…")));
+    }
+    return lines;
+  }
+
+  /** That of the option, else of the new node's settings, else of the backup. */
+  private int partitionCount(Settings settings, Manifest manifest) throws CommandFailedException {
+    Path file = config.orElse(localData.resolve(LOCAL_SETTINGS));
+    OptionalInt configured =
+        (config.isEmpty() && Files.exists(file)
+                ? ServeCommand.settings(Optional.of(file))
+                : settings)
+            .store()
+            .configuredPartitions();
+    int count =
+        partitions.orElse(
+            configured.orElse(
+                Math.min(manifest.getPartitionsCount(), StoreSettings.MAX_PARTITIONS)));
+    if (count < 1 || count > StoreSettings.MAX_PARTITIONS) {
+      throw new CommandFailedException("--partitions must be 1 to 256, not " + count);
+    }
+    if (count != configured.orElse(count)) {
+      throw new CommandFailedException(
+          "the new node's settings have %d partitions; set staffetta.store.partitions = %d in %s"
+              .formatted(configured.getAsInt(), count, file));
+    }
+    return count;
+  }
+
+  /** The store is opened on a free port. */
+  private Settings localSettings() throws CommandFailedException {
+    try {
+      return SettingsLoader.parse(LocalNodeSettings.onFreePorts(localData));
+    } catch (InvalidSettingsException e) {
+      throw new CommandFailedException(
+          "cannot restore into " + localData + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static String localSettingsText(SettingsRestorer files) {
+    return files.textInDataDirectory(LOCAL_SETTINGS).orElse("")
+        + """
+
+        # Added by 'staffetta restore'. A trial restore must not prune the real cluster's backups.
+        staffetta.backup.destination = ""
+        staffetta.store.cluster = ""
+        staffetta.store.partitions = 0
+        """;
+  }
+
+  private static void requireEmpty(Settings settings, Path data) throws CommandFailedException {
+    if (Files.exists(settings.node().directory().resolve("store"))) {
+      throw new CommandFailedException(
+          data
+              + " already holds a cluster; restore into an empty data directory before its first start, or use --domain or --account");
+    }
+  }
+
+  /** What root restores must belong to the service's user, who owns the data directory. */
+  private static void handOver(Path data) {
+    if (!"root".equals(System.getProperty("user.name")) || !Files.isDirectory(data)) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(data)) {
+      PosixFileAttributes owner = Files.readAttributes(data, PosixFileAttributes.class);
+      for (Path path : all.toList()) {
+        PosixFileAttributeView view =
+            Files.getFileAttributeView(
+                path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (view.getOwner().getName().equals("root") && !owner.owner().getName().equals("root")) {
+          view.setOwner(owner.owner());
+          view.setGroup(owner.group());
+        }
+      }
+    } catch (IOException e) {
+      throw BackupException.cannot("give the restored files to the owner of " + data, e);
+    }
+  }
+}

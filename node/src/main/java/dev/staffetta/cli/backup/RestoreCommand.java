@@ -1,0 +1,231 @@
+package dev.staffetta.cli.backup;
+
+import dev.staffetta.backup.Problems;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.restore.PartialRestorer;
+import dev.staffetta.backup.restore.SettingsRestorer;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.BackupClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.config.DomainName;
+import dev.staffetta.model.AccountId;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code staffetta restore}: restores a backup into a new cluster, or a part into a running one.
+ */
+@Command(
+    name = "restore",
+    description = {
+      "Restore a backup as a new cluster, or a part of it into a running one.",
+      "Without --domain or --account, restores everything into a node that has no data and is not running. Start it afterwards and add any number of nodes. Every mailbox gets a new UIDVALIDITY, so mail clients resynchronize.",
+      "With --domain or --account, restores into the running cluster and changes nothing that exists. Missing domains, accounts, aliases and folders are created. The messages of a folder that is in use go to 'Restored TIME/FOLDER'. Running it again resumes. What does not come back is listed."
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "SRC", description = BackupOptions.PLACE)
+  private String source = "";
+
+  @Mixin private BackupOptions options;
+  @Mixin private AdminApiOptions access;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = BackupChoice.DESCRIPTION + " Default: the newest backup.")
+  private Optional<String> at = Optional.empty();
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "The new node's configuration file. Default: $STAFFETTA_CONFIG; with neither, or with --data, node 1 of 'staffetta cluster'.")
+  private Optional<Path> config = Optional.empty();
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description =
+          "The number of partitions of the new cluster. Default: store.partitions if it is set, else that of the backup.")
+  private Optional<Integer> partitions = Optional.empty();
+
+  @Option(
+      names = "--domain",
+      paramLabel = "DOMAIN",
+      description = "Restore only this domain and its accounts.")
+  private Optional<String> domain = Optional.empty();
+
+  @Option(
+      names = "--account",
+      paramLabel = "ADDRESS",
+      description = "Restore only the account that had this address.")
+  private Optional<String> account = Optional.empty();
+
+  @Option(
+      names = "--folder",
+      paramLabel = "FOLDER",
+      description = "With --account: only this folder and those below it.")
+  private Optional<String> folder = Optional.empty();
+
+  @Option(
+      names = "--settings-to",
+      paramLabel = "DIR",
+      description = "Only write the saved settings, certificates and tokens to DIR.")
+  private Optional<Path> settingsDirectory = Optional.empty();
+
+  @Option(
+      names = "--skip-damaged",
+      description =
+          "Replace a message that is damaged in the backup by a notice, instead of failing.")
+  private boolean skipsDamaged;
+
+  @Option(
+      names = "--to-new-owner",
+      description =
+          "Restore mail even if the address belongs to another account by now, or the domain was removed and added again.")
+  private boolean allowsNewOwner;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    long modes = Stream.of(domain, account, settingsDirectory).filter(Optional::isPresent).count();
+    if (modes > 1) {
+      throw usage("use only one of --domain, --account and --settings-to");
+    }
+    if (folder.isPresent() && account.isEmpty()) {
+      throw usage("--folder needs --account");
+    }
+    if (allowsNewOwner && domain.isEmpty() && account.isEmpty()) {
+      throw usage("--to-new-owner needs --domain or --account");
+    }
+    if (modes == 1 && (config.isPresent() || partitions.isPresent())) {
+      throw usage("--config and --partitions are for restoring a whole cluster");
+    }
+    if (modes == 0 && isGiven("--url")) {
+      throw usage(
+          "a whole cluster is restored on its first node, before that starts; --url needs --domain or --account");
+    }
+    if (settingsDirectory.isPresent()) {
+      return extractSettings(settingsDirectory.get());
+    }
+    return modes == 0 ? restoreCluster() : restorePart();
+  }
+
+  private int extractSettings(Path directory) throws CommandFailedException {
+    List<String> files =
+        options.open(
+            source,
+            (repository, progress) ->
+                new SettingsRestorer(repository.manifest(chosen(repository))).extractTo(directory));
+    options.print(Map.of("files", files), files);
+    return ExitCodes.SUCCESS;
+  }
+
+  private int restoreCluster() throws CommandFailedException {
+    Optional<Path> file =
+        config.or(
+            () ->
+                Optional.ofNullable(System.getenv("STAFFETTA_CONFIG"))
+                    .filter(unset -> !isGiven("--data"))
+                    .map(Path::of));
+    NewNodeRestore node =
+        new NewNodeRestore(file, spec.findOption("--data").getValue(), partitions);
+    NewNodeRestore.Result result =
+        options.read(
+            source,
+            (repository, progress) ->
+                node.restore(repository, chosen(repository), skipsDamaged, progress));
+    options.print(result, node.describe(result));
+    return options.exitCode(
+        "the cluster is restored, but damaged messages were replaced by a notice",
+        result.problems());
+  }
+
+  private int restorePart() throws CommandFailedException {
+    Function<PartialRestorer, PartialRestorer.Result> part = part();
+    BackupClient cluster = new BackupClient(access::client);
+    PartialRestorer.Result result =
+        options.read(
+            source,
+            (repository, progress) -> {
+              PartialRestorer.Job job =
+                  new PartialRestorer.Job(
+                      cluster,
+                      skipsDamaged,
+                      allowsNewOwner,
+                      BackupOptions.SCRATCH,
+                      progress,
+                      new Problems());
+              try (PartialRestorer restorer =
+                  new PartialRestorer(repository, chosen(repository), job)) {
+                return part.apply(restorer);
+              }
+            });
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "restored %s in %s from backup %s"
+            .formatted(
+                QuantityFormat.count(result.messages(), "message"),
+                QuantityFormat.count(result.folders(), "folder"),
+                result.backup()));
+    result
+        .restoredBelow()
+        .ifPresent(
+            parent ->
+                lines.add("The messages of folders that are in use are below '" + parent + "'."));
+    if (!result.createdAccounts().isEmpty()) {
+      lines.add(
+          "Created %s with the passwords, two-factor authentication and settings of the backup."
+              .formatted(QuantityFormat.count(result.createdAccounts().size(), "account")));
+    }
+    lines.addAll(result.warnings());
+    if (!result.notRestored().isEmpty()) {
+      lines.add("Not restored:");
+      result.notRestored().forEach(line -> lines.add("  " + line));
+    }
+    options.print(result, lines);
+    return options.exitCode("not everything was restored", result.problems());
+  }
+
+  private Function<PartialRestorer, PartialRestorer.Result> part() {
+    try {
+      if (domain.isPresent()) {
+        String name = DomainName.normalize(domain.get());
+        return restorer -> restorer.restoreDomain(name);
+      }
+      AccountId address = new AccountId(account.orElseThrow());
+      return restorer -> restorer.restoreAccount(address, folder);
+    } catch (IllegalArgumentException e) {
+      throw usage(e.getMessage());
+    }
+  }
+
+  private BackupId chosen(Repository repository) throws CommandFailedException {
+    return BackupChoice.choose(repository, at);
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

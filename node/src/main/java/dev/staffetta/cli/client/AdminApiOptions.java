@@ -1,0 +1,135 @@
+package dev.staffetta.cli.client;
+
+import dev.staffetta.node.NodeDirectory;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command-line options that select the cluster to administer. */
+public final class AdminApiOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Data directory of the cluster on this machine; the admin token and ports are"
+              + " read from it. Default: $STAFFETTA_DATA if set, otherwise ./data.",
+      defaultValue = "${env:STAFFETTA_DATA:-data}")
+  private Path data = Path.of("data");
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description =
+          "Admin API URL of any node, such as http://127.0.0.1:10080. Use instead of --data.")
+  private Optional<URI> url = Optional.empty();
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description =
+          "Admin API token. Other users can see it in the process list. Default:"
+              + " $STAFFETTA_TOKEN, or the file admin-token in the data directory.")
+  private Optional<String> token = Optional.empty();
+
+  /** A client of the first node that takes mail; if there is none, of the first that answers. */
+  public AdminClient client() throws CommandFailedException {
+    List<AdminClient> answering = reachableClients();
+    // One that waits for its cluster can at least say so.
+    return answering.stream().filter(AdminClient::isReady).findFirst().orElse(answering.get(0));
+  }
+
+  /** Clients of all nodes on the data directory that answer, or of the one that --url names. */
+  public List<AdminClient> reachableClients() throws CommandFailedException {
+    if (url.isPresent()) {
+      String scheme = String.valueOf(url.get().getScheme());
+      if (!scheme.equals("http") && !scheme.equals("https")) {
+        throw new ParameterException(
+            command.commandLine(), "--url must start with http:// or https://, not " + url.get());
+      }
+      return List.of(new AdminClient(url.get(), token()));
+    }
+    List<URI> running = runningNodes(data);
+    if (running.isEmpty()) {
+      throw new CommandFailedException(
+          "no node is running on "
+              + data.toAbsolutePath().normalize()
+              + "; start one ('staffetta cluster' or 'staffetta serve') or select another with"
+              + " --data or --url");
+    }
+    String known = token();
+    List<AdminClient> answering =
+        running.stream()
+            .map(node -> new AdminClient(node, known))
+            .filter(AdminClient::isAlive)
+            .toList();
+    if (!answering.isEmpty()) {
+      return answering;
+    }
+    throw new CommandFailedException(
+        "no response from the admin API at "
+            + running.get(0)
+            + "; check 'node.log' in the node's directory under "
+            + data.toAbsolutePath().normalize());
+  }
+
+  private String token() throws CommandFailedException {
+    if (token.isPresent()) {
+      return token.get();
+    }
+    String ofEnvironment = System.getenv("STAFFETTA_TOKEN");
+    if (ofEnvironment != null && !ofEnvironment.isBlank()) {
+      return ofEnvironment;
+    }
+    return tokenIn(data);
+  }
+
+  private static String tokenIn(Path data) throws CommandFailedException {
+    Path file = data.resolve("admin-token");
+    try {
+      return Files.readString(file).strip();
+    } catch (NoSuchFileException e) {
+      throw new CommandFailedException(
+          "no token: " + file + " does not exist; use --data, --token or STAFFETTA_TOKEN", e);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot read the token in " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** A client of a node that runs on a data directory; empty: none does. */
+  public static Optional<AdminClient> running(Path data) throws CommandFailedException {
+    List<URI> said = runningNodes(data);
+    if (said.isEmpty()) {
+      return Optional.empty();
+    }
+    String token = tokenIn(data);
+    return said.stream()
+        .map(node -> new AdminClient(node, token))
+        .filter(AdminClient::isAlive)
+        .findFirst();
+  }
+
+  /** Where the nodes that run on a data directory say that they listen. */
+  static List<URI> runningNodes(Path data) throws CommandFailedException {
+    if (!Files.isDirectory(data)) {
+      return List.of();
+    }
+    try {
+      return NodeDirectory.adminUrls(data);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new CommandFailedException(
+          "cannot read the data directory " + data + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PlacementStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.ReplicaStatus;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Describes a cluster's problems and their remedies for an operator. Has no side effects. */
+record ClusterDiagnosis(ClusterStatus status) {
+  private static final int DEFAULT_REPLICAS = 3;
+
+  /** Nodes that are as they are meant to be. */
+  private static final Set<String> GOOD_STATES = Set.of("up", "draining", "removing", "removed");
+
+  /** Nodes of which nothing is heard. */
+  private static final Set<String> MISSING_STATES = Set.of("down", "unreachable", "silent");
+
+  /** Everything; nothing: the cluster is well. */
+  List<String> all() {
+    List<String> all = new ArrayList<>();
+    status.nodes().stream()
+        .filter(node -> !GOOD_STATES.contains(node.state()))
+        .forEach(node -> all.add(describe(node)));
+    all.addAll(outage());
+    all.addAll(without(p -> !p.state().equals("ready") && hasMajority(p), PartitionStatus::state));
+    all.addAll(missingReplicas());
+    all.addAll(illReplicas());
+    all.addAll(newReplicas());
+    return all;
+  }
+
+  /** What a healthy status does not promise in a cluster with too few nodes or zones. */
+  Optional<String> caveat() {
+    return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
+        ? Optional.of(
+            "with two replicas, mail cannot be received or read while either node is stopped;"
+                + " add a third node")
+        : zoneRisks().stream().reduce((one, other) -> one + "; " + other);
+  }
+
+  /** The nodes whose clocks are not trusted. They serve mail, so these are only warnings. */
+  List<String> clockWarnings() {
+    return status.nodes().stream()
+        .filter(node -> node.clockOffsetSeconds() != 0)
+        .map(
+            node ->
+                ("the clock of %s is %s %s the expected time, so expiry of mail and records is delayed. Correct the clock, or"
+                        + " run 'staffetta node confirm-clock' there if it is right")
+                    .formatted(
+                        node.name(),
+                        QuantityFormat.duration(
+                            Duration.ofSeconds(Math.abs(node.clockOffsetSeconds()))),
+                        node.clockOffsetSeconds() > 0 ? "ahead of" : "behind"))
+        .toList();
+  }
+
+  /** The partitions that would lose their quorum with a single zone. */
+  private List<String> zoneRisks() {
+    Map<String, String> zones = new TreeMap<>();
+    status
+        .nodes()
+        .forEach(
+            node -> node.placement().ifPresent(p -> zones.put(node.name(), p.failureDomain())));
+    Map<String, List<PartitionStatus>> byZone = new TreeMap<>();
+    for (PartitionStatus partition : status.partitions()) {
+      partition.replicas().stream()
+          .map(replica -> zones.getOrDefault(replica.node(), replica.node()))
+          .collect(Collectors.groupingBy(zone -> zone, Collectors.counting()))
+          .forEach(
+              (zone, count) -> {
+                if (count > 1 && 2 * count >= partition.replicas().size()) {
+                  byZone.computeIfAbsent(zone, z -> new ArrayList<>()).add(partition);
+                }
+              });
+    }
+    return byZone.entrySet().stream()
+        .map(entry -> numbers(entry.getValue()) + " would have no quorum without " + entry.getKey())
+        .toList();
+  }
+
+  /** Copies to nodes that are listed among a partition's replicas only when they have it all. */
+  private List<String> newReplicas() {
+    return status.moves().stream()
+        .filter(move -> move.what().startsWith("copying to "))
+        .filter(move -> !isReplica(move.partition(), move.node()))
+        .map(move -> "partition %d on %s: copying".formatted(move.partition(), move.node()))
+        .toList();
+  }
+
+  private boolean isReplica(int number, String node) {
+    return status.partitions().stream()
+        .filter(partition -> partition.number() == number)
+        .flatMap(partition -> partition.replicas().stream())
+        .anyMatch(replica -> replica.node().equals(node));
+  }
+
+  /** Why partitions take nothing, and the two ways out of it; nothing: each has its majority. */
+  List<String> outage() {
+    List<PartitionStatus> stuck =
+        status.partitions().stream().filter(partition -> !hasMajority(partition)).toList();
+    if (stuck.isEmpty()) {
+      return List.of();
+    }
+    Set<String> names =
+        stuck.stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .map(ReplicaStatus::node)
+            .filter(this::isMissing)
+            .collect(Collectors.toCollection(TreeSet::new));
+    String missing =
+        status.nodes().stream()
+            .filter(node -> names.contains(node.name()))
+            .map(node -> node.name() + since(node))
+            .collect(Collectors.joining(", "));
+    return List.of(
+        numbers(stuck)
+            + " without a quorum of replicas, so mail cannot be received or read there; missing: "
+            + missing,
+        "restart enough of the missing nodes, with their data, and service resumes"
+            + " automatically",
+        "only if they are permanently lost: stop the remaining node, run 'staffetta"
+            + " recover --config FILE --others-are-gone' on its machine, and start it. It"
+            + " continues alone with the data it has; mail that the others accepted just before"
+            + " they failed is lost, and so are partitions that it has no replica of");
+  }
+
+  private boolean hasMajority(PartitionStatus partition) {
+    long there = partition.replicas().stream().filter(r -> !isMissing(r.node())).count();
+    return partition.replicas().isEmpty() || 2 * there > partition.replicas().size();
+  }
+
+  private boolean isMissing(String name) {
+    return status.nodes().stream()
+        .anyMatch(node -> node.name().equals(name) && MISSING_STATES.contains(node.state()));
+  }
+
+  private static String describe(NodeStatus node) {
+    return node.state().equals("disk slow")
+        ? "the data disk of %s is slow or hangs, so other nodes lead in its place; check the disk and the kernel log"
+            .formatted(node.name())
+        : node.name() + " is " + node.state() + since(node);
+  }
+
+  private static String since(NodeStatus node) {
+    return node.lastHeard()
+        .filter(time -> MISSING_STATES.contains(node.state()))
+        .map(time -> " (last seen at " + time + ")")
+        .orElse("");
+  }
+
+  /**
+   * Partitions with fewer replicas than there are nodes to have one, up to the configured number.
+   */
+  List<String> missingReplicas() {
+    List<NodeStatus> nodes =
+        status.nodes().stream()
+            .filter(node -> !node.state().equals("removing") && !node.state().equals("removed"))
+            .toList();
+    int configured =
+        nodes.stream()
+            .flatMap(node -> node.placement().stream())
+            .mapToInt(PlacementStatus::replicas)
+            .max()
+            .orElse(DEFAULT_REPLICAS);
+    long wanted = Math.min(configured, nodes.size());
+    return without(
+        partition -> partition.replicas().size() < wanted,
+        partition ->
+            partition.replicas().size()
+                + " of "
+                + wanted
+                + " replicas; a replica is being created, fits on no disk, or is waiting for a node"
+                + " that is down");
+  }
+
+  private List<String> illReplicas() {
+    return status.partitions().stream()
+        .flatMap(
+            partition ->
+                partition.replicas().stream()
+                    .filter(replica -> !replica.state().equals("ready"))
+                    .filter(replica -> !isMissing(replica.node()))
+                    .map(
+                        replica ->
+                            "partition %d on %s: %s"
+                                .formatted(partition.number(), replica.node(), replica.state())))
+        .toList();
+  }
+
+  /** Those of which something is to be said, a line for all of which it is the same. */
+  private List<String> without(
+      Predicate<PartitionStatus> those, java.util.function.Function<PartitionStatus, String> what) {
+    Map<String, List<PartitionStatus>> byWhat =
+        status.partitions().stream()
+            .filter(those)
+            .collect(Collectors.groupingBy(what, TreeMap::new, Collectors.toList()));
+    return byWhat.entrySet().stream()
+        .map(entry -> numbers(entry.getValue()) + ": " + entry.getKey())
+        .toList();
+  }
+
+  private String numbers(List<PartitionStatus> partitions) {
+    if (partitions.size() == status.partitions().size()) {
+      return "all partitions";
+    }
+    return (partitions.size() == 1 ? "partition " : "partitions ")
+        + partitions.stream()
+            .map(partition -> Integer.toString(partition.number()))
+            .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,282 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.BalanceStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.MoveStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.LoadRoutes;
+import dev.staffetta.admin.cluster.NodeInvitation;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta node}: manages the nodes of the cluster. */
+@Command(
+    name = "node",
+    description = "Manage the nodes of this cluster.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class NodeCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "list",
+      description = "List nodes with their replicas, disk usage and data moves in progress.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    ClusterStatus status = access.client().status();
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(
+          AdminJson.write(
+              Map.of("nodes", status.nodes(), "spread", status.spread(), "moves", status.moves())));
+    } else {
+      TablePrinter.print(out, table(status.nodes()));
+      printBalance(out, status.spread());
+      printMoves(out, status.moves());
+      new SplitFormatter(status).print(out);
+    }
+    out.flush();
+    new ClusterDiagnosis(status).outage().forEach(spec.commandLine().getErr()::println);
+  }
+
+  @Command(
+      name = "top",
+      description = {
+        "List the accounts that use most of this node.",
+        "LOAD is the mean number of running reads, writes and searches over the last minute."
+      })
+  void top(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    List<LoadRoutes.AccountLoadBody> accounts = access.client().policy().busiestAccounts();
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(accounts));
+    } else {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("ACCOUNT", "LOAD", "PENDING", "SESSIONS", "REFUSED"));
+      for (LoadRoutes.AccountLoadBody account : accounts) {
+        rows.add(
+            List.of(
+                account.address(),
+                String.format(Locale.ROOT, "%.2f", account.load()),
+                Integer.toString(account.pending()),
+                Integer.toString(account.sessions()),
+                Long.toString(account.refused())));
+      }
+      TablePrinter.print(out, rows);
+    }
+    out.flush();
+  }
+
+  @Command(
+      name = "invite",
+      description = {
+        "Create an invitation and print the command that joins a new machine to this cluster.",
+        "An invitation is valid for one machine and one hour. Keep it secret: anyone who"
+            + " has it can read all mail."
+      })
+  void invite(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--name",
+              paramLabel = "NAME",
+              description =
+                  "Name of the new node. Default: the first unused of node1, node2 and so on.")
+          Optional<String> name)
+      throws CommandFailedException {
+    NodeInvitation invited = access.client().inviteNode(name);
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf(
+        "Run this once on the new machine within %d minutes; it will join as %s:%n",
+        invited.minutes(), invited.node());
+    out.println("  staffetta setup --join " + invited.invitation());
+    if (invited.others().orElse(0) > 0) {
+      out.printf(
+          "Earlier invitations are still valid for other machines; the first to join"
+              + " becomes %s.%n",
+          invited.node());
+    }
+    out.flush();
+  }
+
+  /** Nodes as rows. */
+  static List<List<String>> table(List<NodeStatus> nodes) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(
+        List.of(
+            "NODE", "STATE", "MEMBER", "REACHABLE", "LEADS", "REPLICAS", "SIZE", "FREE", "DISK"));
+    for (NodeStatus node : nodes) {
+      rows.add(
+          List.of(
+              node.name(),
+              node.state(),
+              node.member(),
+              node.reachable() ? "yes" : "no",
+              Integer.toString(node.leads()),
+              Integer.toString(node.replicas()),
+              QuantityFormat.bytes(node.bytes()),
+              QuantityFormat.bytes(node.freeBytes()),
+              QuantityFormat.bytes(node.totalBytes())));
+    }
+    return withZones(rows, nodes);
+  }
+
+  /** Adds a last column to a header and a row for each node, if any node has a zone. */
+  static List<List<String>> withZones(List<List<String>> rows, List<NodeStatus> nodes) {
+    List<String> column = new ArrayList<>(nodes.stream().map(NodeCommand::zone).toList());
+    if (column.stream().allMatch(String::isEmpty)) {
+      return rows;
+    }
+    column.add(0, "ZONE");
+    return IntStream.range(0, rows.size())
+        .mapToObj(i -> Stream.concat(rows.get(i).stream(), Stream.of(column.get(i))).toList())
+        .toList();
+  }
+
+  private static String zone(NodeStatus node) {
+    return node.placement()
+        .map(p -> (p.zone() + (p.tiebreaker() ? " (tiebreaker)" : "")).strip())
+        .orElse("");
+  }
+
+  /** How evenly what there is lies on the nodes. */
+  static void printBalance(PrintWriter out, List<BalanceStatus> spread) {
+    if (!spread.isEmpty()) {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("SPREAD", "MOST", "ON", "MEAN", "OVER MEAN"));
+      for (BalanceStatus one : spread) {
+        boolean isBytes = one.of().equals("bytes");
+        rows.add(
+            List.of(
+                one.of(),
+                isBytes ? QuantityFormat.bytes(one.most()) : Long.toString(one.most()),
+                one.node(),
+                isBytes
+                    ? QuantityFormat.bytes(Math.round(one.mean()))
+                    : String.format(Locale.ROOT, "%.1f", one.mean()),
+                String.format(Locale.ROOT, "%.1f %%", one.overMean())));
+      }
+      out.println();
+      TablePrinter.print(out, rows);
+    }
+  }
+
+  /** What is being moved, if anything is. */
+  static void printMoves(PrintWriter out, List<MoveStatus> moves) {
+    if (!moves.isEmpty()) {
+      out.println();
+      moves.forEach(move -> out.println("moving: " + sentence(move)));
+    }
+  }
+
+  private static String sentence(MoveStatus move) {
+    return move.ofBytes() == 0
+        ? move.what()
+        : "partition "
+            + move.partition()
+            + ", "
+            + move.what()
+            + ": "
+            + QuantityFormat.bytes(move.bytes())
+            + " of "
+            + QuantityFormat.bytes(move.ofBytes())
+            + (move.secondsLeft() < 0 ? "" : ", about " + move.secondsLeft() + " s left");
+  }
+
+  @Command(
+      name = "drain",
+      description = {
+        "Drain a node for maintenance: transfer its leadership and close its client sessions.",
+        "Its replicas stay in place; 'resume' returns it to service. Waits for the drain"
+            + " to finish. If this command is interrupted, the drain continues."
+      })
+  void drain(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The node.") String name,
+      @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
+      throws CommandFailedException {
+    tell(access.client().drainNode(name));
+    if (!isBrief) {
+      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitDrained(name);
+    }
+  }
+
+  @Command(
+      name = "resume",
+      description = "Return a drained or removed node to service, or cancel its removal.")
+  void resume(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The node.") String name)
+      throws CommandFailedException {
+    tell(access.client().resumeNode(name));
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Rebuild a node's replicas on other nodes and remove it from the cluster.",
+        "A failed node is not replaced until it is removed. Waits for the removal to"
+            + " finish. If this command is interrupted, the removal continues."
+      })
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The node.") String name,
+      @Option(
+              names = "--force",
+              description =
+                  "Remove the node even if partitions would have too few replicas or have no quorum"
+                      + " now. Reports what is lost.")
+          boolean force,
+      @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
+      throws CommandFailedException {
+    tell(access.client().removeNode(name, force));
+    if (!isBrief) {
+      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitRemoved(name);
+    }
+  }
+
+  @Command(
+      name = "confirm-clock",
+      description = {
+        "Confirm that the clock is correct after it jumped, or after more than a day of downtime.",
+        "Whatever has expired by that clock is then erased. Applies to all nodes that use the data directory, or to the node given by --url;"
+            + " the other nodes follow once half of them are confirmed."
+      })
+  void confirmClock(@Mixin AdminApiOptions access) throws CommandFailedException {
+    for (AdminClient node : access.reachableClients()) {
+      tell("confirmed: it is " + node.confirmClock());
+    }
+  }
+
+  private void tell(String line) {
+    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().flush();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Polls a node that is being drained or removed, and prints its progress each second. */
+final class NodeProgressPrinter {
+  private final AdminApiOptions access;
+  private final PrintWriter out;
+
+  NodeProgressPrinter(AdminApiOptions access, PrintWriter out) {
+    this.access = access;
+    this.out = out;
+  }
+
+  void awaitDrained(String name) throws CommandFailedException {
+    await(
+        name,
+        node -> node.wanted().equals("draining") && node.leads() == 0,
+        node -> node.name() + " still leads " + node.leads() + " partitions");
+    out.println(name + " no longer leads any partition");
+    out.flush();
+  }
+
+  void awaitRemoved(String name) throws CommandFailedException {
+    await(
+        name,
+        node -> node.wanted().equals("removed"),
+        node -> node.name() + " still has " + node.replicas() + " replicas");
+    out.println(name + " is removed; its process can be stopped and its data deleted");
+    out.flush();
+  }
+
+  private void await(
+      String name, Predicate<NodeStatus> isDone, Function<NodeStatus, String> sentence)
+      throws CommandFailedException {
+    new StatusPoller(access, this::print)
+        .await(
+            status -> node(status, name).filter(isDone).isPresent(),
+            status -> node(status, name).map(node -> sentence.apply(node) + moves(status)));
+  }
+
+  private static Optional<NodeStatus> node(ClusterStatus status, String name) {
+    return status.nodes().stream().filter(node -> node.name().equals(name)).findFirst();
+  }
+
+  private static String moves(ClusterStatus status) {
+    StringWriter moves = new StringWriter();
+    NodeCommand.printMoves(new PrintWriter(moves), status.moves());
+    return moves.toString().stripTrailing();
+  }
+
+  private void print(String line) {
+    out.println(line);
+    out.flush();
+  }
+}

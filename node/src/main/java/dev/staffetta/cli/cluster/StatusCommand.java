@@ -1,0 +1,209 @@
+package dev.staffetta.cli.cluster;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.DestinationStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.ListenerStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.QueueStatus;
+import dev.staffetta.admin.domain.PostmasterLookup;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.domain.PostmasterFormatter;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta status}: shows the status of the cluster. */
+@Command(
+    name = "status",
+    description = {
+      "Show the status of the cluster.",
+      "Lists nodes, partitions with their leader and lag, listeners with their"
+          + " connections, the size and age of the outbound queue, postmaster recipients, when"
+          + " the stored data was last verified, and data moves and splits in progress.",
+      "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
+          + " is missing, being copied or more than a few seconds behind; the problems and"
+          + " remedies are printed last. With three or more nodes, exit code 0 means that any"
+          + " one node can be stopped now."
+    })
+public final class StatusCommand implements Callable<Integer> {
+  @Mixin private AdminApiOptions access;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    AdminClient client = access.client();
+    ClusterStatus status = client.status();
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(new StatusOutput(status, postmasters(client))));
+      out.flush();
+      return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+    }
+    List<List<String>> nodes = new ArrayList<>();
+    nodes.add(
+        List.of(
+            "NODE",
+            "STATE",
+            "REACHABLE",
+            "LEADS",
+            "REPLICAS",
+            "SIZE",
+            "FREE",
+            "DISK",
+            "VERSION",
+            "PID",
+            "UP"));
+    for (NodeStatus node : status.nodes()) {
+      nodes.add(
+          List.of(
+              node.name(),
+              node.state(),
+              node.reachable() ? "yes" : "no",
+              Integer.toString(node.leads()),
+              Integer.toString(node.replicas()),
+              QuantityFormat.bytes(node.bytes()),
+              QuantityFormat.bytes(node.freeBytes()),
+              QuantityFormat.bytes(node.totalBytes()),
+              node.version(),
+              Long.toString(node.pid()),
+              QuantityFormat.duration(Duration.ofSeconds(node.uptimeSeconds()))));
+    }
+    List<List<String>> partitions = new ArrayList<>();
+    partitions.add(
+        List.of("PARTITION", "LEADER", "STATE", "TERM", "APPLIED", "LAG", "SIZE", "REPLICAS"));
+    for (PartitionStatus partition : status.partitions()) {
+      partitions.add(
+          List.of(
+              Integer.toString(partition.number()),
+              partition.leader(),
+              partition.state(),
+              Long.toString(partition.term()),
+              Long.toString(partition.appliedIndex()),
+              Long.toString(partition.lag()),
+              QuantityFormat.bytes(partition.bytes()),
+              replicas(partition)));
+    }
+    List<List<String>> listeners = new ArrayList<>();
+    listeners.add(List.of("LISTENER", "NODE", "ADDRESS", "TLS", "CONNECTIONS"));
+    for (ListenerStatus listener : status.listeners()) {
+      listeners.add(
+          List.of(
+              listener.name(),
+              listener.node(),
+              listener.host() + ":" + listener.port(),
+              listener.tls(),
+              Long.toString(listener.connections())));
+    }
+    TablePrinter.print(out, NodeCommand.withZones(nodes, status.nodes()));
+    NodeCommand.printBalance(out, status.spread());
+    out.println();
+    TablePrinter.print(out, partitions);
+    out.println();
+    TablePrinter.print(out, listeners);
+    printQueue(out, status.queue());
+    PostmasterFormatter.print(out, postmasters(client));
+    VerificationFormatter.print(out, status.partitions());
+    NodeCommand.printMoves(out, status.moves());
+    new SplitFormatter(status).print(out);
+    out.flush();
+    return isHealthy(status) ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  /**
+   * All that is told, as one object.
+   *
+   * @param postmasters null in JSON while nobody can tell
+   */
+  private record StatusOutput(
+      @JsonUnwrapped ClusterStatus status, Optional<PostmasterLookup.PostmasterList> postmasters) {}
+
+  private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
+    try {
+      return Optional.of(client.domains().postmasters());
+    } catch (CommandFailedException notNow) {
+      return Optional.empty();
+    }
+  }
+
+  /** What waits for other servers, if anybody can tell. */
+  private static void printQueue(PrintWriter out, Optional<QueueStatus> known) {
+    out.println();
+    if (known.isEmpty()) {
+      out.println("outbound queue: currently unknown");
+      return;
+    }
+    QueueStatus queue = known.get();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("WAITING FOR", "MESSAGES", "RECIPIENTS", "HELD", "OLDEST"));
+    rows.add(
+        row(
+            new DestinationStatus(
+                "all (" + queue.destinations() + ")",
+                queue.messages(),
+                queue.recipients(),
+                queue.held(),
+                queue.oldestSeconds())));
+    queue.top().forEach(destination -> rows.add(row(destination)));
+    TablePrinter.print(out, rows);
+    if (queue.silent() > 0) {
+      out.println("not counted: " + queue.silent() + " queues that are not responding");
+    }
+  }
+
+  private static List<String> row(DestinationStatus waiting) {
+    return List.of(
+        waiting.destination(),
+        Long.toString(waiting.messages()),
+        Long.toString(waiting.recipients()),
+        Long.toString(waiting.held()),
+        waiting.messages() == 0
+            ? "-"
+            : QuantityFormat.duration(Duration.ofSeconds(waiting.oldestSeconds())));
+  }
+
+  /** Each replica, with what it has still to take. */
+  private static String replicas(PartitionStatus partition) {
+    return partition.replicas().stream()
+        .map(
+            replica ->
+                replica.node()
+                    + (replica.state().equals("ready") ? "" : " (" + replica.state() + ")")
+                    + (replica.lag() > 0 ? " -" + replica.lag() : ""))
+        .collect(Collectors.joining(", "));
+  }
+
+  private boolean isHealthy(ClusterStatus status) {
+    ClusterDiagnosis diagnosis = new ClusterDiagnosis(status);
+    List<String> problems = diagnosis.all();
+    PrintWriter err = spec.commandLine().getErr();
+    diagnosis.clockWarnings().forEach(text -> err.println("warning: " + text));
+    if (problems.isEmpty()) {
+      diagnosis.caveat().filter(text -> !isJson).ifPresent(text -> err.println("note: " + text));
+    } else {
+      err.println("staffetta: not all nodes are up and all replicas ready:");
+      problems.forEach(problem -> err.println("  " + problem));
+    }
+    return problems.isEmpty();
+  }
+}

@@ -1,0 +1,120 @@
+package dev.staffetta.cli.cluster;
+
+import dev.staffetta.admin.cluster.ClusterStatus;
+import dev.staffetta.admin.cluster.ClusterStatus.SplitStatus;
+import dev.staffetta.admin.cluster.SplitTarget;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.InterruptMessageHook;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta store split}: raises the number of partitions of a running cluster. */
+@Command(
+    name = "split",
+    description = {
+      "Split partitions, so that more nodes can share the data and the load. This cannot be undone.",
+      "Partitions split one at a time, each when all its replicas are ready. Clients stay connected, and no mail is copied. If this command is interrupted, splitting continues; repeat it with --to to follow the progress."
+    })
+final class StoreSplitCommand implements Callable<Integer> {
+  /** One status may lack a pending split because the coordinator was slow to answer. */
+  private static final int POLLS_UNTIL_CANCELLED = 5;
+
+  @Mixin private AdminApiOptions access;
+
+  @Option(
+      names = "--to",
+      paramLabel = "N",
+      description =
+          "The number of partitions to reach. Default: the next number at which all have equal shares, such as 6 for a cluster of 3. The present number cancels splits that have not begun.")
+  private Optional<Integer> to = Optional.empty();
+
+  @Option(
+      names = "--no-wait",
+      description = "Return at once; 'staffetta status' shows the progress.")
+  private boolean isNotAwaited;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Spec private CommandSpec spec;
+
+  private int pollsWithoutSplit;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    SplitTarget split = access.client().splitStore(to);
+    int target = split.target();
+    say(
+        split.partitions() < target
+            ? "splitting %s into %d"
+                .formatted(QuantityFormat.count(split.partitions(), "partition"), target)
+            : "nothing is left to split");
+    if (!isNotAwaited) {
+      ClusterStatus done = await(target);
+      if (done.partitions().size() < target) {
+        throw new CommandFailedException(
+            "another command has stopped the splitting at "
+                + QuantityFormat.count(done.partitions().size(), "partition"));
+      }
+      split = new SplitTarget(done.partitions().size(), target);
+      say("the cluster has " + QuantityFormat.count(split.partitions(), "partition"));
+      new SplitFormatter(done).cleanUp().ifPresent(this::say);
+    }
+    if (isJson) {
+      print(AdminJson.write(split));
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  private ClusterStatus await(int target) throws CommandFailedException {
+    try (InterruptMessageHook hook =
+        new InterruptMessageHook(
+            spec.commandLine().getErr(),
+            "splitting continues in the background; 'staffetta store split --to %d' follows it"
+                .formatted(target))) {
+      return new StatusPoller(access, this::say)
+          .await(
+              status -> isDone(status, target) || isCancelled(status, target),
+              status ->
+                  Optional.of(status)
+                      .filter(known -> !known.partitions().isEmpty())
+                      .map(known -> new SplitFormatter(known).progress(target)));
+    }
+  }
+
+  private static boolean isDone(ClusterStatus status, int target) {
+    return status.partitions().size() >= target
+        && status.partitions().stream().allMatch(partition -> partition.state().equals("ready"));
+  }
+
+  private boolean isCancelled(ClusterStatus status, int target) {
+    boolean isIdle =
+        status.partitions().size() < target
+            && status.split().flatMap(SplitStatus::next).isEmpty()
+            && status.nodes().stream().anyMatch(node -> !node.wanted().equals("unknown"));
+    pollsWithoutSplit = isIdle ? pollsWithoutSplit + 1 : 0;
+    return pollsWithoutSplit >= POLLS_UNTIL_CANCELLED;
+  }
+
+  private void say(String line) {
+    if (!isJson) {
+      print(line);
+    }
+  }
+
+  private void print(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+}

@@ -1,0 +1,157 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AliasesClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta alias}: manages aliases. */
+@Command(
+    name = "alias",
+    description = "Manage aliases: addresses that deliver to local accounts or external addresses.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class AliasCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Create an alias, or add targets to an existing one.",
+        "Existing targets are kept unless --replace is given. Prints all targets of the alias."
+      })
+  void add(
+      @Mixin AdminApiOptions access,
+      @Parameters(
+              index = "0",
+              paramLabel = "ADDRESS",
+              description =
+                  "The alias, such as info@example.com. Use *@example.com for a catch-all.")
+          String address,
+      @Parameters(
+              index = "1..*",
+              arity = "1..*",
+              paramLabel = "TARGET",
+              description = "Accounts, aliases or external addresses.")
+          List<String> targets,
+      @Option(names = "--replace", description = "Replace the existing targets.") boolean replaces)
+      throws CommandFailedException {
+    if (replaces) {
+      access.client().addresses().setAlias(address, targets);
+      return;
+    }
+    AliasesClient.Alias now = access.client().addresses().addAlias(address, targets);
+    if (now.targets().size() > Set.copyOf(targets).size()) {
+      spec.commandLine().getOut().println(text(now));
+    }
+  }
+
+  private static String text(AliasesClient.Alias alias) {
+    return alias.address() + ": " + String.join(", ", alias.targets());
+  }
+
+  @Command(
+      name = "set",
+      description = {
+        "Make an alias a distribution list, or change its settings.",
+        "Settings that are not given stay as they are. Prints the result."
+      })
+  void set(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address,
+      @Mixin ListOptions options,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    if (options.changes().isEmpty()) {
+      throw new ParameterException(
+          spec.subcommands().get("set"), "give a setting to change, such as --post members");
+    }
+    print(access.client().addresses().changeList(address, options.changes()), isJson);
+  }
+
+  @Command(name = "show", description = "Show an alias's targets and list settings.")
+  void show(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    print(access.client().addresses().alias(address), isJson);
+  }
+
+  private void print(AliasesClient.Alias alias, boolean isJson) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(alias));
+      return;
+    }
+    AliasesClient.ListSettings list = alias.list().orElse(AliasesClient.ListSettings.NONE);
+    out.println(text(alias));
+    out.println("post: " + list.post());
+    if (!list.senders().isEmpty()) {
+      out.println("senders: " + String.join(", ", list.senders()));
+    }
+    if (!list.name().isEmpty()) {
+      out.println("name: " + list.name());
+    }
+    out.println("list-id: " + (list.listId() ? "yes" : "no"));
+    out.println("rewrite-from: " + (list.rewriteFrom() ? "yes" : "no"));
+  }
+
+  @Command(name = "list", description = "List aliases, one 'ADDRESS: TARGET, TARGET' per line.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Parameters(
+              paramLabel = "DOMAIN",
+              arity = "0..1",
+              description = "List only the aliases in this domain.")
+          Optional<String> domain,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the aliases that begin with this.")
+          Optional<String> prefix,
+      @Option(names = "--json", description = "Print JSON, with the list settings.") boolean isJson)
+      throws CommandFailedException {
+    PrintWriter out = spec.commandLine().getOut();
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    access
+        .client()
+        .addresses()
+        .forEachAlias(
+            domain,
+            prefix,
+            alias ->
+                out.println(
+                    isJson
+                        ? (hasBegun.getAndSet(true) ? "," : "[") + AdminJson.write(alias)
+                        : text(alias)));
+    if (isJson) {
+      out.println(hasBegun.get() ? "]" : "[]");
+    }
+  }
+
+  @Command(name = "remove", description = "Remove an alias.")
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address)
+      throws CommandFailedException {
+    access.client().addresses().removeAlias(address);
+  }
+}

@@ -1,0 +1,147 @@
+package dev.staffetta.cli.domain;
+
+import com.google.common.io.CharStreams;
+import dev.staffetta.admin.apply.ApplyResult;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.ImportFileReader;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta apply}: makes the cluster match a file. */
+@Command(
+    name = "apply",
+    description = {
+      "Create and update the domains, accounts and aliases that a YAML or JSON file declares.",
+      "The whole file is validated before anything changes, and a second run changes nothing. Nothing is removed without --prune or 'state: absent'. For the format, see docs/apply.md."
+    })
+public final class ApplyCommand implements Callable<Integer> {
+
+  private static final Pattern PROBLEM = Pattern.compile("line (\\d+): (.*)");
+
+  @Spec private CommandSpec spec;
+  @Mixin private AdminApiOptions access;
+
+  @Option(names = "--dry-run", description = "Only show what would change.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--prune",
+      description =
+          "In the declared domains, remove the accounts, aliases, forwards and alias domains that the file does not list.")
+  private boolean prunes;
+
+  @Option(
+      names = "--json",
+      description = "Print the outcome as JSON; 'changed' tells whether anything did.")
+  private boolean isJson;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description = "The file's character encoding. Default: UTF-8, or UTF-16 if detected.")
+  private Optional<Charset> encoding = Optional.empty();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file to apply, or - for standard input in UTF-8.")
+  private Path file = Path.of("");
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    ApplyResult result = send(read());
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(result));
+    } else {
+      result.changes().forEach(change -> out.println(describe(change)));
+      String count = QuantityFormat.count(result.changes().size(), "change");
+      out.println(
+          result.changed()
+              ? count + (isDryRun ? " would be made (dry run)" : " made")
+              : "no changes");
+    }
+    for (ApplyResult.Failure failure : result.errors()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "%s:%d: cannot %s: %s"
+                  .formatted(
+                      file, failure.change().line(), describe(failure.change()), failure.error()));
+    }
+    if (!result.errors().isEmpty()) {
+      throw new CommandFailedException(
+          file + " is only partly applied; fix the cause and apply it again");
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  private String read() throws CommandFailedException {
+    try {
+      if (file.toString().equals("-")) {
+        return StandardCharsets.UTF_8
+            .newDecoder()
+            .decode(ByteBuffer.wrap(System.in.readAllBytes()))
+            .toString();
+      }
+      try (BufferedReader text = ImportFileReader.open(file, encoding, "UTF-8")) {
+        return CharStreams.toString(text);
+      }
+    } catch (NoSuchFileException e) {
+      throw new CommandFailedException("cannot read " + file + ": no such file", e);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read " + file + ": " + e, e);
+    }
+  }
+
+  /** The problems of an invalid file are printed as compilers print theirs. */
+  private ApplyResult send(String text) throws CommandFailedException {
+    try {
+      return access.client().identities().apply(text, isDryRun, prunes);
+    } catch (CommandFailedException refused) {
+      if (!PROBLEM.matcher(refused.getMessage()).lookingAt()) {
+        throw refused;
+      }
+      refused
+          .getMessage()
+          .lines()
+          .map(PROBLEM::matcher)
+          .forEach(
+              problem ->
+                  spec.commandLine()
+                      .getErr()
+                      .println(
+                          problem.replaceFirst(
+                              Matcher.quoteReplacement(file.toString()) + ":$1: $2")));
+      throw new CommandFailedException(file + " is not valid; nothing was changed", refused);
+    }
+  }
+
+  private static String describe(ApplyResult.Change change) {
+    return "%s %s %s%s"
+        .formatted(
+            change.action(),
+            change.type(),
+            change.name(),
+            change.detail().isEmpty() ? "" : ": " + change.detail());
+  }
+}

@@ -1,0 +1,82 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.account.IdentityRoutes.AliasDomainsResponse;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta domain alias}: manages alias domains. */
+@Command(
+    name = "alias",
+    description = "Manage alias domains: mail for NAME@ALIAS reaches NAME@TARGET.",
+    synopsisSubcommandLabel = "COMMAND")
+final class DomainAliasCommand implements Runnable {
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Add an alias domain, or turn an empty domain into one.",
+        "It has its own DKIM key and DNS records; see 'staffetta domain records'."
+      })
+  void add(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ALIAS", description = "The alias domain.") String domain,
+      @Parameters(paramLabel = "TARGET", description = "The domain that gets its mail.")
+          String target)
+      throws CommandFailedException {
+    access.client().identities().linkAliasDomain(domain, target);
+    spec.commandLine()
+        .getOut()
+        .println(
+            "%s is an alias of %s; publish the records of 'staffetta domain records %s'"
+                .formatted(domain, target, domain));
+  }
+
+  @Command(
+      name = "list",
+      description = "List a domain's alias domains, or show the target of an alias domain.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
+      throws CommandFailedException {
+    AliasDomainsResponse found = access.client().identities().aliasDomains(domain);
+    PrintWriter out = spec.commandLine().getOut();
+    found.aliasOf().ifPresent(target -> out.println(domain + " -> " + target));
+    found.aliasDomains().forEach(alias -> out.println(alias + " -> " + domain));
+  }
+
+  @Command(
+      name = "remove",
+      description = "Remove an alias domain with its DKIM keys, and stop accepting mail for it.")
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--keep-domain",
+              description = "Keep it as an ordinary, empty domain with its keys.")
+          boolean keepsDomain,
+      @Parameters(paramLabel = "ALIAS", description = "The alias domain.") String domain)
+      throws CommandFailedException {
+    AdminClient client = access.client();
+    if (!client.identities().unlinkAliasDomain(domain)) {
+      throw new CommandFailedException(domain + " is not an alias domain");
+    }
+    if (!keepsDomain) {
+      client.domains().remove(domain);
+    }
+  }
+}

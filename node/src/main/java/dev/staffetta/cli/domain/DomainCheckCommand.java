@@ -1,0 +1,102 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.TablePrinter;
+import dev.staffetta.dnsrecords.DomainCheckFinding;
+import dev.staffetta.dnsrecords.DomainCheckReport;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code staffetta domain check}: checks a domain's DNS records and its reachability from outside.
+ */
+@Command(
+    name = "check",
+    description = {
+      "Check a domain's DNS records: show which are correct, missing or wrong, and what"
+          + " to publish.",
+      "Also checks that the nodes are reachable on the SMTP port, that the MTA-STS"
+          + " policy can be fetched over HTTPS with a trusted certificate, and that the nodes"
+          + " are not on a DNS blocklist named in 'incoming.lists'.",
+      "The exit code is 1 if a problem would stop mail from arriving or get it"
+          + " classified as spam, or if no name server responds."
+    })
+final class DomainCheckCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private AdminApiOptions access;
+
+  @Parameters(paramLabel = "NAME", description = "The domain.")
+  private String name = "";
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean isJson;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    DomainCheckReport report = access.client().domains().check(name);
+    PrintWriter out = spec.commandLine().getOut();
+    boolean isAnswered =
+        report.findings().stream().anyMatch(one -> one.state() != DomainCheckFinding.State.UNKNOWN);
+    if (isJson) {
+      out.println(AdminJson.write(report));
+    } else if (isAnswered) {
+      print(report, out);
+    }
+    out.flush();
+    if (!isAnswered) {
+      throw new CommandFailedException(
+          ("cannot check %s because no name server responds: %s; fix the node's DNS access"
+                  + " or set other servers in 'relay.dns.servers', then try again")
+              .formatted(
+                  name,
+                  report.findings().stream()
+                      .findFirst()
+                      .map(DomainCheckFinding::remark)
+                      .orElse("no node")));
+    }
+    return report.right() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  private static void print(DomainCheckReport report, PrintWriter out) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("STATE", "RECORD", "NAME", "REMARK"));
+    report.findings().forEach(one -> rows.add(row(one)));
+    TablePrinter.print(out, rows);
+    List<String> lines =
+        report.findings().stream().flatMap(one -> one.write().stream()).distinct().toList();
+    if (!lines.isEmpty()) {
+      out.println();
+      out.println("Publish these records, replacing any with the same name and type:");
+      lines.forEach(line -> out.println("  " + line));
+    }
+    if (!report.silent().isEmpty()) {
+      out.println();
+      out.println(
+          "Not checked, since they do not answer now: "
+              + String.join(
+                  "Not checked because these nodes are not responding: ", report.silent()));
+    }
+  }
+
+  private static List<String> row(DomainCheckFinding finding) {
+    String state = finding.state().name().toLowerCase(Locale.ROOT);
+    boolean isRight = finding.state() == DomainCheckFinding.State.RIGHT;
+    return List.of(
+        isRight || finding.needed() ? state : state + " (recommended)",
+        finding.what(),
+        finding.name(),
+        finding.remark());
+  }
+}

@@ -1,0 +1,232 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.cli.account.SuspensionCommands;
+import dev.staffetta.cli.account.UsageCommands;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.DomainsClient;
+import dev.staffetta.cli.client.PolicyClient;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta domain}: manages the domains for which mail is accepted. */
+@Command(
+    name = "domain",
+    description = "Manage the domains that this cluster accepts mail for.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      DomainShowCommand.class,
+      DomainSetCommand.class,
+      UsageCommands.OfDomains.class,
+      DomainRecordsCommand.class,
+      DomainCheckCommand.class,
+      DomainAliasCommand.class,
+      DomainOidcCommand.class,
+      SuspensionCommands.SuspendDomain.class,
+      SuspensionCommands.ResumeDomain.class,
+      DmarcReportsCommand.class
+    })
+public final class DomainCommands implements Runnable {
+  private static final int MAX_TXT_STRING = 255;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "add", description = "Add a domain and show who receives its postmaster mail.")
+  void add(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The domain, such as example.com.")
+          String name)
+      throws CommandFailedException {
+    AdminClient client = access.client();
+    client.domains().add(name);
+    PrintWriter out = spec.commandLine().getOut();
+    try {
+      out.println(PostmasterFormatter.line(client.domains().postmaster(name)));
+    } catch (CommandFailedException notNow) {
+      out.println("postmaster@" + name + ": currently unknown");
+    }
+  }
+
+  @Command(
+      name = "postmaster",
+      description = {
+        "Show or set who receives a domain's postmaster mail.",
+        "These recipients may also send as postmaster. Until one is set, the domain's"
+            + " first account receives the mail."
+      })
+  void postmaster(
+      @Mixin AdminApiOptions access,
+      @Parameters(index = "0", paramLabel = "NAME", description = "The domain.") String name,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "ADDRESS",
+              description = "The new recipients. They replace the current ones.")
+          List<String> targets)
+      throws CommandFailedException {
+    AdminClient client = access.client();
+    if (targets != null && !targets.isEmpty()) {
+      client.addresses().setAlias("postmaster@" + name, targets);
+    }
+    spec.commandLine()
+        .getOut()
+        .println(PostmasterFormatter.line(client.domains().postmaster(name)));
+  }
+
+  @Command(name = "list", description = "List domains, one per line.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the names that begin with this.")
+          Optional<String> prefix)
+      throws CommandFailedException {
+    access.client().domains().forEach(prefix, spec.commandLine().getOut()::println);
+  }
+
+  @Command(
+      name = "dkim",
+      description = {
+        "Generate a DKIM signing key and print the DNS record to publish.",
+        "A new domain has an RSA key already, which --list shows; --rotate replaces it safely. A domain's first key for an algorithm is active immediately; later keys must be activated."
+      })
+  void dkim(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String name,
+      @Option(
+              names = "--selector",
+              paramLabel = "S",
+              description = "DKIM selector of the new key. Default: the algorithm and the date.")
+          Optional<String> selector,
+      @Option(
+              names = "--algorithm",
+              paramLabel = "A",
+              defaultValue = "rsa",
+              description = "rsa (2048 bits; the default) or ed25519.")
+          String algorithm,
+      @ArgGroup DkimAction given)
+      throws CommandFailedException {
+    // Picocli leaves a group out that no option of was given.
+    Optional<DkimAction> wish = Optional.ofNullable(given);
+    AdminClient client = access.client();
+    PrintWriter out = spec.commandLine().getOut();
+    if (wish.isEmpty()) {
+      DomainsClient.DkimKey key = client.domains().addDkimKey(name, selector, algorithm);
+      out.println(record(key));
+      out.println(
+          key.active()
+              ? "; active now: publish this record"
+              : "; activate with: staffetta domain dkim %s --activate %s"
+                  .formatted(name, key.selector()));
+    } else if (wish.get().remove.isPresent()) {
+      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
+      client.domains().removeDkimKey(name, wish.get().remove.get());
+      printDeactivatedKeys(name, before, wish.get().remove.get(), true);
+    } else if (wish.get().activate.isPresent()) {
+      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
+      client.domains().activateDkimKey(name, wish.get().activate.get());
+      printDeactivatedKeys(name, before, wish.get().activate.get(), false);
+    } else if (wish.get().rotate || wish.get().rotation) {
+      printRotation(client.policy().dkimRotation(name, wish.get().rotate), out);
+    } else if (wish.get().list) {
+      for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
+        out.println(record(key) + (key.active() ? " ; signs" : " ; does not sign"));
+      }
+    }
+  }
+
+  private static void printRotation(PolicyClient.Rotation rotation, PrintWriter out) {
+    rotation.pending().forEach(key -> out.println(record(key)));
+    if (!rotation.pending().isEmpty()) {
+      out.println("; publish the above; the new key signs once its record is found in DNS");
+    } else if (rotation.retiring().isEmpty()) {
+      out.println("; no rotation is in progress");
+    }
+    for (DomainsClient.DkimKey key : rotation.retiring()) {
+      out.println(
+          "; %s no longer signs; keep its record until %s"
+              .formatted(key.name(), rotation.retireAt().orElse("a week after this rotation")));
+    }
+    rotation.nextRotation().ifPresent(time -> out.println("; the next rotation starts at " + time));
+  }
+
+  /** Tells what stops to sign when a key begins to, or goes. */
+  private void printDeactivatedKeys(
+      String domain, List<DomainsClient.DkimKey> before, String selector, boolean isRemoved) {
+    List<DomainsClient.DkimKey> changed =
+        before.stream().filter(key -> key.selector().equals(selector)).toList();
+    for (DomainsClient.DkimKey key : before) {
+      boolean isAlike = changed.stream().anyMatch(one -> one.algorithm().equals(key.algorithm()));
+      if (key.active() && isAlike && key.selector().equals(selector) == isRemoved) {
+        spec.commandLine()
+            .getOut()
+            .println(
+                "%s: %s no longer signs; %s is active"
+                    .formatted(
+                        domain,
+                        key.selector(),
+                        isRemoved ? "no other " + key.algorithm() + " key" : selector));
+      }
+    }
+  }
+
+  /** Something else than a new key. */
+  static final class DkimAction {
+    @Option(names = "--list", description = "List the domain's keys.")
+    private boolean list;
+
+    @Option(
+        names = "--rotate",
+        description =
+            "Generate new keys, which sign once their records are in DNS. The old ones are removed a week later. Run it again to look for the records at once.")
+    private boolean rotate;
+
+    @Option(names = "--rotation", description = "Show how far a rotation is.")
+    private boolean rotation;
+
+    @Option(
+        names = "--activate",
+        paramLabel = "S",
+        description = "Sign with this key instead of any other key of the same algorithm.")
+    private Optional<String> activate = Optional.empty();
+
+    @Option(names = "--remove", paramLabel = "S", description = "Remove this key.")
+    private Optional<String> remove = Optional.empty();
+  }
+
+  /** A line for a zone file; a string in it has 255 octets at most (RFC 1035 3.3). */
+  private static String record(DomainsClient.DkimKey key) {
+    StringBuilder line = new StringBuilder(key.name()).append(". IN TXT (");
+    for (int from = 0; from < key.record().length(); from += MAX_TXT_STRING) {
+      int to = Math.min(key.record().length(), from + MAX_TXT_STRING);
+      line.append(" \"").append(key.record(), from, to).append('"');
+    }
+    return line.append(" )").toString();
+  }
+
+  @Command(
+      name = "remove",
+      description = "Remove a domain and stop accepting mail for it. Remove its accounts first.")
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String name)
+      throws CommandFailedException {
+    access.client().domains().remove(name);
+  }
+}

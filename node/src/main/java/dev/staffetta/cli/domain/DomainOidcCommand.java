@@ -1,0 +1,144 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.domain.OidcRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.PasswordInput;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.cli.terminal.TablePrinter;
+import dev.staffetta.config.DomainName;
+import dev.staffetta.model.DomainSetting;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.OidcSettings;
+import dev.staffetta.ports.SingleSignOn;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta domain oidc}: manages a domain's OpenID Connect provider. */
+@Command(
+    name = "oidc",
+    description = "Manage single sign-on through a domain's OpenID Connect provider.",
+    synopsisSubcommandLabel = "COMMAND")
+final class DomainOidcCommand implements Runnable {
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(
+      name = "set",
+      description = {
+        "Set or change a domain's provider. What is not given stays as it is.",
+        "'staffetta domain show' lists all oidc- settings. Test them with 'staffetta domain oidc check'."
+      })
+  void set(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--issuer", paramLabel = "URL", description = "The provider's issuer URL.")
+          Optional<String> issuer,
+      @Option(
+              names = "--client-id",
+              paramLabel = "ID",
+              description = "This cluster's client id at the provider.")
+          Optional<String> clientId,
+      @Option(
+              names = "--client-secret-stdin",
+              description = "Read the client secret from the first line of standard input.")
+          boolean readsSecret,
+      @Parameters(index = "0", paramLabel = "NAME", description = "The domain.") String domain,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "SETTING=VALUE",
+              description = "More settings, such as oidc-create-accounts=on.")
+          List<String> assignments)
+      throws CommandFailedException {
+    Map<String, String> changes =
+        DomainSetCommand.parse(spec, Objects.requireNonNullElse(assignments, List.of()));
+    issuer.ifPresent(url -> changes.put(DomainSettings.OIDC_ISSUER.name(), url));
+    clientId.ifPresent(id -> changes.put(DomainSettings.OIDC_CLIENT_ID.name(), id));
+    if (readsSecret) {
+      changes.put(DomainSettings.OIDC_CLIENT_SECRET.name(), PasswordInput.firstLine());
+    }
+    if (changes.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "give --issuer and --client-id, or a setting to change");
+    }
+    access.client().policy().changeSettings(domain, changes);
+    spec.commandLine()
+        .getOut()
+        .println(
+            "register the redirect URI https://WEBMAIL-HOST%s%s at the provider, then run 'staffetta domain oidc check %s'"
+                .formatted(SingleSignOn.CALLBACK_PATH, DomainName.normalize(domain), domain));
+  }
+
+  @Command(
+      name = "check",
+      description = {
+        "Test a domain's settings against its provider, and say what is wrong.",
+        "The exit code is 1 if nobody could log in."
+      })
+  int check(
+      @Mixin AdminApiOptions access,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
+      throws CommandFailedException {
+    OidcRoutes.OidcCheck check = access.client().policy().checkOidc(domain);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(check));
+    } else {
+      List<List<String>> rows = new ArrayList<>(List.of(List.of("STATE", "SUBJECT", "REMARK")));
+      check.findings().forEach(one -> rows.add(List.of(one.state(), one.subject(), one.remark())));
+      TablePrinter.print(out, rows);
+    }
+    out.flush();
+    return check.usable() ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Remove a domain's provider.",
+        "Passwords and app passwords then work without it, even those of users whom it has disabled."
+      })
+  void remove(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
+      throws CommandFailedException {
+    Map<String, String> changes = new TreeMap<>();
+    DomainSettings.table().stream()
+        .map(DomainSetting::name)
+        .filter(name -> name.startsWith(OidcSettings.PREFIX))
+        .forEach(name -> changes.put(name, ""));
+    access.client().policy().changeSettings(domain, changes);
+  }
+
+  @Command(
+      name = "unlink",
+      description = {
+        "Detach an account from its user at the provider, and remove its app passwords and sessions.",
+        "Its local password works again, so set a new one first with 'staffetta account passwd'."
+      })
+  void unlink(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
+      throws CommandFailedException {
+    access.client().policy().unlinkOidc(address);
+  }
+}

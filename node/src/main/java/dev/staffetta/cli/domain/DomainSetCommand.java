@@ -1,0 +1,74 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.PasswordInput;
+import dev.staffetta.model.DomainSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta domain set}: changes settings of a domain. */
+@Command(
+    name = "set",
+    description = {
+      "Change a domain's settings, such as its limits or its relay host.",
+      "The changes are made together, and take effect on all nodes within seconds. 'staffetta domain show' lists the settings."
+    })
+final class DomainSetCommand implements Callable<Integer> {
+  @Mixin private AdminApiOptions access;
+  @Mixin private PasswordInput password;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The domain.")
+  private String domain = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "0..*",
+      paramLabel = "SETTING=VALUE",
+      description =
+          "Such as max-accounts=50. An empty value restores the default. Give relay-password with --password-stdin, since other users can see arguments.")
+  private List<String> assignments = new ArrayList<>();
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    Map<String, String> changes = parse(spec, assignments);
+    password
+        .readIfGiven()
+        .ifPresent(secret -> changes.put(DomainSettings.RELAY_PASSWORD.name(), secret));
+    if (changes.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "give at least one SETTING=VALUE; 'staffetta domain show "
+              + domain
+              + "' lists the settings");
+    }
+    access.client().policy().changeSettings(domain, changes);
+    return ExitCodes.SUCCESS;
+  }
+
+  /** The values of arguments like {@code max-accounts=50} by name, in a mutable map. */
+  static Map<String, String> parse(CommandSpec spec, List<String> assignments) {
+    Map<String, String> changes = new TreeMap<>();
+    for (String assignment : assignments) {
+      int equals = assignment.indexOf('=');
+      if (equals < 1) {
+        throw new ParameterException(
+            spec.commandLine(), "write each setting as SETTING=VALUE, such as max-accounts=50");
+      }
+      changes.put(assignment.substring(0, equals), assignment.substring(equals + 1));
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,48 @@
+package dev.staffetta.cli.domain;
+
+import dev.staffetta.admin.domain.PostmasterLookup;
+import dev.staffetta.cli.terminal.TablePrinter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Formats the recipients of postmaster mail for the commands' output. */
+public final class PostmasterFormatter {
+  private PostmasterFormatter() {}
+
+  static String line(PostmasterLookup.PostmasterBody postmaster) {
+    return "postmaster@" + postmaster.domain() + ": " + who(postmaster);
+  }
+
+  private static String who(PostmasterLookup.PostmasterBody postmaster) {
+    if (postmaster.targets().isEmpty()) {
+      return "the first account to be created";
+    }
+    return String.join(", ", postmaster.targets())
+        + (postmaster.named() ? "" : " (the first account)");
+  }
+
+  /** A table of them, if anybody can tell. */
+  public static void print(PrintWriter out, Optional<PostmasterLookup.PostmasterList> known) {
+    if (known.isEmpty()) {
+      out.println();
+      out.println("postmasters: currently unknown");
+      return;
+    }
+    if (known.get().domains() == 0) {
+      return;
+    }
+    out.println();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("DOMAIN", "POSTMASTER"));
+    for (PostmasterLookup.PostmasterBody postmaster : known.get().postmasters()) {
+      rows.add(List.of(postmaster.domain(), who(postmaster)));
+    }
+    TablePrinter.print(out, rows);
+    int others = known.get().domains() - known.get().postmasters().size();
+    if (others > 0) {
+      out.println("not shown: " + others + " domains; use 'staffetta domain postmaster NAME'");
+    }
+  }
+}

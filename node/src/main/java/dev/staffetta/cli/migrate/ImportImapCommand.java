@@ -1,0 +1,231 @@
+package dev.staffetta.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.net.HostAndPort;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.migrate.ImportList.Column;
+import dev.staffetta.cli.migrate.ImportList.Row;
+import dev.staffetta.cli.terminal.PasswordInput;
+import dev.staffetta.migrate.oauth.AccessTokens;
+import dev.staffetta.migrate.source.ImapSource;
+import dev.staffetta.migrate.source.MailSource;
+import dev.staffetta.migrate.source.RemoteLogin;
+import dev.staffetta.migrate.source.RemoteServer;
+import dev.staffetta.migrate.source.RemoteServer.Tls;
+import dev.staffetta.migrate.source.SourceText;
+import dev.staffetta.migrate.source.UidlStrategy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code staffetta import imap}. */
+@Command(
+    name = "imap",
+    description = {
+      "Import from an IMAP server, where nothing is changed.",
+      "The CSV file has the columns address, password and, if the login differs, user. With --master-user or OAuth it needs no passwords."
+    })
+final class ImportImapCommand implements Callable<Integer> {
+  @Mixin private AdminApiOptions api = new AdminApiOptions();
+  @Mixin private ImportRunner runner = new ImportRunner();
+  @Mixin private ImportOAuthOptions oauth = new ImportOAuthOptions();
+
+  @Parameters(arity = "0..1", paramLabel = "ADDRESS", description = "Account that gets the mail.")
+  private Optional<String> address = Optional.empty();
+
+  @Option(
+      names = "--host",
+      required = true,
+      paramLabel = "HOST[:PORT]",
+      description = "The old IMAP server. Default port: 993, or 143 without implicit TLS.")
+  private String host = "";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "MODE",
+      description =
+          "implicit, starttls or none. Default: starttls on port 143, otherwise implicit.")
+  private Optional<Tls> tls = Optional.empty();
+
+  @Option(
+      names = "--ca-file",
+      paramLabel = "FILE",
+      description =
+          "PEM file with the old server's CA or self-signed certificate. Default: the public CAs.")
+  private Optional<Path> caFile = Optional.empty();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "Login on the old server. Default: ADDRESS.")
+  private Optional<String> user = Optional.empty();
+
+  @Option(
+      names = "--master-user",
+      paramLabel = "NAME",
+      description = "Log in for each user as this master user or administrator, with its password.")
+  private Optional<String> master = Optional.empty();
+
+  @Option(
+      names = "--master-separator",
+      paramLabel = "TEXT",
+      description =
+          "Log in as USER*MASTER with this separator, not by SASL PLAIN's authorization identity.")
+  private Optional<String> separator = Optional.empty();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Read the password from the first line of this file instead of prompting.")
+  private Optional<Path> passwordFile = Optional.empty();
+
+  @Option(
+      names = "--password-stdin",
+      description = "Read the password from the first line of standard input instead of prompting.")
+  private boolean isPasswordOnInput;
+
+  @Option(
+      names = "--pop3",
+      paramLabel = "HOST[:PORT]",
+      description = "Ask this POP3 server for the UIDLs, with the same login and TLS mode.")
+  private Optional<String> pop3 = Optional.empty();
+
+  @Option(
+      names = "--copy-per-label",
+      description =
+          "Gmail: put a copy of a message into the folder of each label. Default: one copy, with its other labels as keywords.")
+  private boolean copiesPerLabel;
+
+  @Override
+  public Integer call() throws CommandFailedException, InterruptedException {
+    if (user.isPresent() && address.isEmpty()) {
+      throw runner.usage("--user goes with ADDRESS; in a CSV file, use the column 'user'");
+    }
+    if (separator.isPresent() && master.isEmpty()) {
+      throw runner.usage("--master-separator needs --master-user");
+    }
+    if (oauth.isGiven() && master.isPresent()) {
+      throw runner.usage(
+          "--master-user does not go with OAuth; the token decides whose mail can be read");
+    }
+    List<Row> rows = runner.rows(address, List.of(Column.ADDRESS, Column.PASSWORD, Column.USER));
+    HostAndPort imapHost = hostAndPort(host);
+    Tls mode = tls.orElse(imapHost.getPortOrDefault(0) == 143 ? Tls.STARTTLS : Tls.IMPLICIT);
+    SSLContext trust = trust();
+    RemoteServer imap =
+        new RemoteServer(
+            imapHost.getHost(),
+            imapHost.getPortOrDefault(mode == Tls.IMPLICIT ? 993 : 143),
+            mode,
+            trust);
+    Optional<RemoteServer> pop3Server =
+        pop3.map(this::hostAndPort)
+            .map(
+                given ->
+                    new RemoteServer(
+                        given.getHost(),
+                        given.getPortOrDefault(mode == Tls.IMPLICIT ? 995 : 110),
+                        mode,
+                        trust));
+    Optional<AccessTokens> tokens = oauth.tokens(this::password);
+    boolean isNeeded = master.isPresent() || address.isPresent();
+    Optional<String> password =
+        tokens.isEmpty() && (isNeeded || isPasswordOnInput || passwordFile.isPresent())
+            ? Optional.of(
+                password(master.or(() -> user).or(() -> address).orElse("") + " on " + host))
+            : Optional.empty();
+    return runner.run(
+        api,
+        rows,
+        false,
+        new ImportRunner.Sources() {
+          @Override
+          public MailSource open(Row row, Consumer<String> notices) throws CommandFailedException {
+            return new ImapSource(imap, login(row, password, tokens), copiesPerLabel, notices);
+          }
+
+          @Override
+          public Optional<UidlStrategy> pop3(Row row, Consumer<String> notices)
+              throws CommandFailedException {
+            RemoteLogin login = login(row, password, tokens);
+            return pop3Server.map(server -> UidlStrategy.pop3(server, login, notices));
+          }
+        });
+  }
+
+  private RemoteLogin login(Row row, Optional<String> given, Optional<AccessTokens> tokens)
+      throws CommandFailedException {
+    String name = user.or(() -> row.get(Column.USER)).orElse(row.address());
+    if (tokens.isPresent()) {
+      return RemoteLogin.withTokens(name, tokens.get());
+    }
+    String password =
+        row.get(Column.PASSWORD)
+            .filter(own -> master.isEmpty())
+            .or(() -> given)
+            .orElseThrow(
+                () ->
+                    new CommandFailedException(
+                        "its row has no password; add one, or use --master-user"));
+    return separator.isPresent()
+        ? RemoteLogin.withPassword(
+            name + separator.get() + master.orElseThrow(), password, Optional.empty())
+        : RemoteLogin.withPassword(name, password, master);
+  }
+
+  private HostAndPort hostAndPort(String text) {
+    try {
+      return HostAndPort.fromString(text);
+    } catch (IllegalArgumentException e) {
+      throw runner.usage("'" + text + "' is not HOST or HOST:PORT");
+    }
+  }
+
+  private SSLContext trust() throws CommandFailedException {
+    try {
+      return RemoteServer.trust(caFile);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot use "
+              + caFile.map(Path::toString).orElse("the public CAs")
+              + ": "
+              + SourceText.reason(e),
+          e);
+    }
+  }
+
+  private String password(String owner) throws CommandFailedException {
+    if (passwordFile.isEmpty()) {
+      return isPasswordOnInput
+          ? PasswordInput.firstLine()
+          : PasswordInput.existing(owner)
+              .orElseThrow(
+                  () ->
+                      runner.usage(
+                          "cannot prompt for a password without a terminal; use --password-file or --password-stdin"));
+    }
+    try {
+      // Not as a CSV file is read: this may be a pipe, which can be read only once.
+      return new String(Files.readAllBytes(passwordFile.get()), UTF_8)
+          .replace("\uFEFF", "")
+          .lines()
+          .findFirst()
+          .filter(line -> !line.isEmpty())
+          .orElseThrow(() -> new IOException("its first line is empty"));
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot read the password in " + passwordFile.get() + ": " + SourceText.reason(e), e);
+    }
+  }
+}

@@ -1,0 +1,293 @@
+package dev.staffetta.cli.migrate;
+
+import com.google.common.base.Splitter;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.migrate.ImportList.Column;
+import dev.staffetta.cli.migrate.ImportList.Row;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.cli.terminal.ImportFileReader;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.migrate.source.MailSource;
+import dev.staffetta.migrate.source.SourceText;
+import dev.staffetta.migrate.source.UidlFormat;
+import dev.staffetta.migrate.source.UidlStrategy;
+import dev.staffetta.model.FolderTree;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that all import commands share, and the run over one account or many. */
+final class ImportRunner {
+  /** Opens the source of a row. */
+  interface Sources {
+    MailSource open(Row row, Consumer<String> notices) throws CommandFailedException;
+
+    /** Asks the old POP3 server, if the command was given one. */
+    default Optional<UidlStrategy> pop3(Row row, Consumer<String> notices)
+        throws CommandFailedException {
+      return Optional.empty();
+    }
+  }
+
+  /** What {@code --json} prints. */
+  record Result(
+      long messages,
+      long bytes,
+      long skipped,
+      long missing,
+      long failedAccounts,
+      double seconds,
+      List<ImportReport.Summary> accounts) {}
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--csv",
+      paramLabel = "FILE",
+      description = "Import the accounts that this file lists, in place of ADDRESS.")
+  private Optional<Path> csv = Optional.empty();
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description = "Encoding of the CSV file, such as windows-1252. Default: UTF-8 or UTF-16.")
+  private Optional<Charset> encoding = Optional.empty();
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description = "Accounts to import at a time, 1 to 32. Default: 4.")
+  private int parallel = 4;
+
+  @Option(
+      names = "--folder",
+      paramLabel = "NAME",
+      description =
+          "Folder for the source's INBOX, or for a single file. Takeout's labels and directories of .eml files go below it. Default: INBOX.")
+  private String inbox = "INBOX";
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "FOLDER",
+      description = "Leave out a folder, such as Trash or 'Archive/*'. Repeatable.")
+  private List<String> excluded = new ArrayList<>();
+
+  @Option(
+      names = "--expunge",
+      description =
+          "Expunge messages that an earlier run imported and the source no longer has, if this run is complete.")
+  private boolean expunges;
+
+  @Option(
+      names = "--uidl",
+      paramLabel = "FORMAT",
+      description =
+          "The old server's POP3 UIDLs: dovecot, cyrus, courier (from a Maildir), x-uidl (the header field), none, or Dovecot's pop3_uidl_format such as %%v-%%u. Default: detected.")
+  private Optional<String> uidl = Optional.empty();
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean isJson;
+
+  /** The folder that takes the source's INBOX. */
+  String inbox() {
+    return FolderTree.toNfc(FolderTree.canonical(inbox));
+  }
+
+  /** The rows of the CSV file, or the one that the command line gives. */
+  List<Row> rows(Optional<String> address, List<Column> columns) throws CommandFailedException {
+    if (address.isPresent() == csv.isPresent()) {
+      throw usage("give either ADDRESS or --csv FILE");
+    }
+    if (address.isPresent()) {
+      return List.of(new Row(Map.of(Column.ADDRESS, address.get())));
+    }
+    try (BufferedReader lines = ImportFileReader.open(csv.get(), encoding)) {
+      return ImportList.read(lines, csv.get(), columns);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read " + csv.get() + ": " + SourceText.reason(e), e);
+    }
+  }
+
+  /** Imports them, and returns the exit code: a failure if any mail was left behind. */
+  int run(AdminApiOptions api, List<Row> rows, boolean hasFileNames, Sources sources)
+      throws CommandFailedException, InterruptedException {
+    if (parallel < 1 || parallel > 32) {
+      throw usage("--parallel must be from 1 to 32, not " + parallel);
+    }
+    Job job = new Job(api, api.client(), sources, uidlStrategy(hasFileNames));
+    PrintWriter err = command.commandLine().getErr();
+    List<ImportReport> reports =
+        rows.stream().map(row -> new ImportReport(row.address(), err::println)).toList();
+    // Sources for the same account take turns: two imports cannot write to one folder.
+    Map<String, List<Integer>> byAccount =
+        IntStream.range(0, rows.size())
+            .boxed()
+            .collect(
+                Collectors.groupingBy(
+                    i -> rows.get(i).address().toLowerCase(Locale.ROOT),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    ExecutorService workers = Executors.newFixedThreadPool(parallel);
+    try (TransferProgress progress = new TransferProgress(err, () -> state(reports))) {
+      List<Future<?>> running = new ArrayList<>();
+      for (List<Integer> indexes : byAccount.values()) {
+        running.add(
+            workers.submit(
+                () -> indexes.forEach(i -> importOne(job, rows.get(i), reports.get(i)))));
+      }
+      for (Future<?> one : running) {
+        one.get();
+      }
+      return printResult(reports.stream().map(ImportReport::summary).toList(), progress.elapsed());
+    } catch (ExecutionException e) {
+      throw new CommandFailedException("the import failed: " + e.getCause(), e);
+    } finally {
+      workers.shutdownNow();
+    }
+  }
+
+  private record Job(AdminApiOptions api, AdminClient first, Sources sources, UidlStrategy uidls) {}
+
+  private void importOne(Job job, Row row, ImportReport report) {
+    try {
+      Optional<UidlStrategy> asked = job.sources().pop3(row, report::notice);
+      ImportOptions options =
+          new ImportOptions(
+              FolderTree.canonical(inbox),
+              excluded.stream().map(ImportRunner::glob).toList(),
+              expunges,
+              uidl.isPresent() || asked.isPresent());
+      AdminClient node = job.first().isAlive() ? job.first() : job.api().client();
+      new AccountImport(
+              node.migration(row.address()),
+              () -> job.api().client().migration(row.address()),
+              options,
+              asked.orElse(job.uidls()),
+              report)
+          .run(job.sources().open(row, report::notice));
+    } catch (CommandFailedException | IllegalArgumentException e) {
+      report.error(e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      report.error("interrupted");
+    }
+    report.setFractionDone(1);
+    if (!isJson) {
+      command.commandLine().getOut().println(line(report.summary()));
+    }
+  }
+
+  private UidlStrategy uidlStrategy(boolean hasFileNames) {
+    return switch (uidl.orElse("")) {
+      case "", "courier" -> UidlStrategy.DETECT;
+      case "none" -> UidlStrategy.NONE;
+      case "x-uidl" -> UidlStrategy.headerField();
+      case "dovecot" -> UidlStrategy.format(UidlFormat.DOVECOT);
+      case "cyrus" -> UidlStrategy.format(UidlFormat.CYRUS);
+      default -> UidlStrategy.format(customFormat(uidl.orElseThrow(), hasFileNames));
+    };
+  }
+
+  private UidlFormat customFormat(String pattern, boolean hasFileNames) {
+    try {
+      UidlFormat format = new UidlFormat(pattern);
+      if (format.usesFileName() && !hasFileNames) {
+        throw usage("--uidl: only a Maildir has file names for %f; from IMAP, use --pop3");
+      }
+      return format;
+    } catch (IllegalArgumentException e) {
+      throw usage("--uidl: " + e.getMessage());
+    }
+  }
+
+  private static Pattern glob(String name) {
+    return Pattern.compile(
+        Splitter.on('*')
+            .splitToStream(FolderTree.canonical(name))
+            .map(Pattern::quote)
+            .collect(Collectors.joining(".*")));
+  }
+
+  private static TransferProgress.State state(List<ImportReport> reports) {
+    List<ImportReport.Summary> all = reports.stream().map(ImportReport::summary).toList();
+    return new TransferProgress.State(
+        all.stream().mapToLong(ImportReport.Summary::messages).sum(),
+        all.stream().mapToLong(ImportReport.Summary::bytes).sum(),
+        reports.stream().mapToDouble(ImportReport::fractionDone).average().orElse(1));
+  }
+
+  private static String line(ImportReport.Summary one) {
+    return one.account()
+        + ": "
+        + QuantityFormat.count(one.messages(), "message")
+        + " imported ("
+        + QuantityFormat.bytes(one.bytes())
+        + ") in "
+        + QuantityFormat.count(one.folders(), "folder")
+        + part(one.present(), "already present")
+        + part(one.updated(), "updated")
+        + part(one.expunged(), "expunged")
+        + part(one.leftOut(), "left out")
+        + part(one.skipped(), "skipped")
+        + part(one.missing(), "missing")
+        + (one.errors().isEmpty() ? "" : "; incomplete");
+  }
+
+  private static String part(long count, String what) {
+    return count == 0 ? "" : ", " + count + " " + what;
+  }
+
+  private int printResult(List<ImportReport.Summary> accounts, Duration elapsed) {
+    Result result =
+        new Result(
+            accounts.stream().mapToLong(ImportReport.Summary::messages).sum(),
+            accounts.stream().mapToLong(ImportReport.Summary::bytes).sum(),
+            accounts.stream().mapToLong(ImportReport.Summary::skipped).sum(),
+            accounts.stream().mapToLong(ImportReport.Summary::missing).sum(),
+            accounts.stream().filter(one -> !one.errors().isEmpty()).count(),
+            elapsed.toMillis() / 1000.0,
+            accounts);
+    PrintWriter out = command.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(result));
+    } else if (csv.isPresent()) {
+      out.println(
+          QuantityFormat.count(accounts.size(), "account")
+              + ", "
+              + QuantityFormat.count(result.messages(), "message")
+              + " in "
+              + QuantityFormat.duration(elapsed)
+              + part(result.failedAccounts(), "incomplete"));
+    }
+    return result.failedAccounts() == 0 ? ExitCodes.SUCCESS : ExitCodes.FAILURE;
+  }
+
+  ParameterException usage(String message) {
+    return new ParameterException(command.commandLine(), message);
+  }
+}

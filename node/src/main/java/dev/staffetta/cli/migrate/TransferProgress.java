@@ -1,0 +1,58 @@
+package dev.staffetta.cli.migrate;
+
+import dev.staffetta.cli.terminal.QuantityFormat;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Prints the progress of an import or export every few seconds, with the time left. */
+final class TransferProgress implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /**
+   * @param fraction of the whole, from 0 to 1
+   */
+  record State(long messages, long bytes, double fraction) {}
+
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final long start = System.nanoTime();
+
+  TransferProgress(PrintWriter out, Supplier<State> state) {
+    var unused =
+        timer.scheduleWithFixedDelay(
+            () -> out.println(line(state.get(), elapsed())),
+            INTERVAL.toMillis(),
+            INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
+  static String line(State state, Duration elapsed) {
+    double fraction = Math.min(1, state.fraction());
+    String done =
+        QuantityFormat.count(state.messages(), "message")
+            + ", "
+            + QuantityFormat.bytes(state.bytes())
+            + ", "
+            + (int) (100 * fraction)
+            + "%";
+    return fraction <= 0
+        ? done
+        : done
+            + ", about "
+            + QuantityFormat.duration(
+                Duration.ofMillis((long) (elapsed.toMillis() * (1 - fraction) / fraction)))
+            + " left";
+  }
+
+  Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,185 @@
+package dev.staffetta.cli.queue;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.cli.terminal.SubcommandUsage;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.QueueAdmin.Change;
+import java.io.PrintWriter;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta queue}: manages the outbound queue. */
+@Command(
+    name = "queue",
+    description = "Manage the queue of outbound mail.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class QueueCommand implements Runnable {
+  private static final String DEFAULT_LIMIT = "1000";
+
+  @Spec private CommandSpec spec;
+
+  /** One message, all of a domain, or all that an account submitted. */
+  static final class MessageSelector {
+    @Parameters(index = "0", paramLabel = "ID", description = "A message ID from 'queue list'.")
+    private Optional<String> id = Optional.empty();
+
+    @Option(
+        names = "--domain",
+        paramLabel = "D",
+        description = "All messages queued for this destination.")
+    private Optional<String> domain = Optional.empty();
+
+    @Option(
+        names = "--submitter",
+        paramLabel = "ADDRESS",
+        description = "All messages submitted by this account, regardless of sender address.")
+    private Optional<String> submitter = Optional.empty();
+  }
+
+  @Override
+  public void run() {
+    throw SubcommandUsage.missing(spec);
+  }
+
+  @Command(name = "list", description = "List queued messages, in no particular order.")
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--domain",
+              paramLabel = "D",
+              description = "List only the messages queued for this destination.")
+          Optional<String> domain,
+      @Option(
+              names = "--limit",
+              paramLabel = "N",
+              defaultValue = DEFAULT_LIMIT,
+              description = "Maximum number of messages to list. Default: ${DEFAULT-VALUE}.")
+          int limit,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    if (limit < 1) {
+      throw new ParameterException(spec.commandLine(), "--limit must be at least 1, not " + limit);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    QueueListPrinter listing = new QueueListPrinter(access.client(), domain, limit, out);
+    if (isJson) {
+      listing.printJson();
+    } else {
+      listing.printTable();
+    }
+    out.flush();
+  }
+
+  @Command(
+      name = "show",
+      description = {
+        "Show a message's envelope, delivery status and responses from remote servers.",
+        "Also works for a message that has left the queue, while its history is retained."
+      })
+  void show(
+      @Mixin AdminApiOptions access,
+      @Parameters(paramLabel = "ID", description = "A message ID from 'queue list'.") String id,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    QueueMessage message = access.client().queue().message(id);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(message));
+    } else {
+      QueueFormatter.print(out, message);
+    }
+    out.flush();
+  }
+
+  @Command(
+      name = "retry",
+      description = {
+        "Retry delivery now.",
+        "Select messages by ID, --domain or --submitter; the default is all messages."
+            + " Held messages are not retried."
+      })
+  void retry(@Mixin AdminApiOptions access, @ArgGroup MessageSelector given)
+      throws CommandFailedException {
+    // Picocli leaves a group out that nothing of was given.
+    MessageSelector which = Optional.ofNullable(given).orElseGet(MessageSelector::new);
+    change(access, Change.RETRY, which, "due now");
+  }
+
+  @Command(name = "hold", description = "Put messages on hold until they are released.")
+  void hold(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+      throws CommandFailedException {
+    change(access, Change.HOLD, which, "held");
+  }
+
+  @Command(name = "release", description = "Release held messages.")
+  void release(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+      throws CommandFailedException {
+    change(access, Change.RELEASE, which, "released");
+  }
+
+  @Command(
+      name = "cancel",
+      description = "Remove messages from the queue. Senders are notified only with --bounce.")
+  void cancel(
+      @Mixin AdminApiOptions access,
+      @ArgGroup(multiplicity = "1") MessageSelector which,
+      @Option(names = "--bounce", description = "Send a bounce message to the sender.")
+          boolean isBounced,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    QueueAdmin.Changed changed = changed(access, isBounced ? Change.BOUNCE : Change.CANCEL, which);
+    if (isJson) {
+      spec.commandLine().getOut().println(AdminJson.write(changed));
+      spec.commandLine().getOut().flush();
+    } else {
+      print(changed, isBounced ? "cancelled and bounced" : "cancelled");
+    }
+  }
+
+  @Command(name = "flush", description = "Retry all messages that are not on hold.")
+  void flush(@Mixin AdminApiOptions access) throws CommandFailedException {
+    change(access, Change.RETRY, new MessageSelector(), "due now");
+  }
+
+  private void change(AdminApiOptions access, Change change, MessageSelector which, String result)
+      throws CommandFailedException {
+    print(changed(access, change, which), result);
+  }
+
+  private static QueueAdmin.Changed changed(
+      AdminApiOptions access, Change change, MessageSelector which) throws CommandFailedException {
+    if (which.id.isEmpty()) {
+      return access.client().queue().changeAll(change, which.domain, which.submitter);
+    }
+    QueueAdmin.Changed changed = access.client().queue().change(change, which.id.get());
+    if (changed.busy() > 0) {
+      throw new CommandFailedException(
+          which.id.get() + " is being delivered right now; check the result with 'queue show'");
+    }
+    return changed;
+  }
+
+  private void print(QueueAdmin.Changed changed, String result) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(
+        QuantityFormat.count(changed.changed(), "message")
+            + " "
+            + result
+            + (changed.busy() == 0
+                ? ""
+                : "; " + changed.busy() + " skipped because delivery is in progress"));
+    QueueFormatter.printUnavailableQueues(out, changed.silent());
+    out.flush();
+  }
+}

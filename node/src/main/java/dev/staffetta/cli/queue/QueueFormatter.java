@@ -1,0 +1,177 @@
+package dev.staffetta.cli.queue;
+
+import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.admin.mail.QueueMessage.Attempt;
+import dev.staffetta.admin.mail.QueueMessage.Recipient;
+import dev.staffetta.cli.terminal.QuantityFormat;
+import dev.staffetta.node.ControlCharacterEscaper;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats queued messages in human-readable form. */
+final class QueueFormatter {
+  private static final int MAX_REPLY_LENGTH = 60;
+
+  /** Of the columns that {@link #rows} gives. */
+  static final List<String> HEADING =
+      List.of("ID", "AGE", "SIZE", "TRIES", "NEXT", "SENDER", "RECIPIENTS", "LAST ANSWER");
+
+  private QueueFormatter() {}
+
+  /** A row a message. */
+  static List<List<String>> rows(List<QueueMessage> messages, Instant now) {
+    List<List<String>> rows = new ArrayList<>();
+    for (QueueMessage message : messages) {
+      List<Recipient> waiting =
+          message.recipients().stream().filter(r -> r.state().equals("waiting")).toList();
+      rows.add(
+          List.of(
+              message.id(),
+              QuantityFormat.duration(between(message.accepted(), now)),
+              QuantityFormat.bytes(message.size()),
+              Integer.toString(message.failures()),
+              message.nextAttempt().map(at -> next(at, now)).orElse(message.state()),
+              sender(message),
+              waiting.isEmpty()
+                  ? message.destination()
+                  : waiting.get(0).address()
+                      + (waiting.size() == 1 ? "" : " +" + (waiting.size() - 1)),
+              waiting.isEmpty() ? "" : shortened(waiting.get(0).reply())));
+    }
+    return rows;
+  }
+
+  private static String next(String at, Instant now) {
+    Duration left = Duration.between(now, Instant.parse(at));
+    return left.isNegative() || left.isZero() ? "due" : "in " + QuantityFormat.duration(left);
+  }
+
+  private static Duration between(String start, Instant now) {
+    Duration time = Duration.between(Instant.parse(start), now);
+    return time.isNegative() ? Duration.ZERO : time;
+  }
+
+  private static String shortened(String reply) {
+    return reply.length() <= MAX_REPLY_LENGTH
+        ? reply
+        : reply.substring(0, MAX_REPLY_LENGTH - 1) + "…";
+  }
+
+  private static String sender(QueueMessage message) {
+    return message.sender().isEmpty() ? "<>" : message.sender();
+  }
+
+  /** All that is known of a message. */
+  static void print(PrintWriter out, QueueMessage message) {
+    line(out, "message", message.id());
+    line(out, "message-id", message.messageId().orElse("none"));
+    line(out, "content", message.content() + ", " + QuantityFormat.bytes(message.size()));
+    line(out, "sender", sender(message));
+    line(out, "submitted by", message.submitter().orElse("nobody here"));
+    line(out, "destination", message.destination() + ", in queue " + message.queue());
+    line(out, "accepted", message.accepted());
+    String options = options(message);
+    if (!options.isEmpty()) {
+      line(out, "options", options);
+    }
+    line(out, "state", state(message));
+    out.println("recipients");
+    message
+        .recipients()
+        .forEach(
+            recipient -> out.println("  " + ControlCharacterEscaper.escape(recipient(recipient))));
+    if (!message.attempts().isEmpty()) {
+      out.println("attempts");
+      message
+          .attempts()
+          .forEach(attempt -> out.println("  " + ControlCharacterEscaper.escape(attempt(attempt))));
+    }
+  }
+
+  /** Says that some queues are missing from what was printed, if they are. */
+  static void printUnavailableQueues(PrintWriter out, int silent) {
+    if (silent > 0) {
+      out.println(
+          "skipped: "
+              + silent
+              + (silent == 1 ? " queue" : " queues")
+              + " that did not respond; see 'staffetta status'");
+    }
+  }
+
+  private static void line(PrintWriter out, String name, String value) {
+    out.println(
+        name + " ".repeat(Math.max(1, 14 - name.length())) + ControlCharacterEscaper.escape(value));
+  }
+
+  private static String state(QueueMessage message) {
+    String tries =
+        message.failures() == 0
+            ? ""
+            : ", tried " + message.failures() + (message.failures() == 1 ? " time" : " times");
+    return message.state()
+        + tries
+        + message.nextAttempt().map(at -> ", next attempt " + at).orElse("")
+        + (message.nextAttempt().isPresent() && message.waitsForDestination()
+            ? " or when the destination is reachable again"
+            : "");
+  }
+
+  private static String options(QueueMessage message) {
+    List<String> options = new ArrayList<>();
+    if (message.options().eightBit()) {
+      options.add("BODY=8BITMIME");
+    }
+    if (message.options().utf8()) {
+      options.add("SMTPUTF8");
+    }
+    if (message.options().requiresTls()) {
+      options.add("REQUIRETLS");
+    }
+    if (message.options().tlsOptional()) {
+      options.add("TLS-Required:No");
+    }
+    message
+        .options()
+        .returned()
+        .ifPresent(returned -> options.add("RET=" + returned.toUpperCase(Locale.ROOT)));
+    message.options().envelopeId().ifPresent(id -> options.add("ENVID=" + id));
+    return String.join(" ", options);
+  }
+
+  private static String recipient(Recipient recipient) {
+    StringBuilder line =
+        new StringBuilder(recipient.address())
+            .append("  ")
+            .append(recipient.state())
+            .append("  ")
+            .append(recipient.reply());
+    recipient.host().ifPresent(host -> line.append(" (").append(host).append(')'));
+    recipient
+        .reports()
+        .ifPresent(
+            asked ->
+                line.append("  NOTIFY=")
+                    .append(
+                        asked.isEmpty()
+                            ? "NEVER"
+                            : String.join(",", asked).toUpperCase(Locale.ROOT)));
+    recipient.originalRecipient().ifPresent(address -> line.append("  ORCPT=").append(address));
+    return line.toString();
+  }
+
+  private static String attempt(Attempt attempt) {
+    return attempt.at()
+        + "  "
+        + attempt.host().orElse("no server")
+        + "  "
+        + attempt.recipient().map(address -> address + "  ").orElse("")
+        + attempt.result()
+        + "  "
+        + attempt.reply();
+  }
+}

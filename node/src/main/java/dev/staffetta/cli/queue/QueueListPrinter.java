@@ -1,0 +1,79 @@
+package dev.staffetta.cli.queue;
+
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.QueueMessage;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.TablePrinter;
+import dev.staffetta.ports.QueueAdmin;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Prints queued messages page by page as they arrive, because a long queue does not fit in memory.
+ */
+final class QueueListPrinter {
+  private final AdminClient client;
+  private final Optional<String> domain;
+  private final int limit;
+  private final PrintWriter out;
+  private String separator = "";
+  private int silent;
+
+  /**
+   * @param domain only those that wait for this destination; empty: all
+   * @param limit how many at most
+   */
+  QueueListPrinter(AdminClient client, Optional<String> domain, int limit, PrintWriter out) {
+    this.client = client;
+    this.domain = domain;
+    this.limit = limit;
+    this.out = out;
+  }
+
+  void printTable() throws CommandFailedException {
+    TablePrinter table = new TablePrinter(out, QueueFormatter.HEADING);
+    Instant now = Instant.now();
+    if (fetch(page -> table.add(QueueFormatter.rows(page, now)))) {
+      out.println(
+          "more messages are queued: use --limit or --domain, or 'staffetta status' for totals");
+    }
+    QueueFormatter.printUnavailableQueues(out, silent);
+  }
+
+  /** One line. */
+  void printJson() throws CommandFailedException {
+    out.print("{\"messages\":[");
+    boolean hasMore = fetch(page -> page.forEach(this::printJson));
+    out.println("],\"hasMore\":" + hasMore + ",\"silent\":" + silent + "}");
+  }
+
+  private void printJson(QueueMessage message) {
+    out.print(separator + AdminJson.write(message));
+    separator = ",";
+  }
+
+  /** Whether there are more. */
+  private boolean fetch(Consumer<List<QueueMessage>> pages) throws CommandFailedException {
+    Optional<String> after = Optional.empty();
+    int missing = limit;
+    do {
+      // One more, to know whether there is one.
+      int asked = (int) Math.min(missing + 1L, QueueAdmin.MAX_PAGE_SIZE);
+      QueueMessage.Page page = client.queue().page(domain, after, asked);
+      silent += page.silent();
+      List<QueueMessage> wanted =
+          page.messages().subList(0, Math.min(missing, page.messages().size()));
+      pages.accept(wanted);
+      if (wanted.size() < page.messages().size()) {
+        return true;
+      }
+      missing -= wanted.size();
+      after = page.next();
+    } while (after.isPresent());
+    return false;
+  }
+}

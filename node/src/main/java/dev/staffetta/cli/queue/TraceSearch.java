@@ -1,0 +1,103 @@
+package dev.staffetta.cli.queue;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.admin.mail.TraceRoutes;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.PolicyClient;
+import dev.staffetta.ports.MailTrace;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import picocli.CommandLine;
+
+/**
+ * The deliveries and refusals that {@code staffetta trace} has found.
+ *
+ * @param events oldest first
+ * @param olderUntil the {@code --until} that finds older ones
+ */
+record TraceSearch(
+    List<TraceRoutes.TraceEvent> events, Optional<String> olderUntil, Set<String> silentNodes) {
+  static final TraceSearch NONE = new TraceSearch(List.of(), Optional.empty(), Set.of());
+
+  /** Fetches pages until it has the newest {@code limit} events, or all. */
+  static TraceSearch run(PolicyClient client, Map<String, String> query, int limit)
+      throws CommandFailedException {
+    Map<String, String> next = new TreeMap<>(query);
+    List<TraceRoutes.TraceEvent> events = new ArrayList<>();
+    Set<String> silent = new TreeSet<>();
+    while (true) {
+      next.put("limit", Integer.toString(Math.min(MailTrace.MAX_LIMIT, limit - events.size())));
+      TraceRoutes.TraceEvents page = client.traceEvents(next);
+      events.addAll(page.events());
+      silent.addAll(page.silentNodes());
+      if (page.next().isEmpty() || events.size() >= limit) {
+        return new TraceSearch(Lists.reverse(events), page.next(), silent);
+      }
+      next.put("until", page.next().get());
+    }
+  }
+
+  /** Prints the events, and on standard error what they lack. */
+  void print(CommandLine command, boolean isJson) {
+    PrintWriter out = command.getOut();
+    if (isJson) {
+      out.println(AdminJson.write(events));
+    } else {
+      events.forEach(event -> print(out, event));
+    }
+    out.flush();
+    olderUntil.ifPresent(
+        until ->
+            command
+                .getErr()
+                .println("there may be older entries; raise --limit, or use --until " + until));
+    if (!silentNodes.isEmpty()) {
+      command
+          .getErr()
+          .println(
+              "no answer from "
+                  + String.join(", ", silentNodes)
+                  + "; mail that was received there is not shown");
+    }
+    command.getErr().flush();
+  }
+
+  private static void print(PrintWriter out, TraceRoutes.TraceEvent event) {
+    out.println(
+        "%s  %s  from <%s>%s"
+            .formatted(
+                Instant.parse(event.time()).truncatedTo(ChronoUnit.SECONDS),
+                event.outcome(),
+                event.from(),
+                event.to().isEmpty() ? "" : " to <" + event.to() + ">"));
+    line(out, "folder", event.folder());
+    line(out, "account", event.account().equalsIgnoreCase(event.to()) ? "" : event.account());
+    line(out, "detail", event.detail());
+    line(out, "Message-ID", event.messageId());
+    line(
+        out,
+        "client",
+        (event.client() + (event.user().isEmpty() ? "" : " as " + event.user())).strip());
+    line(
+        out,
+        "node",
+        event.node()
+            + (event.session().isEmpty() ? "" : ", session " + event.session())
+            + (event.id().isEmpty() ? "" : ", id " + event.id()));
+  }
+
+  private static void line(PrintWriter out, String label, String value) {
+    if (!value.isEmpty()) {
+      out.println("  %-11s %s".formatted(label, value));
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.staffetta.cli.server;
+
+import dev.staffetta.admin.AdminConsolePort;
+import dev.staffetta.admin.AdminToken;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.local.LocalCluster;
+import dev.staffetta.cli.local.LocalNodeSettings;
+import dev.staffetta.cli.terminal.ExitCodes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta cluster}: a whole cluster on this machine, in one terminal. */
+@Command(
+    name = "cluster",
+    description = {
+      "Run a local cluster, one process per node, until Ctrl-C or SIGTERM.",
+      "Prints each node's addresses, ports and pid. A node that exits is restarted"
+          + " after one second. If DIR is empty, creates the domain example.com with the"
+          + " accounts alice and bob and prints their passwords. If DIR contains a cluster,"
+          + " starts it: a larger N adds nodes, and a smaller N is a usage error.",
+      "Settings in DIR/staffetta.conf, if it exists, apply to every node.",
+      "Node K listens on the standard port + 10000 times K. Node 1: SMTP 10025, submission"
+          + " 10587 (STARTTLS) and 10465 (TLS), POP3 10110 and 10995 (TLS), IMAP 10143 and"
+          + " 10993 (TLS), ManageSieve 14190, web 10443 (TLS) and 10081, admin API 10080,"
+          + " admin console 10082, and for other nodes, on 127.0.0.1, actors 10071 and Raft"
+          + " 10072.",
+      "DIR/nodeK holds node K's data, node.log and pid. DIR/admin-token is the admin"
+          + " API's bearer token, DIR/metrics-token can only read /metrics, and"
+          + " DIR/cluster-key authenticates the nodes to each other."
+    })
+public final class ClusterCommand implements Callable<Integer> {
+  private static final int MAX_NODES = 5;
+  private static final int DEFAULT_NODES = 3;
+  private static final Pattern NODE_DIRECTORY = Pattern.compile("node([1-9][0-9]*)");
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description =
+          "Number of nodes, 1 to 5. Default: as many as DIR has, or 3 if it is empty. A"
+              + " cluster of three or more tolerates the failure of any one node.")
+  private Optional<Integer> nodes = Optional.empty();
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Data directory. Default: $STAFFETTA_DATA if set, otherwise ./data.",
+      defaultValue = "${env:STAFFETTA_DATA:-data}")
+  private Path data = Path.of("data");
+
+  @Override
+  public Integer call() throws Exception {
+    Path directory = data.toAbsolutePath().normalize();
+    int present = nodesIn(directory);
+    int wanted = nodes.orElse(present == 0 ? DEFAULT_NODES : present);
+    if (wanted < 1 || wanted > MAX_NODES) {
+      throw usage("--nodes must be from 1 to " + MAX_NODES + ", not " + wanted);
+    }
+    if (wanted < present) {
+      throw usage(
+          directory
+              + " has a cluster of "
+              + present
+              + " nodes, and --nodes "
+              + wanted
+              + " would leave some of them out; omit --nodes, or remove a node: 'staffetta node"
+              + " remove node%d' while it runs, then stop it and delete ".formatted(present)
+              + directory.resolve("node" + present));
+    }
+    ExistingSettings.warnIfIgnored(directory, spec.commandLine().getErr());
+    PrintWriter out = spec.commandLine().getOut();
+    String token = prepare(directory, present == 0);
+    LocalCluster cluster = new LocalCluster(directory, wanted, out);
+    return new GracefulShutdown().run(() -> run(cluster, directory, token, out), cluster::close);
+  }
+
+  private static int run(LocalCluster cluster, Path directory, String token, PrintWriter out)
+      throws CommandFailedException {
+    List<AdminClient> clients = cluster.start(token);
+    makeFirstAccounts(new DemoAccounts(directory, out), clients);
+    out.println("Webmail: " + LocalNodeSettings.webmailUrl(1));
+    out.printf(
+        "Admin console: %s/ with the token in %s%n",
+        AdminConsolePort.url(clients.get(0).url().toString()), directory.resolve("admin-token"));
+    out.flush();
+    cluster.reportWhenReplicated(clients.get(0));
+    cluster.awaitEnd();
+    return ExitCodes.SUCCESS;
+  }
+
+  /** By the first node that lives: any of them may have died since it started. */
+  private static void makeFirstAccounts(DemoAccounts accounts, List<AdminClient> clients)
+      throws CommandFailedException {
+    accounts.createIfPending(
+        () -> clients.stream().filter(AdminClient::isAlive).findFirst().orElse(clients.get(0)));
+  }
+
+  /** Makes what the nodes share; returns the admin token. */
+  private static String prepare(Path directory, boolean isNew) throws CommandFailedException {
+    try {
+      if (isNew) {
+        DemoAccounts.markPending(directory);
+      }
+      return AdminToken.readOrCreate(directory.resolve("admin-token")).value();
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot use " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** The highest number of a node there; 0: none. */
+  private static int nodesIn(Path directory) throws CommandFailedException {
+    if (!Files.isDirectory(directory)) {
+      return 0;
+    }
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries
+          .map(entry -> NODE_DIRECTORY.matcher(entry.getFileName().toString()))
+          .filter(Matcher::matches)
+          .mapToInt(matcher -> Integer.parseInt(matcher.group(1)))
+          .max()
+          .orElse(0);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.staffetta.cli.server;
+
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.node.DemoDomain;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The accounts that a new server started without settings gets in its {@link DemoDomain}. If the
+ * server is killed before it has printed their passwords, it does so at its next start.
+ */
+final class DemoAccounts {
+  private static final List<String> NAMES = List.of("alice", "bob");
+
+  /** Without those that look alike. */
+  private static final String PASSWORD_ALPHABET = "abcdefghijkmnpqrstuvwxyz23456789";
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  private final Path data;
+  private final PrintWriter out;
+
+  DemoAccounts(Path data, PrintWriter out) {
+    this.data = data;
+    this.out = out;
+  }
+
+  /** Notes that a new data directory is to get its first accounts. */
+  static void markPending(Path data) throws CommandFailedException {
+    try {
+      DemoDomain.markPending(data);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot write to " + data + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Makes them and prints their passwords, if that is still to be done. Nodes that have only just
+   * started may be busy: then once more.
+   *
+   * @param node to ask, each time
+   */
+  void createIfPending(Supplier<AdminClient> node) throws CommandFailedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (DemoDomain.isPending(data)) {
+      try {
+        create(node.get());
+      } catch (CommandFailedException e) {
+        if (!e.isTransient() || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+        pause();
+      }
+    }
+  }
+
+  private static void pause() throws CommandFailedException {
+    try {
+      TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailedException("interrupted while creating the demo accounts", e);
+    }
+  }
+
+  private void create(AdminClient client) throws CommandFailedException {
+    List<String> present = client.accounts().names(Optional.of(DemoDomain.NAME));
+    Map<String, String> passwords = new LinkedHashMap<>();
+    for (String name : NAMES) {
+      String address = name + "@" + DemoDomain.NAME;
+      String password = password();
+      if (present.contains(address)) {
+        client.accounts().setPassword(address, password);
+      } else {
+        client.accounts().add(address, password);
+      }
+      passwords.put(address, password);
+    }
+    out.println("Two demo accounts; their passwords are shown only once:");
+    passwords.forEach((address, password) -> out.printf("  %-18s %s%n", address, password));
+    out.flush();
+    try {
+      DemoDomain.markComplete(data);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot write to " + data + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Four groups of four, 80 random bits. */
+  static String password() {
+    SecureRandom random = new SecureRandom();
+    StringBuilder password = new StringBuilder();
+    for (int i = 0; i < 16; i++) {
+      password.append(i > 0 && i % 4 == 0 ? "-" : "");
+      password.append(PASSWORD_ALPHABET.charAt(random.nextInt(PASSWORD_ALPHABET.length())));
+    }
+    return password.toString();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.staffetta.cli.server;
+
+import dev.staffetta.cli.terminal.ExitCodes;
+import java.util.concurrent.Callable;
+
+/**
+ * Runs a command until a signal arrives, then shuts it down gracefully with exit code 0, since the
+ * stop was requested. A command that ends by itself keeps its own exit code.
+ */
+final class GracefulShutdown {
+  private volatile boolean hasReturned;
+
+  /**
+   * Runs it.
+   *
+   * @param stop called on a signal and at the end; waits until all has stopped; may be called twice
+   */
+  int run(Callable<Integer> command, Runnable stop) throws Exception {
+    Thread onSignal =
+        new Thread(
+            () -> {
+              boolean isSignal = !hasReturned;
+              stop.run();
+              if (isSignal) {
+                Runtime.getRuntime().halt(ExitCodes.SUCCESS);
+              }
+            },
+            "stop");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      return command.call();
+    } finally {
+      hasReturned = true;
+      stop.run();
+    }
+  }
+}

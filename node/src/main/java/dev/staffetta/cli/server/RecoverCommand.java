@@ -1,0 +1,120 @@
+package dev.staffetta.cli.server;
+
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.config.Settings;
+import dev.staffetta.node.NodeDirectory;
+import dev.staffetta.node.NodeStartException;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.identity.SingleNodeRecovery;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta recover}: recovers a cluster from its only surviving node. */
+@Command(
+    name = "recover",
+    description = {
+      "Recover from the permanent loss of most nodes, or from a backup.",
+      "With --others-are-gone, turns the remaining node into a single-node cluster."
+          + " With --restored, prepares data restored from a backup for its first start."
+          + " Either way, every mailbox gets a new UIDVALIDITY and all JMAP states become"
+          + " invalid, so that mail clients resynchronize and no UID or state is used twice.",
+      "Stop the node first. With --others-are-gone, mail acknowledged just before the"
+          + " other nodes failed may be lost. If those nodes return with their old data they"
+          + " are rejected; give them an empty data directory and they copy the cluster's"
+          + " data. An interrupted recovery is completed by the next start, or by running"
+          + " this command again."
+    })
+public final class RecoverCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(names = "--config", paramLabel = "FILE", description = "The node's configuration file.")
+  private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--others-are-gone",
+      description = "Confirm that the other nodes are permanently lost.")
+  private boolean areOthersGone;
+
+  @Option(
+      names = "--restored",
+      description =
+          "The data directory was restored from a backup. Replicas stay on their current nodes.")
+  private boolean isRestored;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description =
+          "With --restored, on each additional node of a restored cluster: the ID that the"
+              + " first node printed.")
+  private Optional<String> id = Optional.empty();
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    if (!areOthersGone && !isRestored) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "specify --others-are-gone if the other nodes are permanently lost, or --restored"
+              + " for data that was restored from a backup");
+    }
+    if (id.isPresent() && areOthersGone) {
+      throw new ParameterException(spec.commandLine(), "--id can only be used with --restored");
+    }
+    Settings settings = ServeCommand.settings(file);
+    SingleNodeRecovery.Outcome outcome;
+    try (NodeDirectory directory = NodeDirectory.open(settings.node().directory())) {
+      Path store = directory.path().resolve("store");
+      outcome =
+          areOthersGone
+              ? SingleNodeRecovery.recover(store)
+              : SingleNodeRecovery.restored(store, id);
+    } catch (NodeStartException | StoreException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot update the store: " + e, e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (areOthersGone) {
+      printSoleSurvivor(out, outcome);
+    } else {
+      printRestored(out, outcome);
+    }
+    out.println("Mail clients will resynchronize: every mailbox gets a new UIDVALIDITY.");
+    return ExitCodes.SUCCESS;
+  }
+
+  private void printRestored(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
+    out.printf(
+        "%s can be started; its data now belongs to cluster %s.%n",
+        outcome.node(), outcome.cluster());
+    if (id.isEmpty()) {
+      out.println("If other nodes were restored with it, run this on each before it starts:");
+      out.printf("  staffetta recover --config FILE --restored --id %s%n", outcome.cluster());
+    }
+  }
+
+  private static void printSoleSurvivor(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
+    out.printf(
+        "%s is now the only node of its cluster, with %d of %d partitions.%n",
+        outcome.node(), outcome.kept().size(), outcome.kept().size() + outcome.lost().size());
+    if (!outcome.lost().isEmpty()) {
+      out.printf("It had no usable replica of partitions %s; they start empty.%n", outcome.lost());
+    }
+    outcome
+        .setAside()
+        .forEach(place -> out.printf("Unusable replica data is kept in %s.%n", place));
+    out.printf(
+        "Its data now belongs to cluster %s; the data of the other nodes does not.%n",
+        outcome.cluster());
+    out.println("Start it, then run 'staffetta node remove NAME --force' for each lost node.");
+  }
+}

@@ -1,0 +1,153 @@
+package dev.staffetta.cli.server;
+
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.ExitCodes;
+import dev.staffetta.config.InvalidSettingsException;
+import dev.staffetta.config.NodeSettings;
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.listen.Listeners;
+import dev.staffetta.node.JsonLogEncoder;
+import dev.staffetta.node.Node;
+import dev.staffetta.node.NodeStartException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code staffetta serve}: runs a node in this process. */
+@Command(
+    name = "serve",
+    description = {
+      "Run one node in the foreground until Ctrl-C or SIGTERM.",
+      "Without --config, runs a standalone server with data in ./data and the ports of"
+          + " node 1 of 'staffetta cluster' (10025 and up). If ./data is empty, creates the"
+          + " domain example.com with the accounts alice and bob and prints their passwords."
+    })
+public final class ServeCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "Configuration file in HOCON. Set only what you change; conf/reference.conf"
+              + " documents every key and its default.")
+  private Optional<Path> file = Optional.empty();
+
+  /** The command 'cluster' holds the other end; a node must not outlive it. */
+  @Option(names = "--stop-at-end-of-input", hidden = true)
+  private boolean stopsAtEndOfInput;
+
+  @Override
+  public Integer call() throws Exception {
+    Settings settings = settings(file);
+    if (settings.node().logFormat() == NodeSettings.LogFormat.JSON) {
+      JsonLogEncoder.install(settings.node().name());
+    }
+    if (file.isEmpty()) {
+      ExistingSettings.warnIfIgnored(settings.node().dataDirectory(), spec.commandLine().getErr());
+    }
+    if (file.isEmpty() && !Files.exists(settings.node().directory())) {
+      // Before the node starts: it makes the domain before it opens a port.
+      DemoAccounts.markPending(settings.node().dataDirectory());
+    }
+    Node node = begin(settings);
+    return new GracefulShutdown().run(() -> run(node, settings), node::stop);
+  }
+
+  private int run(Node node, Settings settings) throws CommandFailedException {
+    if (stopsAtEndOfInput) {
+      stopAtEndOfInput(node);
+    }
+    if (!awaitStart(node)) {
+      return ExitCodes.SUCCESS;
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    node.listeners().stream().map(ServeCommand::line).forEach(out::println);
+    out.printf("  %-12s %s%n", "admin", node.adminUrl());
+    if (file.isEmpty()) {
+      new DemoAccounts(settings.node().dataDirectory(), out)
+          .createIfPending(() -> new AdminClient(node.adminUrl(), node.token()));
+    }
+    out.flush();
+    if (settings.node().warmsUp() && !settings.node().isTiebreaker()) {
+      var unused = node.warmUp();
+    }
+    Optional<String> failure = node.awaitEnd();
+    if (failure.isPresent()) {
+      throw new CommandFailedException(failure.get());
+    }
+    return ExitCodes.SUCCESS;
+  }
+
+  private static String line(Listeners.Status listener) {
+    InetAddress address = listener.address().getAddress();
+    return String.format(
+        "  %-12s %s:%d  %s",
+        listener.service().key(),
+        address.isAnyLocalAddress() ? "*" : address.getHostAddress(),
+        listener.address().getPort(),
+        listener.service().tls());
+  }
+
+  /** Those of a file, or the defaults. */
+  public static Settings settings(Optional<Path> file) throws CommandFailedException {
+    if (file.isEmpty()) {
+      return SettingsLoader.defaults();
+    }
+    if (Files.notExists(file.get())) {
+      throw new CommandFailedException(
+          "there is no file " + file.get() + "; create one with 'staffetta setup example.com'");
+    }
+    try {
+      return SettingsLoader.load(file.get());
+    } catch (InvalidSettingsException e) {
+      throw new CommandFailedException(
+          "the settings are not valid; nothing was done\n" + e.getMessage(), e);
+    }
+  }
+
+  private static Node begin(Settings settings) throws CommandFailedException {
+    try {
+      return Node.begin(settings);
+    } catch (NodeStartException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+  }
+
+  /** However long it has to wait for its cluster. */
+  private static boolean awaitStart(Node node) throws CommandFailedException {
+    try {
+      return node.awaitStart();
+    } catch (NodeStartException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    }
+  }
+
+  private static void stopAtEndOfInput(Node node) {
+    Thread reader =
+        new Thread(
+            () -> {
+              try {
+                while (System.in.read() >= 0) {
+                  // Nothing is ever written; only the end matters.
+                }
+              } catch (IOException e) {
+                // As good as the end.
+              }
+              node.stop();
+            },
+            "end-of-input");
+    reader.setDaemon(true);
+    reader.start();
+  }
+}

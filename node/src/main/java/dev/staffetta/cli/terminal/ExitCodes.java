@@ -1,0 +1,10 @@
+package dev.staffetta.cli.terminal;
+
+/** The exit codes of all commands. Scripts rely on them. */
+public final class ExitCodes {
+  public static final int SUCCESS = 0;
+  public static final int FAILURE = 1;
+  public static final int USAGE_ERROR = 2;
+
+  private ExitCodes() {}
+}

@@ -1,0 +1,77 @@
+package dev.staffetta.cli.terminal;
+
+import dev.staffetta.cli.client.CommandFailedException;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Reads a new password for a command, from the terminal or from the first line of standard input.
+ */
+public final class PasswordInput {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--password-stdin",
+      description = "Read the password from the first line of standard input instead of prompting.")
+  private boolean isFromInput;
+
+  /** The one on standard input, if it is to be there; nobody is asked. */
+  public Optional<String> readIfGiven() throws CommandFailedException {
+    return isFromInput ? Optional.of(firstLine()) : Optional.empty();
+  }
+
+  public String read(String address) throws CommandFailedException {
+    return isFromInput ? firstLine() : asked(address);
+  }
+
+  public static String firstLine() throws CommandFailedException {
+    try {
+      BufferedReader input =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      String line = input.readLine();
+      if (line == null || line.isEmpty()) {
+        throw new CommandFailedException("no password on standard input");
+      }
+      return line;
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read standard input: " + e.getMessage(), e);
+    }
+  }
+
+  /** Prompts once, for a password that somebody already has; empty without a terminal. */
+  public static Optional<String> existing(String whose) {
+    return console()
+        .map(console -> console.readPassword("Password of %s: ", whose))
+        .map(String::new);
+  }
+
+  private static Optional<Console> console() {
+    return Optional.ofNullable(System.console());
+  }
+
+  private String asked(String address) throws CommandFailedException {
+    Console console =
+        console()
+            .orElseThrow(
+                () ->
+                    new ParameterException(
+                        command.commandLine(),
+                        "cannot prompt for a password without a terminal; use --password-stdin"));
+    char[] password = console.readPassword("New password for %s: ", address);
+    char[] again = console.readPassword("Repeat password: ");
+    if (password == null || !Arrays.equals(password, again)) {
+      throw new CommandFailedException("the passwords do not match; nothing was changed");
+    }
+    return new String(password);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.staffetta.cli.terminal;
+
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** The usage error of a command that is called without its required subcommand. */
+public final class SubcommandUsage {
+  private SubcommandUsage() {}
+
+  /** Wrong usage, with the subcommands there are. */
+  public static ParameterException missing(CommandSpec spec) {
+    return new ParameterException(
+        spec.commandLine(),
+        "missing subcommand: "
+            + spec.qualifiedName()
+            + " "
+            + spec.subcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining("|")));
+  }
+}

@@ -1,0 +1,130 @@
+package dev.staffetta.admin.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.admin.account.AccountCsvParser.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AccountCsvParserTest {
+  private static final Row ALICE = new Row.Account("alice@example.com", "one two");
+  private static final Row BOB = new Row.Account("bob@example.com", "a,b;c");
+
+  /** Every file has alice and bob, as some program or person saves them; ¶ ends a line. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "alice@example.com, one two ¶\"bob@example.com\" , \"a,b;c\" ",
+        "address,password¶alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "\uFEFFE-Mail;Passwort¶alice@example.com;one two¶bob@example.com;\"a,b;c\"¶;¶",
+        "alice@example.com;one two;¶bob@example.com;\"a,b;c\";¶;;",
+        "alice@example.com\tone two¶bob@example.com\ta,b;c",
+        "Our people in 2026,,¶,,¶Address,Password,¶alice@example.com,one"
+            + " two,¶bob@example.com,\"a,b;c\",",
+        "\uFEFF\"Notes¶(free)\";Email;Password¶\"says \"\"hi\"\"¶eve@example.com;x¶\";alice@example.com;one two¶;bob@example.com;\"a,b;c\"",
+        "Username,Email password¶alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "Email password,Email¶one two,alice@example.com¶\"a,b;c\",bob@example.com",
+        "Our people¶alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "sep=;¶User name;Password¶alice@example.com;one two¶bob@example.com;\"a,b;c\"",
+        "Nom;Mot de passe;Courriel¶Martin, Alice;one"
+            + " two;alice@example.com¶;\"a,b;c\";bob@example.com",
+        "alice@example.com,\u00A0one two\u00A0\r¶bob@example.com,\"a,b;c\"\r¶\r¶",
+        "First Name [Required],Email Address [Required],Password"
+            + " [Required]¶Alice,alice@example.com,one two¶Bob,bob@example.com,\"a,b;c\"",
+      })
+  void aListIsReadAsPeopleSaveIt(String file) {
+    assertThat(read(file.replace('¶', '\n'))).containsExactly(ALICE, BOB);
+  }
+
+  @Test
+  void inQuotesEachSpaceCounts() {
+    assertThat(read("a@example.com,\" x \""))
+        .containsExactly(new Row.Account("a@example.com", " x "));
+    assertThat(read("a@example.com,\"x\"\"y\""))
+        .containsExactly(new Row.Account("a@example.com", "x\"y"));
+  }
+
+  @Test
+  void whatCannotBeReadIsTold() {
+    assertThat(
+            read(
+                """
+                user1,secret1
+                alice@example.com
+                alice@example.com,
+                alice@example.com,x,Alice
+                alice@example.com,"x
+                alice@example.com,x
+                Alice@example.com,y
+                """))
+        .extracting(row -> row instanceof Row.Unreadable unreadable ? unreadable.error() : "read")
+        .satisfiesExactly(
+            // An address without its domain: that is for whoever makes the account to say.
+            error -> assertThat(error).isEqualTo("read"),
+            error -> assertThat(error).contains("no comma"),
+            error -> assertThat(error).isEqualTo("no password"),
+            error -> assertThat(error).contains("more than two fields"),
+            error -> assertThat(error).contains("not closed"),
+            error -> assertThat(error).isEqualTo("read"),
+            error -> assertThat(error).isEqualTo("duplicate of line 6"));
+  }
+
+  @Test
+  void aStrayQuoteSwallowsNoLineSilently() {
+    assertThat(read("a@example.com,\"x\nb@example.com,\"y\""))
+        .containsExactly(
+            new Row.Unreadable("", "a double quote is not closed"),
+            new Row.Account("b@example.com", "y"));
+    assertThat(
+            read(
+                "a@example.com,\"x\nb@example.com,y\nc@example.com,z\"\nalice@example.com,one two"))
+        .containsExactly(
+            new Row.Unreadable(
+                "a@example.com",
+                "the quoted address or password has a line break; skipped up to line 3"),
+            ALICE);
+  }
+
+  @Test
+  void batchesKeepTheHeaderTheLineNumbersAndTheDuplicatesOfTheWholeFile() {
+    String file =
+        "Password;Notes;Email\n"
+            + "\n".repeat(98)
+            + """
+            long enough;"over
+            the end of a batch";a@example.com
+            long enough;;A@example.com
+            1;;b@example.com
+            {PLAIN}short;;c@example.com
+            $1$a$b;;d@example.com
+            """;
+    AccountBatchReader batches = new AccountBatchReader(file.lines().iterator(), 8);
+    assertThat(batches.next().csv())
+        .isEqualTo("\n".repeat(99) + "\"a@example.com\",\"long enough\"");
+    String tooShort = "the password is shorter than 8 characters";
+    assertThat(batches.next())
+        .isEqualTo(
+            new AccountBatchReader.Batch(
+                101,
+                "\n\n\n\n\"d@example.com\",\"$1$a$b\"",
+                List.of(
+                    new AccountImporter.Failure(102, "A@example.com", "duplicate of line 100"),
+                    new AccountImporter.Failure(103, "b@example.com", tooShort),
+                    new AccountImporter.Failure(104, "c@example.com", tooShort))));
+    assertThat(batches.hasNext()).isFalse();
+  }
+
+  private static List<Row> read(String file) {
+    AccountCsvReader reader = new AccountCsvReader(file.lines().iterator(), 1);
+    List<Row> rows = new ArrayList<>();
+    while (reader.hasNext()) {
+      rows.add(reader.next());
+    }
+    rows.removeIf(Row.Ignored.class::isInstance);
+    return rows;
+  }
+}
