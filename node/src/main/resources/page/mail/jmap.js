@@ -177,7 +177,7 @@ const filled = (/** @type {string} */ template, /** @type {Record<string, string
 export const downloadPath = (/** @type {{blobId: string, type: string, name?: string | null, accountId?: string}} */ blob) =>
   filled(session.downloadUrl, {accountId: blob.accountId ?? account(), blobId: blob.blobId, type: blob.type, name: blob.name || 'attachment'});
 
-/** Where a one-click unsubscribe is requested (docs/web.md). */
+/** Where a one-click unsubscribe is requested (docs/jmap.md). */
 export const unsubscribePath = (/** @type {{accountId: string, id: string}} */ mail) => `/jmap/unsubscribe/${encodeURIComponent(mail.accountId)}/${encodeURIComponent(mail.id)}`;
 
 /** Where all of the account's mail is downloaded. */

@@ -48,7 +48,7 @@ export async function loadSettings() {
 
 const ownPassword = (label = t('password')) => ({name: 'password', label, type: 'password', complete: 'current-password'});
 
-/** Characters of a password that somebody chooses here (docs/pages.md). */
+/** Characters of a password that somebody chooses here (docs/webmail.md). */
 const SHORTEST = 8;
 
 const changePassword = () => begin({

@@ -60,7 +60,7 @@ record JoinPolicy(
                   .formatted(
                       self.node(), self.address(), self.cluster().get(), applicant.cluster().get())
               + " Delete no data. Check cluster.seed-nodes; if a node has founded a cluster by"
-              + " mistake, after it lost its disk, stop that one (docs/trouble.md, \"Two clusters\")",
+              + " mistake, after it lost its disk, stop that one (docs/troubleshooting.md, \"Two clusters\")",
           false);
     }
     if (applicant.protocol() < JoinCandidate.RENEWING_PROTOCOL

@@ -24,7 +24,7 @@ record EmailPropertySelection(
     boolean isHtmlWanted,
     boolean isAllWanted,
     int mostBytes) {
-  /** Our own property, returned only on request: see {@code docs/web.md}. */
+  /** Our own property, returned only on request: see {@code docs/jmap.md}. */
   static final String SENDER_VERDICT = "senderVerdict";
 
   /** Likewise: whether the server can unsubscribe from the message's list (RFC 8058). */

@@ -1,2 +1,4 @@
-/** A JMAP extension for an account's allow list and block list, described in docs/incoming.md. */
+/**
+ * A JMAP extension for an account's allow list and block list, described in docs/inbound-mail.md.
+ */
 package dev.staffetta.jmap.senderlists;
