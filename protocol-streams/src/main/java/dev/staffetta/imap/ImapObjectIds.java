@@ -12,12 +12,18 @@ import java.util.HexFormat;
 public final class ImapObjectIds {
   private ImapObjectIds() {}
 
-  /** MAILBOXID: a rename keeps it, a new mailbox of an old name has another (RFC 8474 4). */
+  /**
+   * Returns the MAILBOXID. A rename keeps it; a new mailbox with a reused name gets a new one (RFC
+   * 8474 4).
+   */
   public static String of(MailboxId mailbox) {
     return "F" + mailbox.number();
   }
 
-  /** MAILBOXID for a user who also sees other accounts, whose mailboxes have the same numbers. */
+  /**
+   * Returns a MAILBOXID that is unique among all accounts the user can see, whose mailbox numbers
+   * overlap.
+   */
   public static String of(MailboxId mailbox, AccountId user) {
     return mailbox.account().equals(user)
         ? of(mailbox)
@@ -29,7 +35,7 @@ public final class ImapObjectIds {
     return "M" + content;
   }
 
-  /** THREADID: of the thread that an account's index put a message into (RFC 8474 5.2). */
+  /** Returns the THREADID for a thread of the account's index (RFC 8474 5.2). */
   public static String ofThread(long thread) {
     return "T" + HexFormat.of().toHexDigits(thread);
   }

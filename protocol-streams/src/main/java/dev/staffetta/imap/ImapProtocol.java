@@ -29,8 +29,8 @@ public final class ImapProtocol
   private final ImapSession machine;
   private final ImapPorts ports;
   private final Materializer materializer;
-  private final ReplyConsumptionTracker taken = new ReplyConsumptionTracker();
-  private final SelectionGuard guard;
+  private final ReplyConsumptionTracker replyConsumption = new ReplyConsumptionTracker();
+  private final SelectionGuard selectionGuard;
   private final ImapReplyRenderer renderer;
 
   /**
@@ -39,9 +39,10 @@ public final class ImapProtocol
   public ImapProtocol(ImapSettings settings, ImapPorts ports, Materializer materializer) {
     this.settings = settings;
     machine = new ImapSession(settings);
-    guard = new SelectionGuard(ports.sharing());
+    selectionGuard = new SelectionGuard(ports.sharing());
     renderer =
-        new ImapReplyRenderer(new FetchRenderer(ports.contents(), ports.mails()), taken, guard);
+        new ImapReplyRenderer(
+            new FetchRenderer(ports.contents(), ports.mails()), replyConsumption, selectionGuard);
     this.ports = ports;
     this.materializer = materializer;
   }
@@ -89,7 +90,7 @@ public final class ImapProtocol
     return state.isIdling() ? settings.idleTimeout() : settings.autologout();
   }
 
-  /** IDLE needs none of it: a subscription is no effect under way. */
+  /** Always false. IDLE does not need it, because a subscription is not a pending effect. */
   @Override
   public boolean readsDuringEffects(ImapState state) {
     return false;
@@ -102,25 +103,26 @@ public final class ImapProtocol
 
   @Override
   public ImapEnvironment environment(SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
-    ImapConnectionEnvironment surroundings =
-        new ImapConnectionEnvironment(settings, ports, materializer, taken, guard, session);
-    session.hold(surroundings::close);
-    return surroundings;
+    ImapConnectionEnvironment environment =
+        new ImapConnectionEnvironment(
+            settings, ports, materializer, replyConsumption, selectionGuard, session);
+    session.hold(environment::close);
+    return environment;
   }
 
   @Override
   public Optional<SessionInput<ImapStepBuilder>> coalesce(
       SessionInput<ImapStepBuilder> earlier, SessionInput<ImapStepBuilder> later) {
     return earlier instanceof SelectedMailboxEvent.ViewUpdated before
-            && replaces(later, before.subscription())
+            && supersedes(later, before.subscription())
         ? Optional.of(later)
         : Optional.empty();
   }
 
-  /** Whether an input makes an older view of the same subscription needless. */
-  private static boolean replaces(SessionInput<ImapStepBuilder> later, long subscription) {
-    if (later instanceof SelectedMailboxEvent.ViewUpdated stands) {
-      return stands.subscription() == subscription;
+  /** Whether an input supersedes an older view of the same subscription. */
+  private static boolean supersedes(SessionInput<ImapStepBuilder> later, long subscription) {
+    if (later instanceof SelectedMailboxEvent.ViewUpdated updated) {
+      return updated.subscription() == subscription;
     }
     return later instanceof SelectedMailboxEvent.MailboxGone gone
         && gone.subscription() == subscription;

@@ -19,17 +19,20 @@ import org.apache.pekko.util.ByteStringBuilder;
 
 /** Converts replies into the output that the connection sends. */
 final class ImapReplyRenderer {
-  /** Lines are sent together up to about so many octets. */
+  /** Response lines are sent in batches of about this size. */
   private static final int LINE_BATCH_BYTES = 16 * 1024;
 
-  private final FetchRenderer fetches;
-  private final ReplyConsumptionTracker taken;
-  private final SelectionGuard guard;
+  private final FetchRenderer fetchRenderer;
+  private final ReplyConsumptionTracker replyConsumption;
+  private final SelectionGuard selectionGuard;
 
-  ImapReplyRenderer(FetchRenderer fetches, ReplyConsumptionTracker taken, SelectionGuard guard) {
-    this.fetches = fetches;
-    this.taken = taken;
-    this.guard = guard;
+  ImapReplyRenderer(
+      FetchRenderer fetchRenderer,
+      ReplyConsumptionTracker replyConsumption,
+      SelectionGuard selectionGuard) {
+    this.fetchRenderer = fetchRenderer;
+    this.replyConsumption = replyConsumption;
+    this.selectionGuard = selectionGuard;
   }
 
   SessionOutput render(ImapReply reply) {
@@ -38,10 +41,10 @@ final class ImapReplyRenderer {
     }
     if (reply instanceof ImapReply.Lines lines) {
       return new SessionOutput.Streamed(
-          Source.fromIterator(() -> gathered(lines.lines().iterator())));
+          Source.fromIterator(() -> batchLines(lines.lines().iterator())));
     }
     if (reply instanceof ImapReply.FetchResponses fetched) {
-      return new SessionOutput.Streamed(fetched(fetched));
+      return new SessionOutput.Streamed(renderFetch(fetched));
     }
     if (reply instanceof ImapReply.SetFramingMode mode) {
       return new SessionOutput.SetMode(mode.mode());
@@ -55,32 +58,32 @@ final class ImapReplyRenderer {
   }
 
   /**
-   * The responses to a FETCH. When they fail before their first byte, the client can be told so;
-   * afterwards it counts on the length of a literal, and only the end of the connection is the
-   * truth.
+   * Streams the responses to a FETCH. A failure before the first byte can be reported to the
+   * client. A later one must close the connection, because the client relies on the announced
+   * length of a literal.
    */
-  private Source<ByteString, NotUsed> fetched(ImapReply.FetchResponses fetched) {
-    CompletableFuture<FetchOutcome> outcome = taken.outcomeOf(fetched.ticket());
+  private Source<ByteString, NotUsed> renderFetch(ImapReply.FetchResponses fetched) {
+    CompletableFuture<FetchOutcome> outcome = replyConsumption.outcomeOf(fetched.ticket());
     Queue<Integer> missing = new ConcurrentLinkedQueue<>();
-    AtomicBoolean isBegun = new AtomicBoolean();
-    AtomicBoolean isBroken = new AtomicBoolean();
+    AtomicBoolean hasStarted = new AtomicBoolean();
+    AtomicBoolean hasFailed = new AtomicBoolean();
     AtomicBoolean isUndecodable = new AtomicBoolean();
-    return fetches
+    return fetchRenderer
         .responses(fetched.request(), missing::add, number -> isUndecodable.set(true))
         .map(
             bytes -> {
-              if (guard.isReadingBlocked()) {
+              if (selectionGuard.isReadingBlocked()) {
                 throw new Refusal(Refusal.Code.NOPERM, "the mailbox may not be read any more");
               }
-              isBegun.set(true);
+              hasStarted.set(true);
               return bytes;
             })
         .recoverWithRetries(
             1,
             Throwable.class,
             () -> {
-              isBroken.set(true);
-              return isBegun.get()
+              hasFailed.set(true);
+              return hasStarted.get()
                   ? Source.failed(new IllegalStateException("FETCH response aborted"))
                   : Source.empty();
             })
@@ -90,12 +93,12 @@ final class ImapReplyRenderer {
                   (ok, failure) ->
                       outcome.complete(
                           new FetchOutcome(
-                              isBroken.get(), isUndecodable.get(), List.copyOf(missing))));
+                              hasFailed.get(), isUndecodable.get(), List.copyOf(missing))));
               return NotUsed.getInstance();
             });
   }
 
-  private static Iterator<ByteString> gathered(Iterator<ByteString> lines) {
+  private static Iterator<ByteString> batchLines(Iterator<ByteString> lines) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -104,14 +107,14 @@ final class ImapReplyRenderer {
 
       @Override
       public ByteString next() {
-        ByteStringBuilder some = ByteString.createBuilder();
+        ByteStringBuilder batch = ByteString.createBuilder();
         int size = 0;
         while (lines.hasNext() && size < LINE_BATCH_BYTES) {
           ByteString line = lines.next();
-          some.append(line);
+          batch.append(line);
           size += line.size();
         }
-        return some.result();
+        return batch.result();
       }
     };
   }

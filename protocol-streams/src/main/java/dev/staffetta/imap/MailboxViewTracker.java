@@ -24,53 +24,61 @@ import java.util.function.Function;
  * All mutable state is guarded by this object's lock, and nothing blocks while holding it.
  */
 final class MailboxViewTracker {
-  /** How often in a row it asks for a view that is as new as an event it heard of. */
+  /** The maximum number of consecutive requests for a view that is as new as the latest event. */
   private static final int MAX_VIEW_REQUESTS = 5;
 
-  /** After this part of the time that is given to it, a wait hurries the subscription on. */
-  private static final int HURRY_TIMEOUT_DIVISOR = 20;
+  /** A waiter refreshes the subscription after its timeout divided by this number. */
+  private static final int REFRESH_TIMEOUT_DIVISOR = 20;
 
-  /** Events that may be kept until the mailbox is open; after more it is asked how it stands. */
+  /**
+   * The maximum number of events buffered until the mailbox is open. Beyond it, a fresh view is
+   * requested.
+   */
   private static final int MAX_EARLY_EVENTS = 100;
 
   private record ModseqWaiter(long modseq, CompletableFuture<Void> reached) {}
 
   private final long subscription;
-  private final MailboxId id;
+  private final MailboxId mailboxId;
   private final Mailboxes mailboxes;
-  private final Consumer<SelectedMailboxEvent> inputs;
-  private final List<ModseqWaiter> waiting = new ArrayList<>();
+  private final Consumer<SelectedMailboxEvent> sessionInputs;
+  private final List<ModseqWaiter> waiters = new ArrayList<>();
 
-  /** Events that came before the mailbox was open: the first ones, and the last. */
-  private final List<MailboxEvent> early = new ArrayList<>();
+  /** Events that arrived before the mailbox was open: the first ones and the latest. */
+  private final List<MailboxEvent> earlyEvents = new ArrayList<>();
 
   private Optional<MailboxView> view = Optional.empty();
 
-  /** What came since the opening and is \Recent to another session. */
+  /**
+   * Tracks which messages that arrived since the mailbox was opened are \Recent to another session.
+   */
   private RecentMessages recent = RecentMessages.from(1);
 
-  /** Has the subscription look whether an event was lost. */
+  /** Makes the subscription check for lost events. */
   private volatile Runnable refresh = () -> {};
 
-  /** The highest modseq that an event named. */
-  private long heardOf;
+  /** The highest modseq seen in any event. */
+  private long highestEventModseq;
 
-  private boolean isLost;
-  private boolean isGone;
+  private boolean isViewRequestPending;
+  private boolean isMailboxGone;
 
   /**
-   * @param subscription how the session calls it
-   * @param inputs where the session hears of it
+   * @param subscription the session's id for this subscription
+   * @param sessionInputs passes view updates to the session
    */
   MailboxViewTracker(
-      long subscription, MailboxId id, Mailboxes mailboxes, Consumer<SelectedMailboxEvent> inputs) {
+      long subscription,
+      MailboxId mailboxId,
+      Mailboxes mailboxes,
+      Consumer<SelectedMailboxEvent> sessionInputs) {
     this.subscription = subscription;
-    this.id = id;
+    this.mailboxId = mailboxId;
     this.mailboxes = mailboxes;
-    this.inputs = inputs;
+    this.sessionInputs = sessionInputs;
   }
 
-  /** The mailbox is open; what its events told before counts now. */
+  /** Sets the initial view and applies the events buffered so far. */
   void onOpened(OpenMailbox open) {
     refresh = open::refresh;
     onOpened(open.view());
@@ -78,122 +86,123 @@ final class MailboxViewTracker {
 
   synchronized void onOpened(MailboxView first) {
     view = Optional.of(first);
-    early.forEach(this::onEvent);
-    early.clear();
+    earlyEvents.forEach(this::onEvent);
+    earlyEvents.clear();
   }
 
-  /** Something happened in the mailbox. */
   synchronized void onEvent(MailboxEvent event) {
-    if (isGone) {
+    if (isMailboxGone) {
       return;
     }
     if (event instanceof MailboxEvent.RecentElsewhere elsewhere) {
       recent = recent.without(elsewhere.first(), elsewhere.last());
     } else if (view.isEmpty()) {
-      // The gap shows when the last one is looked at.
-      if (early.size() == MAX_EARLY_EVENTS) {
-        early.remove(MAX_EARLY_EVENTS - 1);
+      // Dropping an event is safe: the gap is detected when the latest event is applied.
+      if (earlyEvents.size() == MAX_EARLY_EVENTS) {
+        earlyEvents.remove(MAX_EARLY_EVENTS - 1);
       }
-      early.add(event);
+      earlyEvents.add(event);
     } else if (event instanceof MailboxEvent.Changed changed) {
-      changed(changed.modseq(), standing -> standing.after(changed));
+      applyChange(changed.modseq(), currentView -> currentView.after(changed));
     } else if (event instanceof MailboxEvent.Missed missed) {
-      changed(missed.modseq(), standing -> standing.after(missed));
+      applyChange(missed.modseq(), currentView -> currentView.after(missed));
     } else if (event instanceof MailboxEvent.Resynchronised resynchronised) {
-      stands(resynchronised.view());
+      updateView(resynchronised.view());
     } else {
-      gone();
+      markGone();
     }
   }
 
   /**
-   * The view when it got to a modseq. When that takes a while, the subscription looks whether an
-   * event was lost. When the time is up, the mailbox itself is asked how it stands, and the answer
-   * is the view as far as it is known.
+   * Completes with the view once it has reached a modseq. If that takes a while, the subscription
+   * checks for lost events. On timeout, a fresh view is requested from the mailbox, and the result
+   * is the latest view known so far.
    */
   synchronized CompletionStage<SelectedMailboxEvent.ViewUpdated> awaitViewAt(
-      long modseq, Duration atMost) {
+      long modseq, Duration timeout) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    if (isGone || view.orElseThrow().highestModseq() >= modseq) {
+    if (isMailboxGone || view.orElseThrow().highestModseq() >= modseq) {
       reached.complete(null);
     } else {
-      waiting.add(new ModseqWaiter(modseq, reached));
-      reached.orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS);
+      waiters.add(new ModseqWaiter(modseq, reached));
+      reached.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
       CompletableFuture.delayedExecutor(
-              atMost.dividedBy(HURRY_TIMEOUT_DIVISOR).toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> hurry(reached));
+              timeout.dividedBy(REFRESH_TIMEOUT_DIVISOR).toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> refreshIfPending(reached));
     }
-    return reached.handle((nothing, timeout) -> current(timeout != null));
+    return reached.handle((nothing, timeoutError) -> finishWait(timeoutError != null));
   }
 
-  private void hurry(CompletableFuture<Void> reached) {
+  private void refreshIfPending(CompletableFuture<Void> reached) {
     if (!reached.isDone()) {
       refresh.run();
     }
   }
 
-  private synchronized SelectedMailboxEvent.ViewUpdated current(boolean isLate) {
-    waiting.removeIf(w -> w.reached().isDone());
-    if (isLate) {
-      ask(1);
+  private synchronized SelectedMailboxEvent.ViewUpdated finishWait(boolean hasTimedOut) {
+    waiters.removeIf(w -> w.reached().isDone());
+    if (hasTimedOut) {
+      requestView(1);
     }
-    return standing(view.orElseThrow());
+    return viewUpdate(view.orElseThrow());
   }
 
-  private SelectedMailboxEvent.ViewUpdated standing(MailboxView now) {
-    return new SelectedMailboxEvent.ViewUpdated(subscription, now, recent.elsewhere());
+  private SelectedMailboxEvent.ViewUpdated viewUpdate(MailboxView newView) {
+    return new SelectedMailboxEvent.ViewUpdated(subscription, newView, recent.elsewhere());
   }
 
-  private void changed(long modseq, Function<MailboxView, Optional<MailboxView>> change) {
-    heardOf = Math.max(heardOf, modseq);
-    Optional<MailboxView> after = isLost ? Optional.empty() : change.apply(view.orElseThrow());
+  private void applyChange(long modseq, Function<MailboxView, Optional<MailboxView>> change) {
+    highestEventModseq = Math.max(highestEventModseq, modseq);
+    Optional<MailboxView> after =
+        isViewRequestPending ? Optional.empty() : change.apply(view.orElseThrow());
     if (after.isPresent()) {
-      stands(after.get());
+      updateView(after.get());
     } else {
-      ask(MAX_VIEW_REQUESTS);
+      requestView(MAX_VIEW_REQUESTS);
     }
   }
 
-  /** An event was missed: asks how the mailbox stands, unless that is under way. */
-  private void ask(int questions) {
-    if (isLost || questions == 0) {
+  /** Requests a fresh view after a missed event, unless a request is already pending. */
+  private void requestView(int remainingAttempts) {
+    if (isViewRequestPending || remainingAttempts == 0) {
       return;
     }
-    isLost = true;
+    isViewRequestPending = true;
     mailboxes
-        .view(id)
-        .whenComplete((answer, failure) -> answered(Optional.ofNullable(answer), questions));
+        .view(mailboxId)
+        .whenComplete(
+            (answer, failure) -> onViewResponse(Optional.ofNullable(answer), remainingAttempts));
   }
 
-  /** When nobody could say, the next event asks again. */
-  private synchronized void answered(Optional<MailboxView> answer, int questions) {
-    isLost = false;
-    if (answer.isPresent() && !isGone) {
-      stands(answer.get());
-      if (answer.get().highestModseq() < heardOf) {
-        ask(questions - 1);
+  /** Applies a requested view. If the request failed, a later event triggers another. */
+  private synchronized void onViewResponse(Optional<MailboxView> answer, int remainingAttempts) {
+    isViewRequestPending = false;
+    if (answer.isPresent() && !isMailboxGone) {
+      updateView(answer.get());
+      if (answer.get().highestModseq() < highestEventModseq) {
+        requestView(remainingAttempts - 1);
       }
     }
   }
 
-  private void stands(MailboxView now) {
+  private void updateView(MailboxView newView) {
     MailboxView before = view.orElseThrow();
-    if (now.uidValidity() != before.uidValidity()) {
-      // Not the mailbox that the client selected: its UIDs mean nothing any more.
-      gone();
-    } else if (now.highestModseq() > before.highestModseq()) {
-      view = Optional.of(now);
-      inputs.accept(standing(now));
-      waiting.stream()
-          .filter(w -> w.modseq() <= now.highestModseq())
+    if (newView.uidValidity() != before.uidValidity()) {
+      // This is no longer the mailbox that the client selected: its UIDs are invalid.
+      markGone();
+    } else if (newView.highestModseq() > before.highestModseq()) {
+      view = Optional.of(newView);
+      sessionInputs.accept(viewUpdate(newView));
+      waiters.stream()
+          .filter(w -> w.modseq() <= newView.highestModseq())
           .toList()
           .forEach(w -> w.reached().complete(null));
     }
   }
 
-  private void gone() {
-    isGone = true;
-    inputs.accept(new SelectedMailboxEvent.MailboxGone(subscription));
-    List.copyOf(waiting).forEach(w -> w.reached().complete(null));
+  private void markGone() {
+    isMailboxGone = true;
+    sessionInputs.accept(new SelectedMailboxEvent.MailboxGone(subscription));
+    List.copyOf(waiters).forEach(w -> w.reached().complete(null));
   }
 }

@@ -22,22 +22,22 @@ import org.apache.pekko.stream.javadsl.Source;
  * at a time.
  */
 public final class MessageBatcher implements Iterator<List<Integer>> {
-  /** What the messages of a group may cost together, in bytes. */
+  /** A batch ends once its messages' total cost reaches this size. */
   private static final long MAX_BATCH_BYTES = 128 * 1024;
 
-  /** What each costs, whatever is read for it. */
+  /** The fixed cost of each message, added to the bytes read for it. */
   private static final long MESSAGE_OVERHEAD_BYTES = 512;
 
   /**
-   * What a message's summary is reckoned to take. Some take more: then {@link PartialBatch} has a
-   * rest.
+   * The estimated size of a message summary. If summaries are larger, the {@link PartialBatch} has
+   * a remainder.
    */
   private static final long ESTIMATED_SUMMARY_BYTES = 1024;
 
   /**
-   * What was read for the first messages of a group.
+   * The result of reading the first messages of a batch.
    *
-   * @param rest the others' sequence numbers, for which there was no room
+   * @param rest the sequence numbers of the messages that did not fit
    */
   public record PartialBatch<T>(T read, List<Integer> rest) {
     public PartialBatch {
@@ -47,20 +47,19 @@ public final class MessageBatcher implements Iterator<List<Integer>> {
 
   private final MessageTable table;
   private final PrimitiveIterator.OfInt sequenceNumbers;
-  private final LongUnaryOperator cost;
+  private final LongUnaryOperator readCost;
 
   /**
-   * @param sequenceNumbers of the table
-   * @param cost how many bytes are read for a message, by its size
+   * @param readCost maps a message's size to the number of bytes read for it
    */
   public MessageBatcher(
-      MessageTable table, PrimitiveIterator.OfInt sequenceNumbers, LongUnaryOperator cost) {
+      MessageTable table, PrimitiveIterator.OfInt sequenceNumbers, LongUnaryOperator readCost) {
     this.table = table;
     this.sequenceNumbers = sequenceNumbers;
-    this.cost = cost;
+    this.readCost = readCost;
   }
 
-  /** What the summary of a message of this size costs. */
+  /** Returns the estimated size in bytes of the summary of a message of this size. */
   public static long summaryCost(long size) {
     return Math.min(size, ESTIMATED_SUMMARY_BYTES);
   }
@@ -70,49 +69,49 @@ public final class MessageBatcher implements Iterator<List<Integer>> {
     return sequenceNumbers.hasNext();
   }
 
-  /** The next group's sequence numbers, at least one. */
+  /** Returns the sequence numbers of the next batch, which is never empty. */
   @Override
   public List<Integer> next() {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    List<Integer> group = new ArrayList<>();
-    for (long all = 0; hasNext() && all < MAX_BATCH_BYTES; ) {
+    List<Integer> batch = new ArrayList<>();
+    for (long totalBytes = 0; hasNext() && totalBytes < MAX_BATCH_BYTES; ) {
       int number = sequenceNumbers.nextInt();
-      group.add(number);
-      all += MESSAGE_OVERHEAD_BYTES + cost.applyAsLong(table.get(number).size());
+      batch.add(number);
+      totalBytes += MESSAGE_OVERHEAD_BYTES + readCost.applyAsLong(table.get(number).size());
     }
-    return group;
+    return batch;
   }
 
   /**
-   * Reads groups, in their order, as the stream is pulled.
+   * Reads batches in order, as the stream is pulled.
    *
-   * @param ahead how many are read at once
-   * @param reading reads the first messages of a list, one at least
+   * @param parallelism the number of batches read concurrently
+   * @param reader reads a non-empty prefix of a list of messages
    */
   public static <T> Source<T, NotUsed> read(
-      Creator<Iterator<List<Integer>>> groups,
-      int ahead,
-      Function<List<Integer>, CompletionStage<PartialBatch<T>>> reading) {
-    return Source.fromIterator(groups)
-        .mapAsync(ahead, reading::apply)
+      Creator<Iterator<List<Integer>>> batches,
+      int parallelism,
+      Function<List<Integer>, CompletionStage<PartialBatch<T>>> reader) {
+    return Source.fromIterator(batches)
+        .mapAsync(parallelism, reader::apply)
         .flatMapConcat(
             part ->
                 part.rest().isEmpty()
                     ? Source.single(part.read())
-                    : Source.single(part.read()).concatLazy(rest(part.rest(), reading)));
+                    : Source.single(part.read()).concatLazy(readRemaining(part.rest(), reader)));
   }
 
-  private static <T> Source<T, NotUsed> rest(
-      List<Integer> numbers, Function<List<Integer>, CompletionStage<PartialBatch<T>>> reading) {
+  private static <T> Source<T, NotUsed> readRemaining(
+      List<Integer> numbers, Function<List<Integer>, CompletionStage<PartialBatch<T>>> reader) {
     return Source.unfoldAsync(
         numbers,
-        left ->
-            left.isEmpty()
+        remaining ->
+            remaining.isEmpty()
                 ? CompletableFuture.completedStage(Optional.empty())
-                : reading
-                    .apply(left)
+                : reader
+                    .apply(remaining)
                     .thenApply(part -> Optional.of(Pair.create(part.rest(), part.read()))));
   }
 }

@@ -9,11 +9,11 @@ import java.util.List;
  * The messages that are \Recent in a session (RFC 3501 2.3.2): those that arrived since any session
  * was last notified about the mailbox, except those reported to another session first.
  *
- * @param from the lowest UID that may be
- * @param elsewhere UIDs from there on that are \Recent to another session
+ * @param from the lowest UID that can be \Recent
+ * @param elsewhere the UIDs at or above {@code from} that are \Recent to another session
  */
 public record RecentMessages(long from, UidSet elsewhere) {
-  /** No message is. */
+  /** No message is \Recent. */
   public static final RecentMessages NONE = from(Long.MAX_VALUE);
 
   /** All messages with this UID or a higher one. */
@@ -21,12 +21,12 @@ public record RecentMessages(long from, UidSet elsewhere) {
     return new RecentMessages(uid, UidSet.EMPTY);
   }
 
-  /** Whether the message with this UID is. */
+  /** Whether the message with this UID is \Recent. */
   public boolean contains(long uid) {
     return uid >= from && !elsewhere.contains(uid);
   }
 
-  /** How many messages of a table are. */
+  /** Counts the \Recent messages in a table. */
   public int count(MessageTable messages) {
     int count = messages.size() - messages.countBelow(from);
     for (UidSet.Range range : elsewhere.ranges()) {
@@ -36,10 +36,10 @@ public record RecentMessages(long from, UidSet elsewhere) {
   }
 
   /**
-   * The same without some.
+   * Returns a copy that excludes a range of UIDs.
    *
-   * @param first above all that are missing already
-   * @param last the end of the range, which belongs to it
+   * @param first must be above all UIDs already excluded
+   * @param last inclusive
    */
   public RecentMessages without(long first, long last) {
     List<UidSet.Range> ranges = new ArrayList<>(elsewhere.ranges());

@@ -10,15 +10,18 @@ import java.util.concurrent.CompletableFuture;
  * stream stage, but its futures may be used by any thread.
  */
 final class ReplyConsumptionTracker {
-  private final Map<Long, CompletableFuture<FetchOutcome>> replies = new HashMap<>();
+  private final Map<Long, CompletableFuture<FetchOutcome>> outcomesByTicket = new HashMap<>();
 
-  /** What becomes of a reply; whether it or the question comes first is all the same. */
+  /**
+   * Returns the future outcome of a reply. It does not matter whether the renderer or the session
+   * asks first.
+   */
   CompletableFuture<FetchOutcome> outcomeOf(long ticket) {
-    return replies.computeIfAbsent(ticket, t -> new CompletableFuture<>());
+    return outcomesByTicket.computeIfAbsent(ticket, t -> new CompletableFuture<>());
   }
 
-  /** Nobody will ask again. */
+  /** Drops a ticket whose outcome will not be requested again. */
   void forget(long ticket) {
-    replies.remove(ticket);
+    outcomesByTicket.remove(ticket);
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * The set of messages a command names, by sequence number or UID.
  *
  * <p>{@code *} is the largest number in use; {@code 5:3} means the same as {@code 3:5} (RFC 9051 9,
- * seq-range). What {@code *} is, is known only when the command runs: until then it is {@link
+ * seq-range). The value of {@code *} is known only when the command runs: until then it is {@link
  * #STAR}, larger than every number.
  *
  * @param ranges ascending, disjoint, merged
@@ -22,14 +22,14 @@ public record SequenceSet(List<Range> ranges) {
   public static final long STAR = Long.MAX_VALUE;
 
   /**
-   * {@code $}: what the last SEARCH saved (RFC 5182 2.1). The only set without ranges; only the
-   * session knows whom it names.
+   * {@code $}: the result that the last SEARCH saved (RFC 5182 2.1). The only set without ranges;
+   * only the session can resolve it.
    */
   public static final SequenceSet SAVED = new SequenceSet(List.of());
 
   private static final long MAX_NUMBER = 0xFFFF_FFFFL;
 
-  /** Both ends belong to it, {@code first <= last}; either may be {@link SequenceSet#STAR}. */
+  /** An inclusive range with {@code first <= last}; either end may be {@link SequenceSet#STAR}. */
   public record Range(long first, long last) {
     public Range {
       if (first < 1 || first > last) {
@@ -38,49 +38,47 @@ public record SequenceSet(List<Range> ranges) {
     }
   }
 
-  /** The set of these ranges in any order, which may overlap. */
+  /** Sorts and merges the ranges, which may overlap. */
   public SequenceSet {
     ranges = merged(ranges);
   }
 
-  /** The set of one number. */
   public static SequenceSet of(long number) {
     return new SequenceSet(List.of(new Range(number, number)));
   }
 
-  /** The set of the numbers between two, both included, in either order. */
-  public static SequenceSet of(long one, long other) {
-    return new SequenceSet(List.of(new Range(Math.min(one, other), Math.max(one, other))));
+  /** Returns the inclusive range between two numbers, given in either order. */
+  public static SequenceSet of(long start, long end) {
+    return new SequenceSet(List.of(new Range(Math.min(start, end), Math.max(start, end))));
   }
 
-  /** The set of these numbers. */
   public static SequenceSet of(UidSet numbers) {
     return new SequenceSet(
         numbers.ranges().stream().map(r -> new Range(r.first(), r.last())).toList());
   }
 
-  /** Reads a sequence-set of RFC 9051 9 ({@code 2,4:7,9,12:*}); empty when it is not one. */
+  /** Parses a sequence-set of RFC 9051 9 ({@code 2,4:7,9,12:*}); empty if the text is invalid. */
   public static Optional<SequenceSet> parse(String text) {
     List<Range> ranges = new ArrayList<>();
-    int at = 0;
+    int position = 0;
     while (true) {
-      int end = text.indexOf(',', at);
-      String part = text.substring(at, end < 0 ? text.length() : end);
+      int end = text.indexOf(',', position);
+      String part = text.substring(position, end < 0 ? text.length() : end);
       int colon = part.indexOf(':');
-      long one = number(colon < 0 ? part : part.substring(0, colon));
-      long other = colon < 0 ? one : number(part.substring(colon + 1));
-      if (one == 0 || other == 0) {
+      long start = number(colon < 0 ? part : part.substring(0, colon));
+      long stop = colon < 0 ? start : number(part.substring(colon + 1));
+      if (start == 0 || stop == 0) {
         return Optional.empty();
       }
-      ranges.add(new Range(Math.min(one, other), Math.max(one, other)));
+      ranges.add(new Range(Math.min(start, stop), Math.max(start, stop)));
       if (end < 0) {
         return Optional.of(new SequenceSet(ranges));
       }
-      at = end + 1;
+      position = end + 1;
     }
   }
 
-  /** A seq-number (RFC 9051 9); 0 when it is none. */
+  /** Parses a seq-number (RFC 9051 9); returns 0 if the text is invalid. */
   private static long number(String text) {
     if (text.equals("*")) {
       return STAR;
@@ -104,10 +102,11 @@ public record SequenceSet(List<Range> ranges) {
     sorted.sort(Comparator.comparingLong(Range::first));
     List<Range> result = new ArrayList<>();
     for (Range range : sorted) {
-      Range before = result.isEmpty() ? null : result.get(result.size() - 1);
-      if (before != null && (before.last() == STAR || range.first() <= before.last() + 1)) {
+      Range previous = result.isEmpty() ? null : result.get(result.size() - 1);
+      if (previous != null && (previous.last() == STAR || range.first() <= previous.last() + 1)) {
         result.set(
-            result.size() - 1, new Range(before.first(), Math.max(before.last(), range.last())));
+            result.size() - 1,
+            new Range(previous.first(), Math.max(previous.last(), range.last())));
       } else {
         result.add(range);
       }
@@ -115,12 +114,12 @@ public record SequenceSet(List<Range> ranges) {
     return List.copyOf(result);
   }
 
-  /** The largest of its numbers, {@link #STAR} if that is among them; 0: it is {@link #SAVED}. */
+  /** Returns the largest number in the set, which may be {@link #STAR}; 0 for {@link #SAVED}. */
   public long largest() {
     return isSaved() ? 0 : ranges.get(ranges.size() - 1).last();
   }
 
-  /** The largest number that it says, other than {@code *}; 0: it says none. */
+  /** Returns the largest number in the set other than {@code *}, or 0 if there is none. */
   public long largestNumber() {
     return ranges.stream()
         .mapToLong(r -> r.last() == STAR ? r.first() : r.last())
@@ -129,44 +128,47 @@ public record SequenceSet(List<Range> ranges) {
         .orElse(0);
   }
 
-  /** Whether it is {@link #SAVED}. */
+  /** Whether this set is {@link #SAVED}. */
   public boolean isSaved() {
     return ranges.isEmpty();
   }
 
   /**
-   * The numbers it names when {@code largest} is in use. {@code 7:*} always names the largest, even
-   * when that is below 7 (RFC 9051 9, seq-range).
+   * Replaces {@code *} with the largest number in use. {@code 7:*} always includes the largest,
+   * even when that is below 7 (RFC 9051 9, seq-range).
    *
-   * @param largest 0: none is in use, so the set is empty
+   * @param largest 0 if no number is in use, which gives the empty set
    */
   public UidSet resolve(long largest) {
     if (largest == 0) {
       return UidSet.EMPTY;
     }
-    List<Range> known = new ArrayList<>();
+    List<Range> resolved = new ArrayList<>();
     for (Range range : ranges) {
       if (range.last() != STAR) {
-        known.add(range);
+        resolved.add(range);
       } else {
-        known.add(new Range(Math.min(range.first(), largest), largest));
+        resolved.add(new Range(Math.min(range.first(), largest), largest));
       }
     }
     return new UidSet(
-        merged(known).stream().map(r -> new UidSet.Range(r.first(), r.last())).toList());
+        merged(resolved).stream().map(r -> new UidSet.Range(r.first(), r.last())).toList());
   }
 
-  /** Taken as UIDs: the set with {@code *} for the highest UID of the table. */
+  /** Interprets the set as UIDs, with {@code *} as the table's highest UID. */
   public UidSet uids(MessageTable table) {
     return resolve(table.isEmpty() ? 0 : table.uid(table.size()));
   }
 
-  /** Taken as UIDs: the sequence numbers of those that exist, ascending. */
+  /**
+   * Interprets the set as UIDs and returns the sequence numbers of the existing messages,
+   * ascending.
+   */
   public IntStream sequenceNumbersOfUids(MessageTable table) {
     return table.sequenceNumbers(uids(table));
   }
 
-  /** Taken as sequence numbers: those that exist, ascending. */
+  /** Interprets the set as sequence numbers and returns those that exist, ascending. */
   public IntStream sequenceNumbers(MessageTable table) {
     return resolve(table.size()).ranges().stream()
         .filter(r -> r.first() <= table.size())
@@ -175,9 +177,9 @@ public record SequenceSet(List<Range> ranges) {
   }
 
   /**
-   * Taken as sequence numbers: whether it names one that no message has. In an empty mailbox {@code
-   * 1:*} counts as naming none: clients ask so without looking, and RFC 9051 9 (seq-number) only
-   * advises against it.
+   * Whether the set contains a sequence number that no message has. {@code 1:*} is accepted in an
+   * empty mailbox: clients send it without checking, and RFC 9051 9 (seq-number) only advises
+   * against it.
    */
   public boolean exceeds(MessageTable table) {
     return ranges.stream()
@@ -188,7 +190,7 @@ public record SequenceSet(List<Range> ranges) {
                     : r.last() > table.size());
   }
 
-  /** As RFC 9051 9 writes it. */
+  /** Formats the set in the syntax of RFC 9051 9. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(isSaved() ? "$" : "");

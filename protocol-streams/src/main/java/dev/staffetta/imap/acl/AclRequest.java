@@ -10,7 +10,7 @@ public sealed interface AclRequest {
   /** SETACL, whose rights replace the identifier's, or are added to or removed from them. */
   record SetAcl(String mailbox, String identifier, StoreMode mode, Rights rights)
       implements AclRequest {
-    /** What it makes of the rights that the identifier has. */
+    /** Returns the identifier's new rights, given its current ones. */
     public Rights applyTo(Rights old) {
       return switch (mode) {
         case REPLACE -> rights;

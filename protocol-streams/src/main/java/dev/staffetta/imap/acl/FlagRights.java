@@ -16,7 +16,7 @@ public final class FlagRights {
 
   private FlagRights() {}
 
-  /** Those of these flags that the rights allow, in their order. */
+  /** Returns the flags that the rights allow changing, in their original order. */
   public static Set<String> permitted(Rights rights, Collection<String> flags) {
     return flags.stream()
         .filter(flag -> rights.has(neededFor(flag)))
@@ -31,7 +31,10 @@ public final class FlagRights {
             FlagSet.of(permitted(rights, message.flagSet().allNames())), message.modseq());
   }
 
-  /** The rights that all these flags need; for no flags, as when all are cleared, {@link #ALL}. */
+  /**
+   * Returns the rights needed to change all these flags; {@link #ALL} for no flags, as when all are
+   * cleared.
+   */
   public static Rights neededFor(Collection<String> flags) {
     return flags.stream().map(FlagRights::neededFor).reduce(Rights::plus).orElse(ALL);
   }

@@ -6,20 +6,23 @@ import java.util.Optional;
 
 /** The names of other users' folders: {@code Other Users/bob@example.com/INBOX} (RFC 2342 5). */
 public final class OtherUsersNamespace {
-  /** As NAMESPACE announces it. */
+  /** The namespace prefix that NAMESPACE announces. */
   public static final String PREFIX = "Other Users" + FolderTree.DELIMITER;
 
   private OtherUsersNamespace() {}
 
   /**
-   * A name in the namespace, taken apart.
+   * A parsed name in the Other Users namespace.
    *
    * @param root the prefix and the owner's level, as {@link #rootOf} writes them
    * @param folder the name in the owner's account; empty for the root itself
    */
   record SharedName(String root, String folder) {}
 
-  /** Whether a name begins with the prefix and an address. An own folder may still have it. */
+  /**
+   * Whether a name begins with the prefix and an address. One of the user's own folders may also
+   * have such a name.
+   */
   public static boolean contains(String name) {
     return parse(name).isPresent();
   }
@@ -31,16 +34,17 @@ public final class OtherUsersNamespace {
   }
 
   /**
-   * The name above all folders of an account. An address may contain the delimiter and the
-   * wildcards, which a level cannot; their fullwidth forms stand for them.
+   * Returns the parent name of all of an account's shared folders. An address may contain the
+   * delimiter or wildcards, which a hierarchy level cannot, so they are replaced by their fullwidth
+   * forms.
    */
   public static String rootOf(AccountId owner) {
     return PREFIX + owner.address().replace('/', '／').replace('%', '％').replace('*', '＊');
   }
 
-  /** Whether an account has own folders below the prefix. */
-  static boolean overlaps(FolderTree own) {
-    return own.hasChildren(PREFIX.substring(0, PREFIX.length() - 1));
+  /** Whether the user's own folder tree has folders below the namespace prefix. */
+  static boolean overlaps(FolderTree ownTree) {
+    return ownTree.hasChildren(PREFIX.substring(0, PREFIX.length() - 1));
   }
 
   static Optional<SharedName> parse(String name) {

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Follows a user's rights on the shared mailbox that a connection has selected, so that a session
+ * Watches a user's rights on the shared mailbox that a connection has selected, so that a session
  * that is idle or in the middle of a long response loses access too.
  */
 public final class SelectionGuard {
-  /** After a failure to read the rights. */
+  /** The delay before retrying a failed read of the rights. */
   private static final long RETRY_DELAY_MILLIS = 500;
 
   private final Sharing sharing;
@@ -27,10 +27,10 @@ public final class SelectionGuard {
   }
 
   /**
-   * Follows a mailbox in place of the one before. Called on the session's thread.
+   * Starts watching a mailbox, replacing any previous one. Called on the session's thread.
    *
-   * @param folder with the rights that the session knows
-   * @param listener given the rights after each change, from any thread
+   * @param folder the mailbox and the rights that the session currently assumes
+   * @param listener receives the rights after each change, on any thread
    */
   public void watch(AccountId user, FolderAccess folder, Consumer<Rights> listener) {
     stop();
@@ -41,7 +41,9 @@ public final class SelectionGuard {
     started.check();
   }
 
-  /** No shared mailbox is selected any more. Called on the session's thread. */
+  /**
+   * Stops watching, because no shared mailbox is selected any more. Called on the session's thread.
+   */
   public void stop() {
     watch.ifPresent(Watch::stop);
     watch = Optional.empty();
@@ -52,18 +54,21 @@ public final class SelectionGuard {
     return watch.filter(current -> current.isBlocked).isPresent();
   }
 
-  /** One selection. Its counters and rights are guarded by its lock. */
+  /** The watch on one selected mailbox. Its counters and rights are guarded by its lock. */
   private final class Watch {
     private final AccountId user;
     private final MailboxId mailbox;
     private final Consumer<Rights> listener;
 
-    private Rights reported;
+    private Rights reportedRights;
 
-    /** Readings are numbered, so that a slow one cannot undo a later one. */
-    private long lastStarted;
+    /**
+     * Reads of the rights are numbered, so that a slow one cannot overwrite the result of a later
+     * one.
+     */
+    private long lastStartedRead;
 
-    private long lastFinished;
+    private long lastFinishedRead;
 
     private volatile Runnable unsubscribe = () -> {};
     private volatile boolean isStopped;
@@ -72,7 +77,7 @@ public final class SelectionGuard {
     Watch(AccountId user, FolderAccess folder, Consumer<Rights> listener) {
       this.user = user;
       this.mailbox = folder.id();
-      this.reported = folder.rights();
+      this.reportedRights = folder.rights();
       this.listener = listener;
     }
 
@@ -85,36 +90,36 @@ public final class SelectionGuard {
       if (isStopped) {
         return;
       }
-      long reading = nextReading();
+      long readNumber = nextReadNumber();
       sharing
           .access(user, mailbox.account())
           .thenApply(access -> Optional.of(access.rightsOn(mailbox)))
           .exceptionally(failure -> Optional.empty())
-          .thenAccept(rights -> finish(reading, rights));
+          .thenAccept(rights -> finish(readNumber, rights));
     }
 
-    private synchronized long nextReading() {
-      return ++lastStarted;
+    private synchronized long nextReadNumber() {
+      return ++lastStartedRead;
     }
 
-    private synchronized void finish(long reading, Optional<Rights> rights) {
-      if (reading < lastFinished) {
+    private synchronized void finish(long readNumber, Optional<Rights> rights) {
+      if (readNumber < lastFinishedRead) {
         return;
       }
-      lastFinished = reading;
+      lastFinishedRead = readNumber;
       isBlocked = !rights.orElse(Rights.NONE).has(Rights.READ);
       if (rights.isEmpty()) {
         CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
-            .execute(() -> retry(reading));
-      } else if (!rights.get().equals(reported)) {
-        reported = rights.get();
-        listener.accept(reported);
+            .execute(() -> retry(readNumber));
+      } else if (!rights.get().equals(reportedRights)) {
+        reportedRights = rights.get();
+        listener.accept(reportedRights);
       }
     }
 
-    private void retry(long failed) {
+    private void retry(long failedRead) {
       synchronized (this) {
-        if (failed != lastStarted) {
+        if (failedRead != lastStartedRead) {
           return;
         }
       }

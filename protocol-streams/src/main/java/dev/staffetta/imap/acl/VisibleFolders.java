@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The folders that a user can name at one moment: their own, and other accounts' in the {@link
- * OtherUsersNamespace}. An own folder keeps its name even if that lies in the namespace.
+ * A snapshot of the folders that a user can name: their own, and other accounts' in the {@link
+ * OtherUsersNamespace}. One of the user's own folders keeps its name even if that lies in the
+ * namespace.
  *
  * <p>Confined to the session that asked for it.
  */
@@ -28,28 +29,31 @@ public final class VisibleFolders {
   private static final Folder NO_MAILBOX =
       new Folder(Optional.empty(), Optional.empty(), OptionalInt.empty());
 
-  private final AccountFolders own;
+  private final AccountFolders ownFolders;
   private final Map<String, AccountFolders> othersByRoot = new HashMap<>();
   private final SharedSubscriptions subscriptions;
 
-  /** Built on first use: a command that names one mailbox does not need it. */
-  private Optional<FolderTree> merged = Optional.empty();
+  /**
+   * The tree of own and shared folders. Built on first use, since a command that names one mailbox
+   * does not need it.
+   */
+  private Optional<FolderTree> mergedTree = Optional.empty();
 
   VisibleFolders(
       AccountId user,
-      FolderTree own,
+      FolderTree ownFolders,
       List<AccountFolders> others,
       SharedSubscriptions subscriptions) {
-    this.own = new AccountFolders(Access.own(user), own);
+    this.ownFolders = new AccountFolders(Access.own(user), ownFolders);
     this.subscriptions = subscriptions;
     others.forEach(
         other -> othersByRoot.put(OtherUsersNamespace.rootOf(other.access().owner()), other));
   }
 
   /**
-   * A name as its owner knows it.
+   * An account and a folder name within it.
    *
-   * @param name in that account; it need not exist
+   * @param name the name as the owner sees it; the folder need not exist
    */
   public record Location(AccountFolders account, String name) {
     public AccountId owner() {
@@ -57,53 +61,57 @@ public final class VisibleFolders {
     }
   }
 
-  /** The account that a name belongs to; empty if that one shares nothing with the user. */
+  /** Resolves a name to its account; empty if that account shares nothing with the user. */
   public Optional<Location> locate(String name) {
     Optional<SharedName> parsed = OtherUsersNamespace.parse(name);
-    if (parsed.isEmpty() || own.tree().mailbox(name).isPresent()) {
-      return Optional.of(new Location(own, name));
+    if (parsed.isEmpty() || ownFolders.tree().mailbox(name).isPresent()) {
+      return Optional.of(new Location(ownFolders, name));
     }
     AccountFolders other = othersByRoot.get(parsed.get().root());
     if (other != null) {
       return Optional.of(new Location(other, other.tree().nameOf(parsed.get().folder())));
     }
-    return own.tree().folders().containsKey(own.tree().nameOf(name))
-        ? Optional.of(new Location(own, name))
+    return ownFolders.tree().folders().containsKey(ownFolders.tree().nameOf(name))
+        ? Optional.of(new Location(ownFolders, name))
         : Optional.empty();
   }
 
-  /** Whether a name stands for something outside the user's own account. */
+  /** Whether a name refers to a folder outside the user's own account. */
   public boolean isShared(String name) {
     return locate(name).filter(found -> found.account().access().isOwn()).isEmpty();
   }
 
-  /** The mailbox of a name, if the user has any right on it. The caller checks which. */
+  /**
+   * Looks up a mailbox on which the user has at least one right. The caller checks for the rights
+   * it needs.
+   */
   public Optional<FolderAccess> find(String name) {
     return locate(name)
         .flatMap(found -> found.account().find(found.name()))
         .filter(folder -> !folder.rights().isEmpty());
   }
 
-  /** The mailbox of a name, if the user may read it. */
+  /** Looks up a mailbox that the user may read. */
   public Optional<MailboxId> readable(String name) {
     return find(name).filter(FolderAccess::isReadable).map(FolderAccess::id);
   }
 
   /**
-   * The names that LIST shows. Other users' folders are there with the l right, below parents
-   * without a mailbox. They have no special use, or a client would take them for the user's own
-   * Sent or Trash. Being listed allows nothing: ask {@link #find} for the rights.
+   * Returns the folders that LIST shows. Other users' folders appear if the user has the l right,
+   * below parents without a mailbox. They have no special-use attribute, or a client would mistake
+   * them for the user's own Sent or Trash. Being listed grants nothing: use {@link #find} for the
+   * rights.
    */
   public FolderTree tree() {
-    if (merged.isEmpty()) {
-      merged = Optional.of(othersByRoot.isEmpty() ? own.tree() : merge());
+    if (mergedTree.isEmpty()) {
+      mergedTree = Optional.of(othersByRoot.isEmpty() ? ownFolders.tree() : merge());
     }
-    return merged.get();
+    return mergedTree.get();
   }
 
   private FolderTree merge() {
-    SortedMap<String, Folder> folders = new TreeMap<>(own.tree().folders());
-    SortedSet<String> subscribed = new TreeSet<>(own.tree().subscriptions());
+    SortedMap<String, Folder> folders = new TreeMap<>(ownFolders.tree().folders());
+    SortedSet<String> subscribed = new TreeSet<>(ownFolders.tree().subscriptions());
     othersByRoot.forEach(
         (root, other) ->
             other
@@ -116,16 +124,19 @@ public final class VisibleFolders {
                             .filter(id -> other.access().rightsOn(id).has(Rights.LOOKUP))
                             .ifPresent(
                                 id -> {
-                                  String shown = root + FolderTree.DELIMITER + name;
-                                  if (add(folders, shown, id)
+                                  String listedName = root + FolderTree.DELIMITER + name;
+                                  if (add(folders, listedName, id)
                                       && subscriptions.isSubscribed(other.access(), id)) {
-                                    subscribed.add(shown);
+                                    subscribed.add(listedName);
                                   }
                                 })));
     return new FolderTree(folders, subscribed);
   }
 
-  /** Adds a mailbox and its missing parents; false if an own mailbox has the name. */
+  /**
+   * Adds a mailbox and its missing parents; returns false if one of the user's own mailboxes has
+   * the name.
+   */
   private static boolean add(SortedMap<String, Folder> folders, String name, MailboxId id) {
     if (folders.getOrDefault(name, NO_MAILBOX).mailbox().isPresent()) {
       return false;

@@ -20,7 +20,7 @@ final class BodyStructureWriter {
   private final boolean isRev2;
 
   /**
-   * @param hasExtensions for BODYSTRUCTURE, not for BODY
+   * @param hasExtensions true for BODYSTRUCTURE, false for BODY
    * @param isRev2 whether the client speaks IMAP4rev2
    */
   BodyStructureWriter(ImapResponseWriter out, boolean hasExtensions, boolean isRev2) {
@@ -29,7 +29,10 @@ final class BodyStructureWriter {
     this.isRev2 = isRev2;
   }
 
-  /** An empty text/plain, to stand where the grammar wants a part and the message has none. */
+  /**
+   * Returns an empty text/plain part, a placeholder where the grammar requires a part and the
+   * message has none.
+   */
   static BodyPart emptyPart(long offset) {
     return new BodyPart(
         offset,
@@ -51,37 +54,37 @@ final class BodyStructureWriter {
   void write(BodyPart part) {
     out.ascii("(");
     if (part.contained() instanceof BodyPart.Parts multipart) {
-      multipart(part, multipart.parts());
+      writeMultipart(part, multipart.parts());
     } else {
-      onePart(part);
+      writeSinglePart(part);
     }
     out.ascii(")");
   }
 
-  /** body-type-mpart. */
-  private void multipart(BodyPart part, List<BodyPart> parts) {
+  /** Writes a body-type-mpart (RFC 3501 9). */
+  private void writeMultipart(BodyPart part, List<BodyPart> parts) {
     if (parts.isEmpty()) {
-      // The grammar knows no multipart without parts (RFC 3501 9, body-type-mpart).
+      // The grammar does not allow a multipart without parts (RFC 3501 9, body-type-mpart).
       write(emptyPart(part.bodyOffset()));
     }
     parts.forEach(this::write);
-    upper(" ", part.type().subtype());
+    writeUpperCase(" ", part.type().subtype());
     if (hasExtensions) {
-      parameters(part.type().parameters());
-      extensions(part);
+      writeParameters(part.type().parameters());
+      writeExtensions(part);
     }
   }
 
-  /** body-type-1part. */
-  private void onePart(BodyPart part) {
-    upper("", part.type().type());
-    upper(" ", part.type().subtype());
-    parameters(part.type().parameters());
+  /** Writes a body-type-1part (RFC 3501 9). */
+  private void writeSinglePart(BodyPart part) {
+    writeUpperCase("", part.type().type());
+    writeUpperCase(" ", part.type().subtype());
+    writeParameters(part.type().parameters());
     out.ascii(" ").nstring(part.id()).ascii(" ").nstring(part.description());
-    upper(" ", part.encoding().orElse("7bit"));
+    writeUpperCase(" ", part.encoding().orElse("7bit"));
     out.ascii(" ").number(part.bodySize());
-    // A client of RFC 3501 takes a message/global for a basic body: only rfc822 has an envelope. In
-    // RFC 9051 9, body-type-msg, both have.
+    // An RFC 3501 client treats message/global as a basic body: only message/rfc822 has an
+    // envelope. In RFC 9051 9, body-type-msg, both types have one.
     boolean showsMessage = isRev2 || part.type().is("message", "rfc822");
     if (part.message().isPresent() && showsMessage) {
       EmbeddedMessage message = part.message().get();
@@ -94,32 +97,37 @@ final class BodyStructureWriter {
     }
     if (hasExtensions) {
       out.ascii(" ").nstring(part.md5());
-      extensions(part);
+      writeExtensions(part);
     }
   }
 
-  private void parameters(List<MimeParameter> sent) {
+  private void writeParameters(List<MimeParameter> rawParameters) {
     List<MimeParameter> parameters =
-        isRev2 ? MimeParameterDecoder.decoded(sent) : MimeParameterDecoder.joined(sent);
+        isRev2
+            ? MimeParameterDecoder.decoded(rawParameters)
+            : MimeParameterDecoder.joined(rawParameters);
     if (parameters.isEmpty()) {
       out.ascii(" NIL");
       return;
     }
     String separator = " (";
     for (MimeParameter parameter : parameters) {
-      upper(separator, parameter.name());
+      writeUpperCase(separator, parameter.name());
       out.ascii(" ").string(parameter.value());
       separator = " ";
     }
     out.ascii(")");
   }
 
-  /** Disposition, language, location, which one part and multipart have in common. */
-  private void extensions(BodyPart part) {
+  /**
+   * Writes the extension data common to single parts and multiparts: disposition, language and
+   * location.
+   */
+  private void writeExtensions(BodyPart part) {
     if (part.disposition().isPresent()) {
       ContentDisposition disposition = part.disposition().get();
-      upper(" (", disposition.type());
-      parameters(disposition.parameters());
+      writeUpperCase(" (", disposition.type());
+      writeParameters(disposition.parameters());
       out.ascii(")");
     } else {
       out.ascii(" NIL");
@@ -138,8 +146,8 @@ final class BodyStructureWriter {
     out.ascii(" ").nstring(part.location());
   }
 
-  /** Writes a string with its letters of ASCII in upper case, and no other octet changed. */
-  private void upper(String before, String text) {
+  /** Writes a string with its ASCII letters in upper case and all other octets unchanged. */
+  private void writeUpperCase(String prefix, String text) {
     StringBuilder upper = new StringBuilder(text);
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -147,6 +155,6 @@ final class BodyStructureWriter {
         upper.setCharAt(i, (char) (c - 'a' + 'A'));
       }
     }
-    out.ascii(before).string(upper.toString());
+    out.ascii(prefix).string(upper.toString());
   }
 }

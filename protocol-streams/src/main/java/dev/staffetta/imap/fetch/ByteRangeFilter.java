@@ -4,18 +4,18 @@ import org.apache.pekko.util.ByteString;
 
 /** Passes on only a given byte range of a stream. */
 final class ByteRangeFilter implements ByteTransform {
-  private final SectionRange stretch;
-  private long at;
+  private final SectionRange range;
+  private long position;
 
-  ByteRangeFilter(SectionRange stretch) {
-    this.stretch = stretch;
+  ByteRangeFilter(SectionRange range) {
+    this.range = range;
   }
 
   @Override
   public ByteString offer(ByteString chunk) {
-    long from = clamp(stretch.offset() - at, chunk);
-    long until = clamp(stretch.offset() + stretch.length() - at, chunk);
-    at += chunk.size();
+    long from = clamp(range.offset() - position, chunk);
+    long until = clamp(range.offset() + range.length() - position, chunk);
+    position += chunk.size();
     return chunk.slice((int) from, (int) until);
   }
 

@@ -14,26 +14,29 @@ import org.apache.pekko.util.ByteString;
 
 /** Turns a stream of bytes into another. Used by one thread, for one stream. */
 interface ByteTransform {
-  /** What the next chunk gives; may be nothing. */
+  /** Transforms the next chunk. The output may be empty. */
   ByteString offer(ByteString chunk);
 
-  /** What was held back; the stream has ended. Not called when it failed or nobody wants more. */
+  /**
+   * Returns any buffered output at the end of the stream. Not called after a failure or
+   * cancellation.
+   */
   ByteString finish();
 
-  /** One that leaves the bytes as they are. */
+  /** Returns the identity transform. */
   static ByteTransform none() {
     return new TransferEncodingDecoder(TransferDecoder.of(Optional.empty()));
   }
 
-  /** A stage that carries a transform out, made for each stream anew. */
+  /** A stream stage that applies a transform, creating a new one for each materialization. */
   final class Stage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final Inlet<ByteString> in = Inlet.create("ByteTransform.in");
     private final Outlet<ByteString> out = Outlet.create("ByteTransform.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
-    private final Supplier<ByteTransform> transforms;
+    private final Supplier<ByteTransform> transformFactory;
 
-    Stage(Supplier<ByteTransform> transforms) {
-      this.transforms = transforms;
+    Stage(Supplier<ByteTransform> transformFactory) {
+      this.transformFactory = transformFactory;
     }
 
     @Override
@@ -43,7 +46,7 @@ interface ByteTransform {
 
     @Override
     public GraphStageLogic createLogic(Attributes attributes) {
-      ByteTransform transform = transforms.get();
+      ByteTransform transform = transformFactory.get();
       return new GraphStageLogic(shape) {
         {
           setHandlers(
@@ -52,11 +55,11 @@ interface ByteTransform {
               new AbstractInOutHandler() {
                 @Override
                 public void onPush() {
-                  ByteString made = transform.offer(grab(in));
-                  if (made.isEmpty()) {
+                  ByteString output = transform.offer(grab(in));
+                  if (output.isEmpty()) {
                     pull(in);
                   } else {
-                    push(out, made);
+                    push(out, output);
                   }
                 }
 

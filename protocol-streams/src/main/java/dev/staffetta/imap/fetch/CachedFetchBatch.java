@@ -16,48 +16,48 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The values of the cached items for a batch of messages: from the cache, or else read, derived and
- * put there. Used by one thread at a time.
+ * The values of the cacheable FETCH items for a batch of messages. Values missing from the cache
+ * are computed from the content and added to it. Used by one thread at a time.
  */
 final class CachedFetchBatch {
-  /** Headers that are read from their messages are read about so many bytes at a time. */
-  private static final int READ_BYTES = 256 * 1024;
+  /** Headers that must be read from the message content are read in batches of about this size. */
+  private static final int HEADER_READ_BATCH_BYTES = 256 * 1024;
 
-  /** An item and its column. */
+  /** A cacheable FETCH item and its column in the header cache. */
   record ItemColumn(CachedFetchItem item, HeaderCache.Column<byte[]> column) {}
 
-  /** The header of the message at an index. */
+  /** The byte range of a message's header; {@code message} is the index in the batch. */
   private record HeaderRange(int message, SmallRange range) {}
 
   private final ContentStore contents;
   private final AccountId account;
   private final ItemColumn[] columns;
-  private final ContentId[] ids;
+  private final ContentId[] contentIds;
 
-  /** By message, then by column; null while unknown. */
+  /** Indexed by message, then by column; null until loaded. */
   private final byte[][] values;
 
-  private int unknown;
+  private int missingValueCount;
   private long sizeInBytes;
 
   CachedFetchBatch(
-      ContentStore contents, AccountId account, ItemColumn[] columns, ContentId[] ids) {
+      ContentStore contents, AccountId account, ItemColumn[] columns, ContentId[] contentIds) {
     this.contents = contents;
     this.account = account;
     this.columns = columns;
-    this.ids = ids;
-    this.values = new byte[ids.length * columns.length][];
-    for (int i = 0; i < ids.length; i++) {
+    this.contentIds = contentIds;
+    this.values = new byte[contentIds.length * columns.length][];
+    for (int i = 0; i < contentIds.length; i++) {
       lookUp(i);
     }
   }
 
   private void lookUp(int message) {
     for (int s = 0; s < columns.length; s++) {
-      byte[] value = columns[s].column().get(ids[message]).orElse(null);
+      byte[] value = columns[s].column().get(contentIds[message]).orElse(null);
       values[message * columns.length + s] = value;
       if (value == null) {
-        unknown++;
+        missingValueCount++;
       } else {
         sizeInBytes += value.length;
       }
@@ -66,7 +66,7 @@ final class CachedFetchBatch {
 
   /** Reads what was not cached. Never fails: a message that cannot be read stays incomplete. */
   CompletionStage<Void> load() {
-    if (unknown == 0) {
+    if (missingValueCount == 0) {
       return CompletableFuture.completedFuture(null);
     }
     return loadSeparateHeaders()
@@ -76,15 +76,15 @@ final class CachedFetchBatch {
   }
 
   boolean isComplete(int message) {
-    return unknown == 0 || !lacks(message, CachedFetchItem.class);
+    return missingValueCount == 0 || !lacks(message, CachedFetchItem.class);
   }
 
-  /** Of a message that is complete. */
+  /** Returns one value of a message for which {@link #isComplete} is true. */
   byte[] value(int message, int column) {
     return values[message * columns.length + column];
   }
 
-  /** The size of all values together. */
+  /** The total size of all loaded values. */
   long sizeInBytes() {
     return sizeInBytes;
   }
@@ -100,7 +100,7 @@ final class CachedFetchBatch {
 
   private List<Integer> lacking(Class<? extends CachedFetchItem> kind) {
     List<Integer> messages = new ArrayList<>();
-    for (int i = 0; i < ids.length; i++) {
+    for (int i = 0; i < contentIds.length; i++) {
       if (lacks(i, kind)) {
         messages.add(i);
       }
@@ -109,11 +109,11 @@ final class CachedFetchBatch {
   }
 
   private List<ContentId> idsOf(List<Integer> messages) {
-    List<ContentId> some = new ArrayList<>(messages.size());
+    List<ContentId> selected = new ArrayList<>(messages.size());
     for (int message : messages) {
-      some.add(ids[message]);
+      selected.add(contentIds[message]);
     }
-    return some;
+    return selected;
   }
 
   private CompletionStage<Void> loadSeparateHeaders() {
@@ -133,9 +133,12 @@ final class CachedFetchBatch {
             });
   }
 
-  /** Returns where the headers are that are still needed. */
+  /**
+   * Sets the values that come from summaries, and returns the byte ranges of the headers still
+   * needed.
+   */
   private CompletionStage<List<HeaderRange>> loadSummaries() {
-    if (unknown == 0) {
+    if (missingValueCount == 0) {
       return CompletableFuture.completedFuture(List.of());
     }
     List<Integer> messages = lacking(CachedFetchItem.class);
@@ -159,7 +162,8 @@ final class CachedFetchBatch {
           && summary.headerSize() <= CachedHeaderFields.MAX_HEADER_BYTES) {
         headers.add(
             new HeaderRange(
-                message, SmallRange.of(ids[message], summary, 0, (int) summary.headerSize())));
+                message,
+                SmallRange.of(contentIds[message], summary, 0, (int) summary.headerSize())));
       }
     }
     return headers;
@@ -170,7 +174,7 @@ final class CachedFetchBatch {
       return CompletableFuture.completedFuture(null);
     }
     List<SmallRange> ranges = new ArrayList<>();
-    for (int bytes = 0; ranges.size() < headers.size() && bytes < READ_BYTES; ) {
+    for (int bytes = 0; ranges.size() < headers.size() && bytes < HEADER_READ_BATCH_BYTES; ) {
       SmallRange range = headers.get(ranges.size()).range();
       ranges.add(range);
       bytes += range.length();
@@ -208,8 +212,9 @@ final class CachedFetchBatch {
   }
 
   private void set(int message, int column, byte[] value) {
-    values[message * columns.length + column] = columns[column].column().put(ids[message], value);
-    unknown--;
+    values[message * columns.length + column] =
+        columns[column].column().put(contentIds[message], value);
+    missingValueCount--;
     sizeInBytes += value.length;
   }
 }

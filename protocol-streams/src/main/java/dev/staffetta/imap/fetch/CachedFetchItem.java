@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** A FETCH item whose value the header cache holds. */
 sealed interface CachedFetchItem {
-  /** Empty for any other item. */
+  /** Returns the cacheable form of an item; empty if the item cannot be cached. */
   static Optional<CachedFetchItem> of(FetchItem item, boolean isRev2) {
     if (item == Attribute.ENVELOPE || item == Attribute.BODY || item == Attribute.BODYSTRUCTURE) {
       return Optional.of(new FromSummary((Attribute) item, isRev2));
@@ -24,7 +24,7 @@ sealed interface CachedFetchItem {
 
   String columnName();
 
-  /** Writes the item's value in a response, from the cached one. */
+  /** Writes a cached value to a response. */
   void write(ImapResponseWriter out, byte[] value);
 
   default HeaderCache.Column<byte[]> column(HeaderCache cache, AccountId account) {
@@ -39,7 +39,7 @@ sealed interface CachedFetchItem {
       return isRev2 && item != Attribute.ENVELOPE ? item.name().concat(" rev2") : item.name();
     }
 
-    /** The value to cache, made in an empty buffer that it leaves empty. */
+    /** Renders the value to cache. The buffer must be empty, and is left empty. */
     byte[] render(MessageSummary summary, ImapResponseWriter buffer) {
       if (item == Attribute.ENVELOPE) {
         EnvelopeWriter.write(buffer, summary.envelope());
@@ -56,7 +56,7 @@ sealed interface CachedFetchItem {
     }
   }
 
-  /** Fields of the message's own header. */
+  /** Selected fields of the message's top-level header. */
   record FromHeader(CachedHeaderFields fields) implements CachedFetchItem {
     @Override
     public String columnName() {

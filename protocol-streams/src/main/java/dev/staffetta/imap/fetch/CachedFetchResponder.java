@@ -29,25 +29,25 @@ final class CachedFetchResponder {
   /** Two batches are read while the one before them is sent. */
   private static final int MAX_CONCURRENT_BATCHES = 3;
 
-  /** The rest of a batch waits when its responses have reached this size. */
+  /** Once a batch's responses reach this size, its remaining messages are deferred. */
   private static final int MAX_WRITTEN_BYTES = 256 * 1024;
 
-  /** More than any client asks for; it bounds what a batch holds. */
+  /** Bounds the memory of a batch; more than any client asks for. */
   private static final int MAX_CACHED_ITEMS = 4;
 
-  /** An estimate for the values from the table and the punctuation of a response. */
+  /** The estimated size of a response's punctuation and its values from the message table. */
   private static final int RESPONSE_OVERHEAD_BYTES = 96;
 
   private final ContentStore contents;
   private final FetchRequest request;
-  private final Function<List<Integer>, Source<ByteString, NotUsed>> uncached;
-  private final FetchAttributeWriter table;
+  private final Function<List<Integer>, Source<ByteString, NotUsed>> uncachedResponder;
+  private final FetchAttributeWriter attributeWriter;
   private final ItemColumn[] columns;
 
-  /** For each item, what precedes its value. */
+  /** For each item, the bytes that precede its value in a response. */
   private final byte[][] labels;
 
-  /** For each item, what it is in the table; null for a cached one. */
+  /** For each item, its message table attribute; null for a cached item. */
   private final FetchItem.Attribute[] attributes;
 
   private final int responseOverheadBytes;
@@ -56,11 +56,11 @@ final class CachedFetchResponder {
       ContentStore contents,
       FetchRequest request,
       List<CachedFetchItem> cached,
-      Function<List<Integer>, Source<ByteString, NotUsed>> uncached) {
+      Function<List<Integer>, Source<ByteString, NotUsed>> uncachedResponder) {
     this.contents = contents;
     this.request = request;
-    this.uncached = uncached;
-    this.table = new FetchAttributeWriter(request.recent(), request.isUidOnly());
+    this.uncachedResponder = uncachedResponder;
+    this.attributeWriter = new FetchAttributeWriter(request.recent(), request.isUidOnly());
     this.columns = new ItemColumn[cached.size()];
     for (int i = 0; i < columns.length; i++) {
       CachedFetchItem item = cached.get(i);
@@ -80,14 +80,16 @@ final class CachedFetchResponder {
   }
 
   /**
-   * The responses; empty if the request has another kind of item.
+   * Returns the responses; empty if the request cannot be served from the message table and the
+   * cache.
    *
-   * @param uncached the responses for some of the request's sequence numbers, without the cache
+   * @param uncachedResponder produces the responses for some of the request's sequence numbers
+   *     without the cache
    */
   static Optional<Source<ByteString, NotUsed>> responses(
       ContentStore contents,
       FetchRequest request,
-      Function<List<Integer>, Source<ByteString, NotUsed>> uncached) {
+      Function<List<Integer>, Source<ByteString, NotUsed>> uncachedResponder) {
     List<CachedFetchItem> cached = new ArrayList<>();
     for (FetchItem item : request.items()) {
       if (!item.isFromTable()) {
@@ -98,7 +100,8 @@ final class CachedFetchResponder {
         cached.add(next.get());
       }
     }
-    CachedFetchResponder responder = new CachedFetchResponder(contents, request, cached, uncached);
+    CachedFetchResponder responder =
+        new CachedFetchResponder(contents, request, cached, uncachedResponder);
     return Optional.of(
         MessageBatcher.read(responder::batches, MAX_CONCURRENT_BATCHES, responder::render)
             .flatMapConcat(responses -> responses));
@@ -125,9 +128,9 @@ final class CachedFetchResponder {
   private PartialBatch<Source<ByteString, NotUsed>> write(
       List<Integer> numbers, CachedFetchBatch batch) {
     long estimate = batch.sizeInBytes() + (long) responseOverheadBytes * numbers.size();
-    FetchResponseBuilder pieces =
+    FetchResponseBuilder builder =
         new FetchResponseBuilder((int) Math.min(estimate, MAX_WRITTEN_BYTES));
-    ImapResponseWriter out = pieces.out();
+    ImapResponseWriter out = builder.out();
     MessageCursor message = new MessageCursor(request.table());
     int next = 0;
     int writtenBefore = 0;
@@ -141,10 +144,10 @@ final class CachedFetchResponder {
           next++;
         }
         writtenBefore += out.size();
-        pieces.stream(uncached.apply(numbers.subList(first, next)));
+        builder.stream(uncachedResponder.apply(numbers.subList(first, next)));
       }
     }
-    return new PartialBatch<>(pieces.source(), numbers.subList(next, numbers.size()));
+    return new PartialBatch<>(builder.source(), numbers.subList(next, numbers.size()));
   }
 
   private void writeResponse(
@@ -154,12 +157,12 @@ final class CachedFetchResponder {
       CachedFetchBatch batch,
       int index) {
     message.moveTo(sequenceNumber);
-    table.writeStart(out, sequenceNumber, message);
+    attributeWriter.writeStart(out, sequenceNumber, message);
     int column = 0;
     for (int i = 0; i < labels.length; i++) {
       out.bytes(labels[i]);
       if (attributes[i] != null) {
-        table.write(out, attributes[i], message);
+        attributeWriter.write(out, attributes[i], message);
       } else {
         columns[column].item().write(out, batch.value(index, column));
         column++;

@@ -57,35 +57,38 @@ final class CachedHeaderFields {
           "x-uniform-type-identifier",
           "x-universally-unique-identifier");
 
-  /** The number of the empty line. Those of names are lower, so that a set of them is a long. */
+  /**
+   * The field number of the empty line that ends the header. Field names have lower numbers, so
+   * that a set of them fits in a long.
+   */
   private static final int END_OF_HEADER = Long.SIZE - 1;
 
-  private static final int INDEX_AT = 2;
+  private static final int INDEX_OFFSET = 2;
   private static final int ENTRY_BYTES = 3;
 
   private final String columnName;
-  private final Map<String, Integer> numbers = new HashMap<>();
+  private final Map<String, Integer> fieldNumbersByName = new HashMap<>();
 
-  /** A bit for each number that the request names. */
-  private final long requested;
+  /** A bit for each field number that the request names. */
+  private final long requestedFieldBits;
 
   private CachedHeaderFields(List<String> names, NavigableSet<String> unusual) {
-    USUAL_NAMES.forEach(name -> numbers.put(name, numbers.size()));
+    USUAL_NAMES.forEach(name -> fieldNumbersByName.put(name, fieldNumbersByName.size()));
     StringBuilder column = new StringBuilder("HEADER.FIELDS");
     for (String name : unusual) {
-      numbers.put(name, numbers.size());
-      // With its length, since a client may put any character into a name.
+      fieldNumbersByName.put(name, fieldNumbersByName.size());
+      // The name is prefixed with its length, since a client may put any character into it.
       column.append(' ').append(name.length()).append(':').append(name);
     }
     long bits = 1L << END_OF_HEADER;
     for (String name : names) {
-      bits |= 1L << numbers.get(name);
+      bits |= 1L << fieldNumbersByName.get(name);
     }
     this.columnName = column.toString();
-    this.requested = bits;
+    this.requestedFieldBits = bits;
   }
 
-  /** For these field names; empty if too many of them are unusual. */
+  /** Returns the selector for these field names; empty if too many are outside the usual set. */
   static Optional<CachedHeaderFields> of(List<String> fields) {
     List<String> names = fields.stream().map(Unicode::toLowerCase).toList();
     NavigableSet<String> unusual = new TreeSet<>(names);
@@ -108,54 +111,57 @@ final class CachedHeaderFields {
     return extractor.value();
   }
 
-  /** Writes the requested fields of a cached value as a literal. Adjacent ones are one copy. */
+  /**
+   * Writes the requested fields of a cached value as a literal. Adjacent fields are copied in one
+   * step.
+   */
   void write(ImapResponseWriter out, byte[] value) {
-    int indexEnd = INDEX_AT + shortAt(value, 0);
+    int indexEnd = INDEX_OFFSET + shortAt(value, 0);
     int total = 0;
-    for (int entry = INDEX_AT; entry < indexEnd; entry += ENTRY_BYTES) {
-      if ((requested & (1L << value[entry])) != 0) {
+    for (int entry = INDEX_OFFSET; entry < indexEnd; entry += ENTRY_BYTES) {
+      if ((requestedFieldBits & (1L << value[entry])) != 0) {
         total += shortAt(value, entry + 1);
       }
     }
     out.literalHeader(total);
     int from = indexEnd;
     if (total < value.length - indexEnd) {
-      int at = indexEnd;
-      for (int entry = INDEX_AT; entry < indexEnd; entry += ENTRY_BYTES) {
-        int end = at + shortAt(value, entry + 1);
-        if ((requested & (1L << value[entry])) == 0) {
-          out.bytes(value, from, at - from);
+      int offset = indexEnd;
+      for (int entry = INDEX_OFFSET; entry < indexEnd; entry += ENTRY_BYTES) {
+        int end = offset + shortAt(value, entry + 1);
+        if ((requestedFieldBits & (1L << value[entry])) == 0) {
+          out.bytes(value, from, offset - from);
           from = end;
         }
-        at = end;
+        offset = end;
       }
     }
     out.bytes(value, from, value.length - from);
   }
 
-  private static int shortAt(byte[] bytes, int at) {
-    return ((bytes[at] & 0xff) << Byte.SIZE) | (bytes[at + 1] & 0xff);
+  private static int shortAt(byte[] bytes, int offset) {
+    return ((bytes[offset] & 0xff) << Byte.SIZE) | (bytes[offset + 1] & 0xff);
   }
 
-  private static void putShort(byte[] bytes, int at, int number) {
-    bytes[at] = (byte) (number >> Byte.SIZE);
-    bytes[at + 1] = (byte) number;
+  private static void putShort(byte[] bytes, int offset, int number) {
+    bytes[offset] = (byte) (number >> Byte.SIZE);
+    bytes[offset + 1] = (byte) number;
   }
 
-  /** Builds one value. */
+  /** Builds the cached value from one header. */
   private final class Extractor implements HeaderReader.Listener {
     private final ImapResponseWriter text = new ImapResponseWriter(768);
-    private byte[] index = new byte[INDEX_AT + 20 * ENTRY_BYTES];
-    private int indexEnd = INDEX_AT;
+    private byte[] index = new byte[INDEX_OFFSET + 20 * ENTRY_BYTES];
+    private int indexEnd = INDEX_OFFSET;
 
     /** Where the current field begins in the text; negative if the field is left out. */
-    private int fieldAt = -1;
+    private int fieldOffset = -1;
 
     @Override
     public void field(String name, byte[] bytes, int from, int to) {
-      Integer number = numbers.get(name);
+      Integer number = fieldNumbersByName.get(name);
       if (number == null) {
-        fieldAt = -1;
+        fieldOffset = -1;
       } else {
         begin(number);
         more(bytes, from, to);
@@ -164,9 +170,9 @@ final class CachedHeaderFields {
 
     @Override
     public void more(byte[] bytes, int from, int to) {
-      if (fieldAt >= 0) {
+      if (fieldOffset >= 0) {
         text.bytes(bytes, from, to - from);
-        putShort(index, indexEnd - Short.BYTES, text.size() - fieldAt);
+        putShort(index, indexEnd - Short.BYTES, text.size() - fieldOffset);
       }
     }
 
@@ -182,11 +188,11 @@ final class CachedHeaderFields {
       }
       index[indexEnd] = (byte) number;
       indexEnd += ENTRY_BYTES;
-      fieldAt = text.size();
+      fieldOffset = text.size();
     }
 
     byte[] value() {
-      putShort(index, 0, indexEnd - INDEX_AT);
+      putShort(index, 0, indexEnd - INDEX_OFFSET);
       byte[] value = Arrays.copyOf(index, indexEnd + text.size());
       text.toByteString().copyToArray(value, indexEnd, text.size());
       NulReplacer.replaceIn(value, indexEnd, value.length);

@@ -28,54 +28,54 @@ import org.apache.pekko.util.ByteString;
  * together on the thread that read them.
  */
 final class ContentFetchResponder {
-  /** Groups under way at once: two are read while the one before them is sent. */
+  /** Two batches are read while the one before them is sent. */
   private static final int MAX_CONCURRENT_BATCHES = 3;
 
   /**
-   * What is read ahead of a group, in bytes, is no more than this and one message: the rest of the
-   * group waits when headers are longer than they use to be. Only headers that are had without
-   * their messages are read of all its messages.
+   * A batch reads ahead at most this much plus one message; if headers are longer than usual, its
+   * remaining messages are deferred. Only separately stored headers are read for the whole batch.
    */
   private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
-  /** What a response takes beside what was read for it, in bytes; a guess. */
+  /** The estimated size of a response, excluding the content read for it. */
   private static final int RESPONSE_OVERHEAD_BYTES = 256;
 
   private final ContentStore contents;
-  private final EmailIndex mails;
+  private final EmailIndex emailIndex;
   private final FetchRequest request;
-  private final IntConsumer missing;
-  private final IntConsumer undecodable;
+  private final IntConsumer onMissing;
+  private final IntConsumer onUndecodable;
   private final List<PreparedFetchItem> items;
-  private final FetchAttributeWriter table;
-  private final ContentStreamer streamed;
+  private final FetchAttributeWriter attributeWriter;
+  private final ContentStreamer contentStreamer;
   private final boolean needsSummaries;
   private final List<FetchContentSelector> sections;
 
-  /** Whether headers, and what the table knows, are all that is asked for. */
-  private final boolean isOfHeaders;
+  /** Whether the request needs only headers and values from the message table. */
+  private final boolean needsOnlyHeaders;
 
   /**
-   * @param missing told of each message that gets no response
-   * @param undecodable the same, where it is for a part's transfer encoding
+   * @param onMissing receives the sequence number of each message that cannot be read
+   * @param onUndecodable receives the sequence number of each message skipped because of a part's
+   *     transfer encoding
    */
   ContentFetchResponder(
       ContentStore contents,
-      EmailIndex mails,
+      EmailIndex emailIndex,
       FetchRequest request,
-      IntConsumer missing,
-      IntConsumer undecodable) {
+      IntConsumer onMissing,
+      IntConsumer onUndecodable) {
     this.contents = contents;
-    this.mails = mails;
+    this.emailIndex = emailIndex;
     this.request = request;
-    this.missing = missing;
-    this.undecodable = undecodable;
+    this.onMissing = onMissing;
+    this.onUndecodable = onUndecodable;
     this.items = PreparedFetchItem.of(request.items());
-    this.table = new FetchAttributeWriter(request.recent(), request.isUidOnly());
-    this.streamed = new ContentStreamer(contents, request.account());
+    this.attributeWriter = new FetchAttributeWriter(request.recent(), request.isUidOnly());
+    this.contentStreamer = new ContentStreamer(contents, request.account());
     this.needsSummaries = items.stream().anyMatch(PreparedFetchItem::needsSummary);
     this.sections = items.stream().flatMap(item -> item.shown().stream()).toList();
-    this.isOfHeaders =
+    this.needsOnlyHeaders =
         !sections.isEmpty()
             && items.stream()
                 .allMatch(
@@ -91,10 +91,10 @@ final class ContentFetchResponder {
             MAX_CONCURRENT_BATCHES,
             this::render)
         .flatMapConcat(
-            group -> {
-              group.missing.forEach(missing::accept);
-              group.undecodable.forEach(undecodable::accept);
-              return group.responses;
+            batch -> {
+              batch.missing.forEach(onMissing::accept);
+              batch.undecodable.forEach(onUndecodable::accept);
+              return batch.responses;
             });
   }
 
@@ -103,10 +103,11 @@ final class ContentFetchResponder {
   }
 
   /**
-   * A group that is done.
+   * The rendered responses of one batch.
    *
-   * @param missing the sequence numbers of messages that have no response
-   * @param undecodable the same, where it is for a part's transfer encoding
+   * @param missing the sequence numbers of messages that could not be read
+   * @param undecodable the sequence numbers of messages skipped because of a part's transfer
+   *     encoding
    */
   private record CompletedBatch(
       Source<ByteString, NotUsed> responses, List<Integer> missing, List<Integer> undecodable) {}
@@ -122,17 +123,21 @@ final class ContentFetchResponder {
   }
 
   private CompletionStage<PartialBatch<CompletedBatch>> render(List<Integer> numbers) {
-    return lines(numbers)
+    return prepareResponses(numbers)
         .thenCompose(
-            lines -> {
-              List<Integer> rest = numbers.subList(lines.size(), numbers.size());
-              return withBytes(numbers, lines).thenApply(group -> new PartialBatch<>(group, rest));
+            responses -> {
+              List<Integer> rest = numbers.subList(responses.size(), numbers.size());
+              return readAndWrite(numbers, responses)
+                  .thenApply(batch -> new PartialBatch<>(batch, rest));
             })
-        .exceptionallyCompose(failure -> fewer(numbers));
+        .exceptionallyCompose(failure -> retryFirstHalf(numbers));
   }
 
-  /** One that cannot be read fails its whole group, but only it is to be missing. */
-  private CompletionStage<PartialBatch<CompletedBatch>> fewer(List<Integer> numbers) {
+  /**
+   * Retries the first half of a failed batch. One unreadable message fails its whole batch, but
+   * only that message should be reported as missing.
+   */
+  private CompletionStage<PartialBatch<CompletedBatch>> retryFirstHalf(List<Integer> numbers) {
     if (numbers.size() == 1) {
       return CompletableFuture.completedStage(
           new PartialBatch<>(new CompletedBatch(Source.empty(), numbers, List.of()), List.of()));
@@ -148,15 +153,16 @@ final class ContentFetchResponder {
   }
 
   /**
-   * A line for each of the first messages, as many as there is room for; empty where its content is
-   * gone or cannot be read now.
+   * Prepares responses for as many of the first messages as fit. An element is empty if its content
+   * is gone or cannot be read now.
    */
-  private CompletionStage<List<Optional<MessageFetchResponse>>> lines(List<Integer> numbers) {
+  private CompletionStage<List<Optional<MessageFetchResponse>>> prepareResponses(
+      List<Integer> numbers) {
     if (!request.items().contains(Attribute.THREADID)) {
-      return lines(numbers, List.of());
+      return prepareResponses(numbers, List.of());
     }
     List<ContentId> ids = numbers.stream().map(n -> request.table().get(n).content()).toList();
-    return mails
+    return emailIndex
         .threadsOf(request.account(), ids)
         .exceptionally(unknown -> List.of())
         .thenCompose(
@@ -164,41 +170,42 @@ final class ContentFetchResponder {
                 threads.isEmpty()
                     ? CompletableFuture.completedStage(
                         Collections.nCopies(numbers.size(), Optional.empty()))
-                    : lines(numbers, threads));
+                    : prepareResponses(numbers, threads));
   }
 
   /**
-   * The lines.
+   * Prepares the responses, reading separately stored headers if they suffice.
    *
-   * @param threads of the messages; none: nobody asks
+   * @param threads the messages' thread ids; empty if not requested
    */
-  private CompletionStage<List<Optional<MessageFetchResponse>>> lines(
+  private CompletionStage<List<Optional<MessageFetchResponse>>> prepareResponses(
       List<Integer> numbers, List<Long> threads) {
     List<Message> messages = numbers.stream().map(request.table()::get).toList();
-    return isOfHeaders
+    return needsOnlyHeaders
         ? contents
             .headers(request.account(), messages.stream().map(Message::content).toList())
             .exceptionally(unknown -> List.of())
-            .thenCompose(headers -> lines(numbers, messages, threads, headers))
-        : lines(numbers, messages, threads, List.of());
+            .thenCompose(headers -> prepareResponses(numbers, messages, threads, headers))
+        : prepareResponses(numbers, messages, threads, List.of());
   }
 
   /**
-   * @param headers of the messages, those that there are; none: nobody asks
+   * @param headers the messages' separately stored headers, where present; an empty list if not
+   *     read
    */
-  private CompletionStage<List<Optional<MessageFetchResponse>>> lines(
+  private CompletionStage<List<Optional<MessageFetchResponse>>> prepareResponses(
       List<Integer> numbers,
       List<Message> messages,
       List<Long> threads,
       List<Optional<ByteString>> headers) {
-    // A large content must be known to be there before its literal is announced.
-    boolean needsThem =
+    // A large content must be known to exist before its literal is announced.
+    boolean mustLoadSummaries =
         needsSummaries
             || messages.stream()
                 .anyMatch(
                     message -> message.size() > MessageFetchResponse.MAX_RANGE_READ_AHEAD_BYTES);
     List<ContentId> summarized = new ArrayList<>();
-    for (int i = 0; needsThem && i < messages.size(); i++) {
+    for (int i = 0; mustLoadSummaries && i < messages.size(); i++) {
       if (header(headers, i).isEmpty()) {
         summarized.add(messages.get(i).content());
       }
@@ -211,15 +218,15 @@ final class ContentFetchResponder {
         .thenApply(
             summaries -> {
               Iterator<Optional<MessageSummary>> next = summaries.iterator();
-              List<Optional<MessageFetchResponse>> lines = new ArrayList<>(numbers.size());
-              int ahead = 0;
-              for (int i = 0; i < messages.size() && ahead < MAX_READ_AHEAD_BYTES; i++) {
-                boolean isSummarized = needsThem && header(headers, i).isEmpty();
+              List<Optional<MessageFetchResponse>> responses = new ArrayList<>(numbers.size());
+              int readAheadBytes = 0;
+              for (int i = 0; i < messages.size() && readAheadBytes < MAX_READ_AHEAD_BYTES; i++) {
+                boolean isSummarized = mustLoadSummaries && header(headers, i).isEmpty();
                 if (isSummarized && !next.hasNext()) {
                   break;
                 }
                 Optional<MessageSummary> summary = isSummarized ? next.next() : Optional.empty();
-                Optional<MessageFetchResponse> line =
+                Optional<MessageFetchResponse> response =
                     isSummarized && summary.isEmpty()
                         ? Optional.empty()
                         : Optional.of(
@@ -231,10 +238,10 @@ final class ContentFetchResponder {
                                 thread(threads, i),
                                 items,
                                 request.isRev2()));
-                ahead += line.map(MessageFetchResponse::readAheadBytes).orElse(0);
-                lines.add(line);
+                readAheadBytes += response.map(MessageFetchResponse::readAheadBytes).orElse(0);
+                responses.add(response);
               }
-              return lines;
+              return responses;
             });
   }
 
@@ -246,40 +253,43 @@ final class ContentFetchResponder {
     return threads.isEmpty() ? 0 : threads.get(index);
   }
 
-  private CompletionStage<CompletedBatch> withBytes(
-      List<Integer> numbers, List<Optional<MessageFetchResponse>> lines) {
+  private CompletionStage<CompletedBatch> readAndWrite(
+      List<Integer> numbers, List<Optional<MessageFetchResponse>> responses) {
     List<SmallRange> wanted = new ArrayList<>();
-    lines.forEach(
-        line ->
-            line.filter(MessageFetchResponse::canBeDecoded).ifPresent(l -> l.addReadAhead(wanted)));
+    responses.forEach(
+        response ->
+            response
+                .filter(MessageFetchResponse::canBeDecoded)
+                .ifPresent(l -> l.addReadAhead(wanted)));
     return wanted.isEmpty()
-        ? CompletableFuture.completedStage(write(numbers, lines, List.of()))
+        ? CompletableFuture.completedStage(write(numbers, responses, List.of()))
         : contents
             .readSmall(request.account(), wanted)
-            .thenApply(bytes -> write(numbers, lines, bytes));
+            .thenApply(bytes -> write(numbers, responses, bytes));
   }
 
   private CompletedBatch write(
       List<Integer> numbers,
-      List<Optional<MessageFetchResponse>> lines,
+      List<Optional<MessageFetchResponse>> responses,
       List<Optional<ByteString>> read) {
     int capacity = 0;
-    for (Optional<MessageFetchResponse> line : lines) {
+    for (Optional<MessageFetchResponse> response : responses) {
       capacity +=
-          RESPONSE_OVERHEAD_BYTES + line.map(MessageFetchResponse::readAheadBytes).orElse(0);
+          RESPONSE_OVERHEAD_BYTES + response.map(MessageFetchResponse::readAheadBytes).orElse(0);
     }
-    FetchResponseBuilder pieces = new FetchResponseBuilder(capacity);
+    FetchResponseBuilder builder = new FetchResponseBuilder(capacity);
     Iterator<Optional<ByteString>> bytes = read.iterator();
-    List<Integer> gone = new ArrayList<>();
-    List<Integer> unknown = new ArrayList<>();
-    for (int i = 0; i < lines.size(); i++) {
-      Optional<MessageFetchResponse> line = lines.get(i);
-      if (line.isPresent() && !line.get().canBeDecoded()) {
-        unknown.add(numbers.get(i));
-      } else if (line.isEmpty() || !line.get().write(pieces, table, streamed, bytes)) {
-        gone.add(numbers.get(i));
+    List<Integer> missingNumbers = new ArrayList<>();
+    List<Integer> undecodableNumbers = new ArrayList<>();
+    for (int i = 0; i < responses.size(); i++) {
+      Optional<MessageFetchResponse> response = responses.get(i);
+      if (response.isPresent() && !response.get().canBeDecoded()) {
+        undecodableNumbers.add(numbers.get(i));
+      } else if (response.isEmpty()
+          || !response.get().write(builder, attributeWriter, contentStreamer, bytes)) {
+        missingNumbers.add(numbers.get(i));
       }
     }
-    return new CompletedBatch(pieces.source(), gone, unknown);
+    return new CompletedBatch(builder.source(), missingNumbers, undecodableNumbers);
   }
 }

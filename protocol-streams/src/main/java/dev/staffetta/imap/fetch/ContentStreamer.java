@@ -13,59 +13,60 @@ import org.apache.pekko.util.ByteString;
 
 /** Streams, chunk by chunk and on demand, an account's content that is too large to read ahead. */
 record ContentStreamer(ContentStore contents, AccountId account) {
-  /** A stretch; fails if it is shorter than it should be. */
-  Source<ByteString, NotUsed> bytes(ContentId content, SectionRange stretch) {
-    return bytes(content, stretch, () -> new LiteralSanitizer(stretch.length()));
+  /** Streams a byte range; fails if the content is shorter than expected. */
+  Source<ByteString, NotUsed> bytes(ContentId content, SectionRange range) {
+    return bytes(content, range, () -> new LiteralSanitizer(range.length()));
   }
 
   private Source<ByteString, NotUsed> bytes(
-      ContentId content, SectionRange stretch, Supplier<ByteTransform> check) {
+      ContentId content, SectionRange range, Supplier<ByteTransform> check) {
     return contents
-        .read(account, content, stretch.offset(), stretch.length())
+        .read(account, content, range.offset(), range.length())
         .via(new ByteTransform.Stage(check));
   }
 
   /**
-   * A literal of what is made of a stretch: read once to know how much it is, and once again to
+   * Streams a transformed byte range as a literal. The range is read twice: to measure it, then to
    * send it.
    */
   Source<ByteString, NotUsed> literal(
       ContentId content,
-      SectionRange stretch,
+      SectionRange range,
       Supplier<ByteTransform> transform,
       Optional<Partial> partial) {
-    return announced(
-        cut(bytes(content, stretch).via(new ByteTransform.Stage(transform)), partial),
-        measure -> new ImapResponseWriter(16).literalHeader(measure.size()));
+    return withLiteralHeader(
+        applyPartial(bytes(content, range).via(new ByteTransform.Stage(transform)), partial),
+        measurement -> new ImapResponseWriter(16).literalHeader(measurement.size()));
   }
 
-  /** The same where NUL may be sent (RFC 9051 9, literal8). */
+  /** Like {@link #literal}, but NUL may be sent (RFC 9051 9, literal8). */
   Source<ByteString, NotUsed> binary(
       ContentId content,
-      SectionRange stretch,
+      SectionRange range,
       Supplier<ByteTransform> transform,
       Optional<Partial> partial) {
-    return announced(
-        cut(octets(content, stretch, transform), partial),
-        measure -> new ImapResponseWriter(16).binaryHeader(measure.size(), measure.hasNul()));
+    return withLiteralHeader(
+        applyPartial(octets(content, range, transform), partial),
+        measurement ->
+            new ImapResponseWriter(16).binaryHeader(measurement.size(), measurement.hasNul()));
   }
 
-  /** How many octets are made of a stretch, in digits. */
+  /** Streams the size in octets of a transformed byte range, as decimal digits. */
   Source<ByteString, NotUsed> size(
-      ContentId content, SectionRange stretch, Supplier<ByteTransform> transform) {
-    return octets(content, stretch, transform)
+      ContentId content, SectionRange range, Supplier<ByteTransform> transform) {
+    return octets(content, range, transform)
         .fold(0L, (size, chunk) -> size + chunk.size())
         .map(size -> ByteString.fromString(Long.toString(size)));
   }
 
-  /** What is made of a stretch, whatever octets it has. */
+  /** Streams a transformed byte range without replacing NUL. */
   Source<ByteString, NotUsed> octets(
-      ContentId content, SectionRange stretch, Supplier<ByteTransform> transform) {
-    return bytes(content, stretch, () -> LiteralSanitizer.withNul(stretch.length()))
+      ContentId content, SectionRange range, Supplier<ByteTransform> transform) {
+    return bytes(content, range, () -> LiteralSanitizer.withNul(range.length()))
         .via(new ByteTransform.Stage(transform));
   }
 
-  private static Source<ByteString, NotUsed> cut(
+  private static Source<ByteString, NotUsed> applyPartial(
       Source<ByteString, NotUsed> text, Optional<Partial> partial) {
     return partial.isEmpty()
         ? text
@@ -74,16 +75,16 @@ record ContentStreamer(ContentStore contents, AccountId account) {
                 () -> new ByteRangeFilter(new SectionRange(0, Long.MAX_VALUE).slice(partial))));
   }
 
-  private static Source<ByteString, NotUsed> announced(
+  private static Source<ByteString, NotUsed> withLiteralHeader(
       Source<ByteString, NotUsed> text, Function<LiteralMeasurement, ImapResponseWriter> header) {
     return text.fold(new LiteralMeasurement(0, false), LiteralMeasurement::and)
         .flatMapConcat(
-            measure ->
-                Source.single(ByteString.fromArrayUnsafe(header.apply(measure).take()))
+            measurement ->
+                Source.single(ByteString.fromArrayUnsafe(header.apply(measurement).take()))
                     .concat(text));
   }
 
-  /** What must be known of a text before it is announced. */
+  /** The properties of a literal that must be known before it is announced. */
   private record LiteralMeasurement(long size, boolean hasNul) {
     LiteralMeasurement and(ByteString chunk) {
       return new LiteralMeasurement(

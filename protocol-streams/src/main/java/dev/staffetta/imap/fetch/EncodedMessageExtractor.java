@@ -14,57 +14,59 @@ final class EncodedMessageExtractor implements ByteTransform {
   private final TransferDecoder decoder;
   private final boolean isHeaderWanted;
 
-  /** What is done with the header besides. */
-  private final Optional<ByteTransform> filter;
+  /** An additional transform for the extracted header. */
+  private final Optional<ByteTransform> headerFilter;
 
-  private boolean isBehindHeader;
+  private boolean isPastHeader;
 
-  /** Octets of the current line of the header so far, and the last of them. */
+  /** The number of octets read so far in the current header line. */
   private int lineLength;
 
-  private byte last;
+  private byte lastByte;
 
   EncodedMessageExtractor(
-      TransferDecoder decoder, boolean isHeaderWanted, Optional<ByteTransform> filter) {
+      TransferDecoder decoder, boolean isHeaderWanted, Optional<ByteTransform> headerFilter) {
     this.decoder = decoder;
     this.isHeaderWanted = isHeaderWanted;
-    this.filter = filter;
+    this.headerFilter = headerFilter;
   }
 
   @Override
   public ByteString offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
-    return wanted(decoder.decode(bytes, 0, bytes.length));
+    return extract(decoder.decode(bytes, 0, bytes.length));
   }
 
   @Override
   public ByteString finish() {
-    return wanted(decoder.finish())
-        .concat(filter.map(ByteTransform::finish).orElse(ByteString.emptyByteString()));
+    return extract(decoder.finish())
+        .concat(headerFilter.map(ByteTransform::finish).orElse(ByteString.emptyByteString()));
   }
 
-  private ByteString wanted(byte[] decoded) {
+  private ByteString extract(byte[] decoded) {
     int end = endOfHeader(decoded);
     int from = isHeaderWanted ? 0 : end;
     int to = isHeaderWanted ? end : decoded.length;
-    // What was encoded may have had any octet.
+    // Decoded content may contain NUL.
     ByteString text = NulReplacer.withoutNul(ByteString.fromArrayUnsafe(decoded, from, to - from));
-    return filter.isEmpty() || text.isEmpty() ? text : filter.get().offer(text);
+    return headerFilter.isEmpty() || text.isEmpty() ? text : headerFilter.get().offer(text);
   }
 
-  /** How many of these octets belong to the header, with the empty line that ends it. */
+  /**
+   * Returns how many of these octets belong to the header, including the empty line that ends it.
+   */
   private int endOfHeader(byte[] decoded) {
-    for (int i = 0; i < decoded.length && !isBehindHeader; i++) {
+    for (int i = 0; i < decoded.length && !isPastHeader; i++) {
       if (decoded[i] != '\n') {
         lineLength++;
-        last = decoded[i];
-      } else if (lineLength == 0 || (lineLength == 1 && last == '\r')) {
-        isBehindHeader = true;
+        lastByte = decoded[i];
+      } else if (lineLength == 0 || (lineLength == 1 && lastByte == '\r')) {
+        isPastHeader = true;
         return i + 1;
       } else {
         lineLength = 0;
       }
     }
-    return isBehindHeader ? 0 : decoded.length;
+    return isPastHeader ? 0 : decoded.length;
   }
 }

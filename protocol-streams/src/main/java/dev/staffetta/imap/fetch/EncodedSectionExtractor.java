@@ -10,36 +10,39 @@ import org.apache.pekko.util.ByteString;
  */
 final class EncodedSectionExtractor implements ByteTransform {
   private final ByteTransform decoder;
-  private final ByteTransform cut;
-  private final ByteTransform section;
-  private final FetchDataFormat form;
+  private final ByteTransform rangeFilter;
+  private final ByteTransform sectionTransform;
+  private final FetchDataFormat format;
 
   /**
-   * @param stretch of the message, where the section lies
-   * @param section what is done to that stretch besides
+   * @param range the section's byte range in the decoded message
+   * @param sectionTransform an additional transform for that range
    */
   EncodedSectionExtractor(
-      TransferDecoder decoder, SectionRange stretch, ByteTransform section, FetchDataFormat form) {
+      TransferDecoder decoder,
+      SectionRange range,
+      ByteTransform sectionTransform,
+      FetchDataFormat format) {
     this.decoder = new TransferEncodingDecoder(decoder);
-    this.cut = new ByteRangeFilter(stretch);
-    this.section = section;
-    this.form = form;
+    this.rangeFilter = new ByteRangeFilter(range);
+    this.sectionTransform = sectionTransform;
+    this.format = format;
   }
 
   @Override
   public ByteString offer(ByteString chunk) {
-    return section(decoder.offer(chunk));
+    return extractSection(decoder.offer(chunk));
   }
 
   @Override
   public ByteString finish() {
-    return section(decoder.finish()).concat(section.finish());
+    return extractSection(decoder.finish()).concat(sectionTransform.finish());
   }
 
-  private ByteString section(ByteString decoded) {
-    ByteString stretch = cut.offer(decoded);
-    // What was encoded may have had any octet.
-    ByteString allowed = form == FetchDataFormat.TEXT ? NulReplacer.withoutNul(stretch) : stretch;
-    return allowed.isEmpty() ? allowed : section.offer(allowed);
+  private ByteString extractSection(ByteString decoded) {
+    ByteString range = rangeFilter.offer(decoded);
+    // Decoded content may contain NUL.
+    ByteString sanitized = format == FetchDataFormat.TEXT ? NulReplacer.withoutNul(range) : range;
+    return sanitized.isEmpty() ? sanitized : sectionTransform.offer(sanitized);
   }
 }

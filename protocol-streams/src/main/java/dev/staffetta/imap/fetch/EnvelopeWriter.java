@@ -10,17 +10,17 @@ final class EnvelopeWriter {
 
   static void write(ImapResponseWriter out, MessageEnvelope envelope) {
     out.ascii("(").nstring(envelope.date()).ascii(" ").nstring(envelope.subject());
-    addresses(out, envelope.from());
-    addresses(out, envelope.effectiveSender());
-    addresses(out, envelope.effectiveReplyTo());
-    addresses(out, envelope.to());
-    addresses(out, envelope.cc());
-    addresses(out, envelope.bcc());
+    writeAddresses(out, envelope.from());
+    writeAddresses(out, envelope.effectiveSender());
+    writeAddresses(out, envelope.effectiveReplyTo());
+    writeAddresses(out, envelope.to());
+    writeAddresses(out, envelope.cc());
+    writeAddresses(out, envelope.bcc());
     out.ascii(" ").nstring(envelope.inReplyTo()).ascii(" ").nstring(envelope.messageId());
     out.ascii(")");
   }
 
-  private static void addresses(ImapResponseWriter out, List<HeaderAddress> addresses) {
+  private static void writeAddresses(ImapResponseWriter out, List<HeaderAddress> addresses) {
     if (addresses.isEmpty()) {
       out.ascii(" NIL");
       return;

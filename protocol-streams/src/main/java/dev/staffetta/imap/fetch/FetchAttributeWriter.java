@@ -23,7 +23,7 @@ final class FetchAttributeWriter {
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
   };
 
-  /** Combinations remembered, and how long each may be: there may be one for each message. */
+  /** Bounds the cache of flag lists, since every message may have a different combination. */
   private static final int MAX_CACHED_FLAG_LISTS = 1000;
 
   private static final int MAX_CACHED_FLAG_LIST_LENGTH = 1000;
@@ -33,25 +33,31 @@ final class FetchAttributeWriter {
   private final Map<FlagSet, byte[]> flagLists = new ConcurrentHashMap<>();
   private final Map<FlagSet, byte[]> recentFlagLists = new ConcurrentHashMap<>();
 
-  /** The list written last, since neighbours look alike; a thread may see another's or an older. */
-  private CachedFlagList last = new CachedFlagList(0, Keywords.NONE, false, new byte[] {'(', ')'});
+  /**
+   * The flag list written last, since adjacent messages often have the same flags. A thread may see
+   * a stale value or another thread's.
+   */
+  private CachedFlagList lastFlagList =
+      new CachedFlagList(0, Keywords.NONE, false, new byte[] {'(', ')'});
 
-  /** How the flags of some messages are written. */
+  /** A combination of flags and its encoded form. */
   private static final class CachedFlagList {
-    private final long system;
+    private final long systemFlags;
     private final Keywords keywords;
     private final boolean isRecent;
-    private final byte[] written;
+    private final byte[] encoded;
 
-    CachedFlagList(long system, Keywords keywords, boolean isRecent, byte[] written) {
-      this.system = system;
+    CachedFlagList(long systemFlags, Keywords keywords, boolean isRecent, byte[] encoded) {
+      this.systemFlags = systemFlags;
       this.keywords = keywords;
       this.isRecent = isRecent;
-      this.written = written;
+      this.encoded = encoded;
     }
 
     boolean matches(MessageRow message, boolean recent) {
-      return system == message.flags() && isRecent == recent && keywords.equals(message.keywords());
+      return systemFlags == message.flags()
+          && isRecent == recent
+          && keywords.equals(message.keywords());
     }
   }
 
@@ -86,32 +92,31 @@ final class FetchAttributeWriter {
 
   private byte[] flagList(MessageRow message) {
     boolean isRecent = recent.contains(message.uid());
-    CachedFlagList known = last;
-    if (!known.matches(message, isRecent)) {
+    CachedFlagList cached = lastFlagList;
+    if (!cached.matches(message, isRecent)) {
       FlagSet flags = new FlagSet(message.flags(), message.keywords());
-      known =
+      cached =
           new CachedFlagList(
               flags.system(), flags.keywords(), isRecent, flagListOf(flags, isRecent));
-      last = known;
+      lastFlagList = cached;
     }
-    return known.written;
+    return cached.encoded;
   }
 
   private byte[] flagListOf(FlagSet flags, boolean isRecent) {
-    Map<FlagSet, byte[]> remembered = isRecent ? recentFlagLists : flagLists;
-    byte[] known = remembered.get(flags);
-    if (known != null) {
-      return known;
+    Map<FlagSet, byte[]> cache = isRecent ? recentFlagLists : flagLists;
+    byte[] cached = cache.get(flags);
+    if (cached != null) {
+      return cached;
     }
-    byte[] written = written(flags, isRecent);
-    if (written.length <= MAX_CACHED_FLAG_LIST_LENGTH
-        && remembered.size() < MAX_CACHED_FLAG_LISTS) {
-      remembered.put(flags, written);
+    byte[] encoded = encodeFlags(flags, isRecent);
+    if (encoded.length <= MAX_CACHED_FLAG_LIST_LENGTH && cache.size() < MAX_CACHED_FLAG_LISTS) {
+      cache.put(flags, encoded);
     }
-    return written;
+    return encoded;
   }
 
-  private static byte[] written(FlagSet flags, boolean isRecent) {
+  private static byte[] encodeFlags(FlagSet flags, boolean isRecent) {
     ImapResponseWriter out = new ImapResponseWriter(64).ascii("(");
     String separator = "";
     for (int bit = 0; bit < SystemFlags.SYSTEM_FLAGS; bit++) {
@@ -131,20 +136,20 @@ final class FetchAttributeWriter {
     return out.ascii(")").take();
   }
 
-  /** A date-time (RFC 9051 9), in UTC: {@code "17-Jul-1996 09:44:25 +0000"}. */
+  /** Writes a date-time (RFC 9051 9) in UTC: {@code "17-Jul-1996 09:44:25 +0000"}. */
   private static void writeDateTime(ImapResponseWriter out, Instant instant) {
     LocalDateTime time = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
     out.ascii(time.getDayOfMonth() < 10 ? "\" " : "\"").number(time.getDayOfMonth());
     out.ascii("-").ascii(MONTHS[time.getMonthValue() - 1]).ascii("-");
-    twoDigits(out, time.getYear() / 100);
-    twoDigits(out, time.getYear() % 100);
-    twoDigits(out.ascii(" "), time.getHour());
-    twoDigits(out.ascii(":"), time.getMinute());
-    twoDigits(out.ascii(":"), time.getSecond());
+    writeTwoDigits(out, time.getYear() / 100);
+    writeTwoDigits(out, time.getYear() % 100);
+    writeTwoDigits(out.ascii(" "), time.getHour());
+    writeTwoDigits(out.ascii(":"), time.getMinute());
+    writeTwoDigits(out.ascii(":"), time.getSecond());
     out.ascii(" +0000\"");
   }
 
-  private static void twoDigits(ImapResponseWriter out, int value) {
+  private static void writeTwoDigits(ImapResponseWriter out, int value) {
     out.ascii(value < 10 ? "0" : "").number(value);
   }
 }

@@ -9,34 +9,40 @@ import java.util.Optional;
  * request.
  */
 interface FetchContentSelector {
-  /** How they are written. */
+  /** The format in which the selected bytes are written. */
   FetchDataFormat form();
 
-  /** Whether the message's summary is needed to find them. */
+  /** Whether the message's summary is needed to locate the bytes. */
   boolean needsSummary();
 
-  /** Whether it is of the message's own header, so that nothing but that must be known. */
+  /**
+   * Whether the selection lies within the message's top-level header, so that only the header is
+   * needed.
+   */
   default boolean needsOnlyHeader() {
     return false;
   }
 
-  /** The same as {@link #select} where it {@link #needsOnlyHeader}, and that has so many bytes. */
+  /**
+   * Like {@link #select}, for a selector that {@link #needsOnlyHeader}, given the header's size in
+   * bytes.
+   */
   default SelectedContent selectInHeader(int size) {
     throw new IllegalStateException("this section is not a header section");
   }
 
-  /** About how many bytes of a message of this size it shows, so that neighbours can be grouped. */
+  /** Estimates how many bytes are selected from a message of this size, for batching. */
   default long estimateSize(long size) {
     return size;
   }
 
-  /** Whether the transfer encoding of the part is one that can be undone, if it is to be. */
+  /** Returns false if the part must be decoded and its transfer encoding is unknown. */
   boolean canBeDecoded(Optional<MessageSummary> summary);
 
   /**
-   * Finds them; empty when the message has none such.
+   * Locates the bytes; empty if the message has no such section.
    *
-   * @param summary there if it is needed
+   * @param summary present if {@link #needsSummary}
    */
   Optional<SelectedContent> select(Message message, Optional<MessageSummary> summary);
 }

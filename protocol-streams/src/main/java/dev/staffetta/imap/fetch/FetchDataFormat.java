@@ -8,7 +8,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The format in which the bytes of a FETCH item are written (RFC 9051 9, msg-att-static). */
 enum FetchDataFormat {
-  /** As a literal. */
+  /** A literal. */
   TEXT("NIL") {
     @Override
     void write(ImapResponseWriter out, ByteString text) {
@@ -17,13 +17,13 @@ enum FetchDataFormat {
 
     @Override
     Source<ByteString, NotUsed> stream(
-        SelectedContent shown, ContentStreamer streamed, ContentId content) {
-      return streamed.literal(
-          content, shown.stretch(), shown.transform().orElseThrow(), shown.partial());
+        SelectedContent selected, ContentStreamer streamer, ContentId content) {
+      return streamer.literal(
+          content, selected.stretch(), selected.transform().orElseThrow(), selected.partial());
     }
   },
 
-  /** With the transfer encoding undone, so that there may be NUL among them. */
+  /** Content with its transfer encoding decoded, which may contain NUL. */
   BINARY("NIL") {
     @Override
     void write(ImapResponseWriter out, ByteString text) {
@@ -32,13 +32,13 @@ enum FetchDataFormat {
 
     @Override
     Source<ByteString, NotUsed> stream(
-        SelectedContent shown, ContentStreamer streamed, ContentId content) {
-      return streamed.binary(
-          content, shown.stretch(), shown.transform().orElseThrow(), shown.partial());
+        SelectedContent selected, ContentStreamer streamer, ContentId content) {
+      return streamer.binary(
+          content, selected.stretch(), selected.transform().orElseThrow(), selected.partial());
     }
   },
 
-  /** Only how many there are with the transfer encoding undone. */
+  /** Only the size of the decoded content. */
   SIZE("0") {
     @Override
     void write(ImapResponseWriter out, ByteString text) {
@@ -47,12 +47,12 @@ enum FetchDataFormat {
 
     @Override
     Source<ByteString, NotUsed> stream(
-        SelectedContent shown, ContentStreamer streamed, ContentId content) {
-      return streamed.size(content, shown.stretch(), shown.transform().orElseThrow());
+        SelectedContent selected, ContentStreamer streamer, ContentId content) {
+      return streamer.size(content, selected.stretch(), selected.transform().orElseThrow());
     }
   },
 
-  /** As a string of few bytes, quoted where it may be. */
+  /** A short string, quoted where possible. */
   STRING("\"\"") {
     @Override
     void write(ImapResponseWriter out, ByteString text) {
@@ -61,9 +61,9 @@ enum FetchDataFormat {
 
     @Override
     Source<ByteString, NotUsed> stream(
-        SelectedContent shown, ContentStreamer streamed, ContentId content) {
-      return streamed
-          .octets(content, shown.stretch(), shown.transform().orElseThrow())
+        SelectedContent selected, ContentStreamer streamer, ContentId content) {
+      return streamer
+          .octets(content, selected.stretch(), selected.transform().orElseThrow())
           .fold(ByteString.emptyByteString(), ByteString::concat)
           .map(
               text -> {
@@ -74,21 +74,21 @@ enum FetchDataFormat {
     }
   };
 
-  private final String ofNothing;
+  private final String absentValue;
 
-  FetchDataFormat(String ofNothing) {
-    this.ofNothing = ofNothing;
+  FetchDataFormat(String absentValue) {
+    this.absentValue = absentValue;
   }
 
-  /** What stands where a message has no such bytes. */
+  /** The value written when a message has no such section. */
   String absentValue() {
-    return ofNothing;
+    return absentValue;
   }
 
-  /** Writes bytes that are there. */
+  /** Writes content that is already in memory. */
   abstract void write(ImapResponseWriter out, ByteString text);
 
-  /** The same of bytes that are transformed and too many to be held: read when it is pulled. */
+  /** Streams transformed content that is too large to hold in memory, reading it on demand. */
   abstract Source<ByteString, NotUsed> stream(
-      SelectedContent shown, ContentStreamer streamed, ContentId content);
+      SelectedContent selected, ContentStreamer streamer, ContentId content);
 }

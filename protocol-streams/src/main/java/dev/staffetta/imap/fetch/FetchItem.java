@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /** One data item of a FETCH command (RFC 9051 6.4.5, RFC 3501 6.4.5). */
 public sealed interface FetchItem {
-  /** Whether fetching it sets \Seen (RFC 9051 6.4.5, BODY[section]). */
+  /** Whether fetching this item sets \Seen (RFC 9051 6.4.5, BODY[section]). */
   boolean setsSeen();
 
-  /** Whether it is known from the mailbox's table alone, without the message's content. */
+  /** Whether the item's value comes from the mailbox's message table alone, without the content. */
   boolean isFromTable();
 
-  /** Which bytes of the message it shows; empty: it shows none, but what is known of it. */
+  /** Selects the message bytes that the item returns; empty if it returns only metadata. */
   Optional<FetchContentSelector> contentSelector();
 
   /** The items that have no parameters. */
@@ -72,7 +72,7 @@ public sealed interface FetchItem {
       };
     }
 
-    /** As the command and the response write it. */
+    /** The item's name in commands and responses. */
     @Override
     public String toString() {
       return name;
@@ -82,7 +82,7 @@ public sealed interface FetchItem {
   /**
    * {@code BODY[section]<partial>} and {@code BODY.PEEK[section]<partial>}.
    *
-   * @param peek leave \Seen alone
+   * @param peek do not set \Seen
    */
   record BodySection(MessageSection section, Optional<Partial> partial, boolean peek)
       implements FetchItem {
@@ -101,7 +101,7 @@ public sealed interface FetchItem {
       return Optional.of(new SectionSelector(section, partial, FetchDataFormat.TEXT));
     }
 
-    /** As the response writes it (RFC 9051 9, msg-att-static). */
+    /** The item's label in a response (RFC 9051 9, msg-att-static). */
     @Override
     public String toString() {
       return "BODY[" + section + "]" + origin(partial);
@@ -109,12 +109,12 @@ public sealed interface FetchItem {
   }
 
   /**
-   * {@code BINARY[part]<partial>} and {@code BINARY.PEEK[part]<partial>}: what a part holds once
-   * its transfer encoding is undone (RFC 9051 6.4.5, RFC 3516 4.2).
+   * {@code BINARY[part]<partial>} and {@code BINARY.PEEK[part]<partial>}: a part's content with its
+   * transfer encoding decoded (RFC 9051 6.4.5, RFC 3516 4.2).
    *
-   * @param part numbers, each from 1; empty: the message as it is
-   * @param partial counted in what was decoded
-   * @param peek leave \Seen alone
+   * @param part the part numbers, each from 1; empty for the whole message, unchanged
+   * @param partial a range of the decoded content
+   * @param peek do not set \Seen
    */
   record Binary(List<Integer> part, Optional<Partial> partial, boolean peek) implements FetchItem {
     public Binary {
@@ -136,7 +136,7 @@ public sealed interface FetchItem {
       return SectionSelector.decoded(part, partial, FetchDataFormat.BINARY);
     }
 
-    /** As the response writes it (RFC 9051 7.5.2). */
+    /** The item's label in a response (RFC 9051 7.5.2). */
     @Override
     public String toString() {
       return "BINARY["
@@ -147,9 +147,9 @@ public sealed interface FetchItem {
   }
 
   /**
-   * {@code BINARY.SIZE[part]}: how many octets {@link Binary} gives (RFC 9051 6.4.5).
+   * {@code BINARY.SIZE[part]}: the number of octets that {@link Binary} returns (RFC 9051 6.4.5).
    *
-   * @param part numbers, each from 1; empty: the message as it is
+   * @param part the part numbers, each from 1; empty for the whole message, unchanged
    */
   record BinarySize(List<Integer> part) implements FetchItem {
     public BinarySize {
@@ -182,10 +182,11 @@ public sealed interface FetchItem {
   }
 
   /**
-   * A stretch of a section.
+   * A byte range of a section.
    *
-   * @param offset of its first octet, from 0
-   * @param length in octets, at least 1 (RFC 9051 9, partial); what lies beyond the end is left out
+   * @param offset zero-based
+   * @param length in octets, at least 1 (RFC 9051 9, partial); the range is truncated at the
+   *     section's end
    */
   record Partial(long offset, long length) {
     public Partial {

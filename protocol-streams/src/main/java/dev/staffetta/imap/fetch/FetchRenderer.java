@@ -21,35 +21,32 @@ import org.apache.pekko.util.ByteString;
  * in memory in full.
  */
 public final class FetchRenderer {
-  /** Responses that need no content go out in chunks of about this size, in bytes. */
-  private static final int CHUNK = 32 * 1024;
+  /** Responses that need no content are sent in chunks of about this size. */
+  private static final int CHUNK_BYTES = 32 * 1024;
 
   private final ContentStore contents;
-  private final EmailIndex mails;
+  private final EmailIndex emailIndex;
 
   /**
-   * A renderer.
-   *
-   * @param contents where messages are read
-   * @param mails who knows their threads
+   * @param emailIndex supplies the messages' thread ids
    */
-  public FetchRenderer(ContentStore contents, EmailIndex mails) {
+  public FetchRenderer(ContentStore contents, EmailIndex emailIndex) {
     this.contents = contents;
-    this.mails = mails;
+    this.emailIndex = emailIndex;
   }
 
   /**
-   * The responses, whole lines, in order. Fails only when a large content cannot be read to its end
-   * after its first bytes were sent: then nothing but closing the connection is left.
+   * Streams the responses in order, as whole lines. Fails only when a large content cannot be read
+   * to its end after its first bytes were sent; the connection must then be closed.
    *
-   * @param missing told the sequence number of each message that gets no response, because its
+   * @param onMissing receives the sequence number of each message that gets no response because its
    *     content is gone (expunged by another session long ago, RFC 2180 4.1.2) or cannot be read
-   *     now; called before the stream completes, from any thread, never at the same time
-   * @param undecodable the same for each that gets none because nobody knows the transfer encoding
-   *     of a part that is to be decoded (RFC 9051 7.1, UNKNOWN-CTE)
+   *     now; called before the stream completes, from any thread, never concurrently
+   * @param onUndecodable likewise receives each message that gets no response because a part to be
+   *     decoded has an unknown transfer encoding (RFC 9051 7.1, UNKNOWN-CTE)
    */
   public Source<ByteString, NotUsed> responses(
-      FetchRequest request, IntConsumer missing, IntConsumer undecodable) {
+      FetchRequest request, IntConsumer onMissing, IntConsumer onUndecodable) {
     if (FlagResponses.canAnswer(request)) {
       return Source.fromIterator(() -> new FlagResponses(request));
     }
@@ -59,17 +56,21 @@ public final class FetchRenderer {
     Function<List<Integer>, Source<ByteString, NotUsed>> uncached =
         numbers ->
             new ContentFetchResponder(
-                    contents, mails, request.withSequenceNumbers(numbers), missing, undecodable)
+                    contents,
+                    emailIndex,
+                    request.withSequenceNumbers(numbers),
+                    onMissing,
+                    onUndecodable)
                 .source();
     return CachedFetchResponder.responses(contents, request, uncached)
         .orElseGet(() -> uncached.apply(request.sequenceNumbers()));
   }
 
   /**
-   * One response of items from the table, at once: what an unsolicited FETCH (RFC 9051 7.5.2)
-   * tells.
+   * Renders one response synchronously, for an unsolicited FETCH (RFC 9051 7.5.2).
    *
-   * @param items of the table only; none of {@link FetchItem.Attribute#ENVELOPE} and the like
+   * @param items only items from the message table, so not {@link FetchItem.Attribute#ENVELOPE} and
+   *     the like
    */
   public static ByteString response(
       int sequenceNumber,
@@ -92,35 +93,35 @@ public final class FetchRenderer {
       int sequenceNumber,
       MessageRow message,
       List<PreparedFetchItem> items,
-      FetchAttributeWriter table) {
-    table.writeStart(out, sequenceNumber, message);
+      FetchAttributeWriter attributeWriter) {
+    attributeWriter.writeStart(out, sequenceNumber, message);
     for (int i = 0; i < items.size(); i++) {
       PreparedFetchItem item = items.get(i);
       out.ascii(item.label());
-      table.write(out, (FetchItem.Attribute) item.item(), message);
+      attributeWriter.write(out, (FetchItem.Attribute) item.item(), message);
     }
     out.ascii(")\r\n");
   }
 
-  /** Chunks of responses that need nothing but the table. */
+  /** Produces chunks of responses that need only the message table. */
   private static final class TableResponses implements Iterator<ByteString> {
     private final FetchRequest request;
     private final List<PreparedFetchItem> items;
-    private final FetchAttributeWriter table;
+    private final FetchAttributeWriter attributeWriter;
     private final MessageCursor message;
-    private final ImapResponseWriter out = new ImapResponseWriter(CHUNK + 1024);
-    private int next;
+    private final ImapResponseWriter out = new ImapResponseWriter(CHUNK_BYTES + 1024);
+    private int nextIndex;
 
     TableResponses(FetchRequest request) {
       this.request = request;
       this.items = PreparedFetchItem.of(request.items());
-      this.table = new FetchAttributeWriter(request.recent(), request.isUidOnly());
+      this.attributeWriter = new FetchAttributeWriter(request.recent(), request.isUidOnly());
       this.message = new MessageCursor(request.table());
     }
 
     @Override
     public boolean hasNext() {
-      return next < request.sequenceNumbers().size();
+      return nextIndex < request.sequenceNumbers().size();
     }
 
     @Override
@@ -128,10 +129,10 @@ public final class FetchRenderer {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      while (hasNext() && out.size() < CHUNK) {
-        int number = request.sequenceNumbers().get(next++);
+      while (hasNext() && out.size() < CHUNK_BYTES) {
+        int number = request.sequenceNumbers().get(nextIndex++);
         message.moveTo(number);
-        writeTableResponse(out, number, message, items, table);
+        writeTableResponse(out, number, message, items, attributeWriter);
       }
       return ByteString.fromArrayUnsafe(out.take());
     }

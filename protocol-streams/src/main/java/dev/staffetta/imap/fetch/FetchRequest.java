@@ -9,11 +9,11 @@ import java.util.List;
  * What one FETCH command asks for, together with the parts of the session's view that the response
  * needs.
  *
- * @param account whose contents
- * @param table what the client knows of the mailbox; sequence numbers are this table's
- * @param sequenceNumbers which messages, ascending, each in the table; not changed afterwards, and
- *     not copied: it may be a view that makes its numbers when they are asked for
- * @param items in the order of the answer; a UID FETCH names {@link FetchItem.Attribute#UID}
+ * @param account the owner of the contents
+ * @param table the client's view of the mailbox, to which the sequence numbers refer
+ * @param sequenceNumbers ascending, each in the table; must not change afterwards, and is not
+ *     copied, since it may be a lazily computed view
+ * @param items in response order; a UID FETCH includes {@link FetchItem.Attribute#UID}
  * @param recent which messages show \Recent
  * @param isRev2 whether the client speaks IMAP4rev2
  * @param isUidOnly whether the responses are UIDFETCH (RFC 9586 3.3)
@@ -33,7 +33,7 @@ public record FetchRequest(
     }
   }
 
-  /** A request of a client that uses sequence numbers. */
+  /** Creates a request for a client that uses sequence numbers. */
   public FetchRequest(
       AccountId account,
       MessageTable table,
@@ -44,7 +44,7 @@ public record FetchRequest(
     this(account, table, sequenceNumbers, items, recent, isRev2, false);
   }
 
-  /** The same request for other messages. */
+  /** Returns a copy of this request for other messages. */
   FetchRequest withSequenceNumbers(List<Integer> numbers) {
     return new FetchRequest(account, table, numbers, items, recent, isRev2, isUidOnly);
   }

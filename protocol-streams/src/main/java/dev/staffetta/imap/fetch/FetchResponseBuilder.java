@@ -12,41 +12,41 @@ import org.apache.pekko.util.ByteString;
  */
 final class FetchResponseBuilder {
   private final ImapResponseWriter out;
-  private final List<Source<ByteString, NotUsed>> pieces = new ArrayList<>();
+  private final List<Source<ByteString, NotUsed>> segments = new ArrayList<>();
 
   /**
-   * @param capacity for what is written, in bytes, to start with
+   * @param capacity the initial buffer size in bytes
    */
   FetchResponseBuilder(int capacity) {
     out = new ImapResponseWriter(capacity);
   }
 
-  /** Where to write what comes next. */
+  /** The writer for the next response bytes. */
   ImapResponseWriter out() {
     return out;
   }
 
-  /** Bytes that come next, read as they are pulled. */
+  /** Appends bytes that are read on demand. */
   void stream(Source<ByteString, NotUsed> bytes) {
-    endWritten();
-    pieces.add(bytes);
+    flushWriter();
+    segments.add(bytes);
   }
 
-  /** All of them, in their order. Nothing can be added any more. */
+  /** Returns everything added, in order. The builder must not be used afterwards. */
   Source<ByteString, NotUsed> source() {
     if (out.size() > 0) {
-      pieces.add(Source.single(out.toByteString()));
+      segments.add(Source.single(out.toByteString()));
     }
-    return switch (pieces.size()) {
+    return switch (segments.size()) {
       case 0 -> Source.empty();
-      case 1 -> pieces.get(0);
-      default -> Source.from(pieces).flatMapConcat(piece -> piece);
+      case 1 -> segments.get(0);
+      default -> Source.from(segments).flatMapConcat(segment -> segment);
     };
   }
 
-  private void endWritten() {
+  private void flushWriter() {
     if (out.size() > 0) {
-      pieces.add(Source.single(ByteString.fromArrayUnsafe(out.take())));
+      segments.add(Source.single(ByteString.fromArrayUnsafe(out.take())));
     }
   }
 }

@@ -16,13 +16,13 @@ import org.apache.pekko.util.ByteString;
 final class FlagResponses implements Iterator<ByteString> {
   private static final int CHUNK_BYTES = 64 * 1024;
 
-  /** Small requests get a buffer of so much for each response, not a whole chunk. */
+  /** Sizes the buffer per response, so that a small request does not allocate a whole chunk. */
   private static final int USUAL_RESPONSE_BYTES = 64;
 
   private static final int RECENT = 1 << SystemFlags.SYSTEM_FLAGS;
-  private static final byte[] END = {')', '\r', '\n'};
+  private static final byte[] RESPONSE_END = {')', '\r', '\n'};
 
-  private static final List<List<Attribute>> ITEMS =
+  private static final List<List<Attribute>> SUPPORTED_ITEM_LISTS =
       List.of(
           List.of(Attribute.UID, Attribute.FLAGS),
           List.of(Attribute.FLAGS, Attribute.UID),
@@ -31,17 +31,20 @@ final class FlagResponses implements Iterator<ByteString> {
   private final FetchRequest request;
   private final List<Integer> numbers;
   private final MessageCursor message;
-  private final FetchAttributeWriter attributes;
+  private final FetchAttributeWriter attributeWriter;
   private final boolean isUidFirst;
   private final boolean isUidLast;
-  private final RunningNumber start = new RunningNumber("* ");
-  private final RunningNumber uid;
+  private final RunningNumber sequenceNumberWriter = new RunningNumber("* ");
+  private final RunningNumber uidWriter;
 
-  /** By system flags and {@link #RECENT}, for messages without keywords; filled when needed. */
+  /**
+   * Encoded FLAGS items for messages without keywords, indexed by system flags and {@link #RECENT};
+   * filled on demand.
+   */
   private final byte[][] flagItems = new byte[2 * RECENT][];
 
   /** The index in {@link #numbers} of the next response. */
-  private int next;
+  private int nextIndex;
 
   private byte[] buffer = new byte[0];
   private int size;
@@ -50,19 +53,19 @@ final class FlagResponses implements Iterator<ByteString> {
     this.request = request;
     this.numbers = request.sequenceNumbers();
     this.message = new MessageCursor(request.table());
-    this.attributes = new FetchAttributeWriter(request.recent(), false);
+    this.attributeWriter = new FetchAttributeWriter(request.recent(), false);
     this.isUidFirst = request.items().get(0) == Attribute.UID;
     this.isUidLast = !isUidFirst && request.items().size() > 1;
-    this.uid = new RunningNumber(isUidFirst ? " FETCH (UID " : " UID ");
+    this.uidWriter = new RunningNumber(isUidFirst ? " FETCH (UID " : " UID ");
   }
 
   static boolean canAnswer(FetchRequest request) {
-    return !request.isUidOnly() && ITEMS.stream().anyMatch(request.items()::equals);
+    return !request.isUidOnly() && SUPPORTED_ITEM_LISTS.stream().anyMatch(request.items()::equals);
   }
 
   @Override
   public boolean hasNext() {
-    return next < numbers.size();
+    return nextIndex < numbers.size();
   }
 
   @Override
@@ -71,12 +74,12 @@ final class FlagResponses implements Iterator<ByteString> {
       throw new NoSuchElementException();
     }
     int count = numbers.size();
-    buffer = new byte[(int) Math.min(CHUNK_BYTES, (count - next + 1L) * USUAL_RESPONSE_BYTES)];
+    buffer = new byte[(int) Math.min(CHUNK_BYTES, (count - nextIndex + 1L) * USUAL_RESPONSE_BYTES)];
     size = 0;
-    while (next < count) {
+    while (nextIndex < count) {
       int run = runLength(count);
-      int written = writeRun(numbers.get(next), run);
-      next += written;
+      int written = writeRun(numbers.get(nextIndex), run);
+      nextIndex += written;
       if (written < run) {
         break;
       }
@@ -84,19 +87,19 @@ final class FlagResponses implements Iterator<ByteString> {
     return ByteString.fromArrayUnsafe(buffer, 0, size);
   }
 
-  /** How many of the next sequence numbers, at least, follow each other without a gap. */
+  /** Returns a lower bound on how many of the next sequence numbers are consecutive. */
   private int runLength(int count) {
-    int first = numbers.get(next);
+    int first = numbers.get(nextIndex);
     int length = 1;
     while (length < CHUNK_BYTES / USUAL_RESPONSE_BYTES
-        && next + 2 * length <= count
-        && numbers.get(next + 2 * length - 1) == first + 2 * length - 1) {
+        && nextIndex + 2 * length <= count
+        && numbers.get(nextIndex + 2 * length - 1) == first + 2 * length - 1) {
       length *= 2;
     }
     return length;
   }
 
-  /** Returns how many there was room for. */
+  /** Writes responses for consecutive messages and returns how many fit in the chunk. */
   private int writeRun(int first, int count) {
     int written = 0;
     while (written < count && write(first + written)) {
@@ -105,30 +108,34 @@ final class FlagResponses implements Iterator<ByteString> {
     return written;
   }
 
-  /** False if the chunk is full. */
+  /** Writes one response; returns false if the chunk is full. */
   private boolean write(int sequenceNumber) {
     message.moveTo(sequenceNumber);
     long messageUid = message.uid();
     byte[] flags = flagItem(messageUid);
-    int most = start.maxLength() + uid.maxLength() + flags.length + END.length;
-    if (size + most > buffer.length) {
+    int maxLength =
+        sequenceNumberWriter.maxLength()
+            + uidWriter.maxLength()
+            + flags.length
+            + RESPONSE_END.length;
+    if (size + maxLength > buffer.length) {
       if (size > 0) {
         return false;
       }
-      buffer = new byte[most];
+      buffer = new byte[maxLength];
     }
-    int at = start.write(sequenceNumber, buffer, size);
+    int offset = sequenceNumberWriter.write(sequenceNumber, buffer, size);
     if (isUidFirst) {
-      at = uid.write(messageUid, buffer, at);
+      offset = uidWriter.write(messageUid, buffer, offset);
     }
-    System.arraycopy(flags, 0, buffer, at, flags.length);
-    at += flags.length;
+    System.arraycopy(flags, 0, buffer, offset, flags.length);
+    offset += flags.length;
     if (isUidLast) {
-      at = uid.write(messageUid, buffer, at);
-      System.arraycopy(END, 0, buffer, at, END.length);
-      at += END.length;
+      offset = uidWriter.write(messageUid, buffer, offset);
+      System.arraycopy(RESPONSE_END, 0, buffer, offset, RESPONSE_END.length);
+      offset += RESPONSE_END.length;
     }
-    size = at;
+    size = offset;
     return true;
   }
 
@@ -148,11 +155,11 @@ final class FlagResponses implements Iterator<ByteString> {
     return item;
   }
 
-  /** The item with all fixed text around it. */
+  /** Encodes the current message's FLAGS item with the fixed text around it. */
   private byte[] newFlagItem() {
     ImapResponseWriter out = new ImapResponseWriter(USUAL_RESPONSE_BYTES);
     out.ascii(isUidFirst ? " FLAGS " : " FETCH (FLAGS ");
-    attributes.write(out, Attribute.FLAGS, message);
-    return (isUidLast ? out : out.bytes(END)).take();
+    attributeWriter.write(out, Attribute.FLAGS, message);
+    return (isUidLast ? out : out.bytes(RESPONSE_END)).take();
   }
 }

@@ -15,83 +15,83 @@ import org.apache.pekko.util.ByteString;
  */
 final class HeaderFieldsFilter implements ByteTransform, HeaderReader.Listener {
   private final HeaderReader reader = new HeaderReader(this);
-  private final Set<String> names;
+  private final Set<String> fieldNames;
 
-  /** Whether not these fields pass, but all others. */
-  private final boolean passesOthers;
+  /** True for HEADER.FIELDS.NOT, which keeps all fields except the named ones. */
+  private final boolean isNegated;
 
-  /** Whether the current field passes. */
-  private boolean passes;
+  /** Whether the current field is kept. */
+  private boolean keepsCurrentField;
 
-  /** What of the chunk passes, and how much that is. */
-  private byte[] passed = {};
+  /** The output for the current chunk; {@code size} bytes of it are in use. */
+  private byte[] output = {};
 
   private int size;
 
-  private HeaderFieldsFilter(Set<String> names, boolean passesOthers) {
-    this.names = names;
-    this.passesOthers = passesOthers;
+  private HeaderFieldsFilter(Set<String> fieldNames, boolean isNegated) {
+    this.fieldNames = fieldNames;
+    this.isNegated = isNegated;
   }
 
   /**
-   * Makes filters, each for the header of another message.
+   * Returns a factory of filters, one for each message's header.
    *
    * @param section {@code HEADER.FIELDS} or {@code HEADER.FIELDS.NOT} of any part
    */
   static Supplier<ByteTransform> of(MessageSection section) {
-    Set<String> names = new HashSet<>();
-    section.fields().forEach(name -> names.add(Unicode.toLowerCase(name)));
-    boolean passesOthers = section.text() == MessageSection.Specifier.HEADER_FIELDS_NOT;
-    return () -> new HeaderFieldsFilter(names, passesOthers);
+    Set<String> fieldNames = new HashSet<>();
+    section.fields().forEach(name -> fieldNames.add(Unicode.toLowerCase(name)));
+    boolean isNegated = section.text() == MessageSection.Specifier.HEADER_FIELDS_NOT;
+    return () -> new HeaderFieldsFilter(fieldNames, isNegated);
   }
 
-  /** What of the next chunk, and of what was held back before, passes. */
+  /** Returns the selected fields from this chunk and from previously buffered input. */
   @Override
   public ByteString offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
-    passed = new byte[bytes.length];
+    output = new byte[bytes.length];
     reader.offer(bytes, 0, bytes.length);
-    return passed();
+    return takeOutput();
   }
 
-  /** What was held back: a last line that has neither a name nor a line end. */
+  /** Flushes buffered input: a last line that has neither a name nor a line end. */
   @Override
   public ByteString finish() {
     reader.finish();
-    return passed();
+    return takeOutput();
   }
 
-  private ByteString passed() {
-    ByteString result = ByteString.fromArrayUnsafe(passed, 0, size);
-    passed = new byte[0];
+  private ByteString takeOutput() {
+    ByteString result = ByteString.fromArrayUnsafe(output, 0, size);
+    output = new byte[0];
     size = 0;
     return result;
   }
 
-  private void pass(byte[] bytes, int from, int to) {
-    // What was held back of the chunk before comes on top.
-    if (passed.length < size + to - from) {
-      passed = Arrays.copyOf(passed, 2 * (size + to - from));
+  private void append(byte[] bytes, int from, int to) {
+    // Input buffered from the previous chunk can make the output larger than this chunk.
+    if (output.length < size + to - from) {
+      output = Arrays.copyOf(output, 2 * (size + to - from));
     }
-    System.arraycopy(bytes, from, passed, size, to - from);
+    System.arraycopy(bytes, from, output, size, to - from);
     size += to - from;
   }
 
   @Override
   public void field(String name, byte[] bytes, int from, int to) {
-    passes = names.contains(name) != passesOthers;
+    keepsCurrentField = fieldNames.contains(name) != isNegated;
     more(bytes, from, to);
   }
 
   @Override
   public void more(byte[] bytes, int from, int to) {
-    if (passes) {
-      pass(bytes, from, to);
+    if (keepsCurrentField) {
+      append(bytes, from, to);
     }
   }
 
   @Override
   public void end(byte[] bytes, int from, int to) {
-    pass(bytes, from, to);
+    append(bytes, from, to);
   }
 }

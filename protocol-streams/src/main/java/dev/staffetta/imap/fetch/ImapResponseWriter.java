@@ -18,7 +18,7 @@ final class ImapResponseWriter {
   private int size;
 
   /**
-   * @param capacity in bytes, to start with
+   * @param capacity the initial buffer size in bytes
    */
   ImapResponseWriter(int capacity) {
     buffer = new byte[capacity];
@@ -29,23 +29,24 @@ final class ImapResponseWriter {
     return size;
   }
 
-  /** What was written since the last taking; the writer is empty then. */
+  /** Returns the bytes written since the last call and empties the writer. */
   byte[] take() {
     byte[] taken = Arrays.copyOf(buffer, size);
     size = 0;
     return taken;
   }
 
-  /** All that was written, without a copy; nothing is written any more. */
+  /** Returns the written bytes without copying. The writer must not be used afterwards. */
   ByteString toByteString() {
     return ByteString.fromArrayUnsafe(buffer, 0, size);
   }
 
-  /** Writes text of the protocol, octets as they are. */
-  @SuppressWarnings("deprecation") // It drops the high bytes of chars, which is what is wanted.
+  /** Writes protocol text, one octet per char. */
+  @SuppressWarnings(
+      "deprecation") // The deprecated getBytes drops the high byte of each char, which is intended.
   ImapResponseWriter ascii(String text) {
     int length = text.length();
-    ensure(length);
+    ensureCapacity(length);
     text.getBytes(0, length, buffer, size);
     size += length;
     return this;
@@ -56,13 +57,16 @@ final class ImapResponseWriter {
   }
 
   ImapResponseWriter bytes(byte[] bytes, int from, int length) {
-    ensure(length);
+    ensureCapacity(length);
     System.arraycopy(bytes, from, buffer, size, length);
     size += length;
     return this;
   }
 
-  /** Writes what a literal holds: a NUL, which none may (RFC 3501 9, CHAR8), as a question mark. */
+  /**
+   * Writes a literal's content, replacing NUL, which literals do not allow (RFC 3501 9, CHAR8),
+   * with a question mark.
+   */
   ImapResponseWriter literalBytes(byte[] octets) {
     int at = size;
     bytes(octets);
@@ -70,15 +74,15 @@ final class ImapResponseWriter {
     return this;
   }
 
-  /** Writes a number, at least 0. */
+  /** Writes a non-negative number. */
   ImapResponseWriter number(long value) {
-    ensure(20);
+    ensureCapacity(20);
     if (value < 10) {
       buffer[size++] = (byte) ('0' + value);
       return this;
     }
     int digits = 1;
-    for (long least = 10; digits < 19 && value >= least; least *= 10) {
+    for (long threshold = 10; digits < 19 && value >= threshold; threshold *= 10) {
       digits++;
     }
     int end = size + digits;
@@ -106,15 +110,15 @@ final class ImapResponseWriter {
     for (int i = start + 1; i < size; i++) {
       byte b = buffer[i];
       if (b <= '\r' || b == '"' || b == '\\') {
-        // Something that may need care: once more from the start.
+        // This octet may need escaping or a literal: start over on the slow path.
         size = start;
-        return careful(octets);
+        return escapedString(octets);
       }
     }
     return ascii("\"");
   }
 
-  private ImapResponseWriter careful(String octets) {
+  private ImapResponseWriter escapedString(String octets) {
     String text = octets.indexOf('\0') < 0 ? octets : octets.replace("\0", "");
     return isQuotable(text) ? quoted(text) : literal(text);
   }
@@ -130,7 +134,7 @@ final class ImapResponseWriter {
   }
 
   private ImapResponseWriter quoted(String text) {
-    ensure(2 * text.length() + 2);
+    ensureCapacity(2 * text.length() + 2);
     buffer[size++] = '"';
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -147,7 +151,7 @@ final class ImapResponseWriter {
     return literalHeader(text.length()).ascii(text);
   }
 
-  /** Announces a literal of so many octets, which must follow. */
+  /** Announces a literal of the given length in octets; its content must follow. */
   ImapResponseWriter literalHeader(long length) {
     return ascii("{").number(length).ascii("}\r\n");
   }
@@ -157,7 +161,7 @@ final class ImapResponseWriter {
     return binaryHeader(octets.length, hasNul(octets)).bytes(octets);
   }
 
-  /** Announces so many octets, which must follow. */
+  /** Announces a literal, or a literal8 if the content has NUL; the content must follow. */
   ImapResponseWriter binaryHeader(long length, boolean hasNul) {
     return ascii(hasNul ? "~" : "").literalHeader(length);
   }
@@ -166,9 +170,9 @@ final class ImapResponseWriter {
     return OctetSearch.first('\0', octets, 0, octets.length) < octets.length;
   }
 
-  private void ensure(int more) {
-    if (buffer.length - size < more) {
-      buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, size + more));
+  private void ensureCapacity(int extraBytes) {
+    if (buffer.length - size < extraBytes) {
+      buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, size + extraBytes));
     }
   }
 }

@@ -8,31 +8,34 @@ import org.apache.pekko.util.ByteString;
  * (RFC 3501 9, CHAR8).
  */
 final class LiteralSanitizer implements ByteTransform {
-  private final long length;
+  private final long expectedLength;
   private final boolean keepsNul;
-  private long taken;
+  private long bytesSeen;
 
   /**
-   * @param length in bytes, which the client was told
+   * @param expectedLength the size in bytes that was announced to the client
    */
-  LiteralSanitizer(long length) {
-    this(length, false);
+  LiteralSanitizer(long expectedLength) {
+    this(expectedLength, false);
   }
 
-  private LiteralSanitizer(long length, boolean keepsNul) {
-    this.length = length;
+  private LiteralSanitizer(long expectedLength, boolean keepsNul) {
+    this.expectedLength = expectedLength;
     this.keepsNul = keepsNul;
   }
 
-  /** Leaves each NUL: for what is decoded first, or sent where one may stand. */
-  static LiteralSanitizer withNul(long length) {
-    return new LiteralSanitizer(length, true);
+  /**
+   * Checks only the length and keeps NUL, for content that is decoded afterwards or sent as a
+   * literal8.
+   */
+  static LiteralSanitizer withNul(long expectedLength) {
+    return new LiteralSanitizer(expectedLength, true);
   }
 
   @Override
   public ByteString offer(ByteString chunk) {
-    taken += chunk.size();
-    if (taken > length) {
+    bytesSeen += chunk.size();
+    if (bytesSeen > expectedLength) {
       throw wrongLength();
     }
     return keepsNul ? chunk : NulReplacer.withoutNul(chunk);
@@ -40,7 +43,7 @@ final class LiteralSanitizer implements ByteTransform {
 
   @Override
   public ByteString finish() {
-    if (taken < length) {
+    if (bytesSeen < expectedLength) {
       throw wrongLength();
     }
     return ByteString.emptyByteString();
@@ -48,6 +51,6 @@ final class LiteralSanitizer implements ByteTransform {
 
   private IllegalStateException wrongLength() {
     return new IllegalStateException(
-        "message content has " + taken + " bytes instead of " + length);
+        "message content has " + bytesSeen + " bytes instead of " + expectedLength);
   }
 }

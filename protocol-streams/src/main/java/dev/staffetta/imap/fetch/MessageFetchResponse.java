@@ -17,35 +17,39 @@ import org.apache.pekko.util.ByteString;
  * Large content is left to be streamed. Used once, by one thread at a time.
  */
 final class MessageFetchResponse {
-  /** A stretch up to this size is read ahead, as long as the whole line stays below the next. */
+  /**
+   * A range up to this size is read ahead, as long as the response's total stays within {@link
+   * #MAX_TOTAL_READ_AHEAD_BYTES}.
+   */
   static final int MAX_RANGE_READ_AHEAD_BYTES = 16 * 1024;
 
   static final int MAX_TOTAL_READ_AHEAD_BYTES = 64 * 1024;
 
   /**
-   * An item of this message.
+   * A FETCH item resolved against this message.
    *
-   * @param shown of the content; empty if it shows none, or the message has no such part
-   * @param isReadAhead whether that is read before the line is written
+   * @param content the selected content; empty if the item returns none, or the message has no such
+   *     part
+   * @param isReadAhead whether the content is read before the response is written
    */
   private record ResolvedItem(
-      PreparedFetchItem requested, Optional<SelectedContent> shown, boolean isReadAhead) {}
+      PreparedFetchItem requested, Optional<SelectedContent> content, boolean isReadAhead) {}
 
   private final int sequenceNumber;
   private final Message message;
   private final Optional<MessageSummary> summary;
   private final Optional<ByteString> header;
-  private final long thread;
+  private final long threadId;
   private final boolean isRev2;
-  private final List<ResolvedItem> parts;
-  private int readAhead;
+  private final List<ResolvedItem> resolvedItems;
+  private int readAheadBytes;
   private boolean canBeDecoded = true;
 
   /**
    * @param summary empty if no item needs it
-   * @param header of the message, if nothing else of its content is shown and this was read; then
-   *     no item needs the summary
-   * @param thread that the message is in; 0 if no item needs it, or nobody knows
+   * @param header the message's header, if it was read and no other content is requested; no item
+   *     then needs the summary
+   * @param threadId the message's thread id; 0 if unknown or not requested
    * @param isRev2 whether the client speaks IMAP4rev2
    */
   MessageFetchResponse(
@@ -53,46 +57,53 @@ final class MessageFetchResponse {
       Message message,
       Optional<MessageSummary> summary,
       Optional<ByteString> header,
-      long thread,
+      long threadId,
       List<PreparedFetchItem> items,
       boolean isRev2) {
     this.sequenceNumber = sequenceNumber;
     this.message = message;
     this.summary = summary;
     this.header = header;
-    this.thread = thread;
+    this.threadId = threadId;
     this.isRev2 = isRev2;
-    this.parts = new ArrayList<>(items.size());
+    this.resolvedItems = new ArrayList<>(items.size());
     for (PreparedFetchItem item : items) {
-      parts.add(part(item));
+      resolvedItems.add(resolve(item));
       canBeDecoded &=
-          header.isPresent() || item.shown().map(shown -> shown.canBeDecoded(summary)).orElse(true);
+          header.isPresent()
+              || item.shown().map(content -> content.canBeDecoded(summary)).orElse(true);
     }
   }
 
-  private ResolvedItem part(PreparedFetchItem item) {
+  private ResolvedItem resolve(PreparedFetchItem item) {
     if (header.isPresent()) {
       return new ResolvedItem(
           item, item.shown().map(bytes -> bytes.selectInHeader(header.get().size())), false);
     }
-    Optional<SelectedContent> shown = item.shown().flatMap(bytes -> bytes.select(message, summary));
+    Optional<SelectedContent> content =
+        item.shown().flatMap(bytes -> bytes.select(message, summary));
     return new ResolvedItem(
-        item, shown, shown.filter(s -> s.needsRead() && isSmall(s.stretch())).isPresent());
+        item,
+        content,
+        content.filter(s -> s.needsRead() && reserveReadAhead(s.stretch())).isPresent());
   }
 
-  /** Whether a stretch is read ahead; it is counted then. */
-  private boolean isSmall(SectionRange stretch) {
-    if (stretch.length() > MAX_RANGE_READ_AHEAD_BYTES
-        || readAhead + stretch.length() > MAX_TOTAL_READ_AHEAD_BYTES) {
+  /** Counts a range against the read-ahead limits; returns false if it does not fit. */
+  private boolean reserveReadAhead(SectionRange range) {
+    if (range.length() > MAX_RANGE_READ_AHEAD_BYTES
+        || readAheadBytes + range.length() > MAX_TOTAL_READ_AHEAD_BYTES) {
       return false;
     }
-    readAhead += (int) stretch.length();
+    readAheadBytes += (int) range.length();
     return true;
   }
 
-  /** How many bytes are read ahead for it, or were read before. */
+  /**
+   * The number of bytes read ahead for this response, or the size of the header that was already
+   * read.
+   */
   int readAheadBytes() {
-    return header.map(ByteString::size).orElse(readAhead);
+    return header.map(ByteString::size).orElse(readAheadBytes);
   }
 
   /** Whether the transfer encodings of all parts that are to be decoded are known. */
@@ -100,14 +111,14 @@ final class MessageFetchResponse {
     return canBeDecoded;
   }
 
-  /** Adds what is to be read ahead. */
-  void addReadAhead(List<SmallRange> stretches) {
-    for (ResolvedItem part : parts) {
-      if (part.isReadAhead) {
-        SectionRange stretch = part.shown.orElseThrow().stretch();
-        long from = stretch.offset();
-        int length = (int) stretch.length();
-        stretches.add(
+  /** Adds the ranges that this response needs read ahead to a list. */
+  void addReadAhead(List<SmallRange> ranges) {
+    for (ResolvedItem resolved : resolvedItems) {
+      if (resolved.isReadAhead) {
+        SectionRange range = resolved.content.orElseThrow().stretch();
+        long from = range.offset();
+        int length = (int) range.length();
+        ranges.add(
             summary
                 .map(known -> SmallRange.of(message.content(), known, from, length))
                 .orElseGet(() -> new SmallRange(message.content(), from, length)));
@@ -118,59 +129,62 @@ final class MessageFetchResponse {
   /**
    * Writes {@code * n FETCH (...)}.
    *
-   * @param read gives what was read ahead, in the order in which it was wanted; so much is taken
-   *     from it as was wanted for this line
-   * @return false, and nothing is written: some of it is not there, or not as long as it should be
+   * @param read supplies the ranges read ahead, in request order; exactly this response's ranges
+   *     are consumed
+   * @return false, with nothing written, if a range is missing or has the wrong length
    */
   boolean write(
-      FetchResponseBuilder pieces,
-      FetchAttributeWriter table,
-      ContentStreamer streamed,
+      FetchResponseBuilder builder,
+      FetchAttributeWriter attributeWriter,
+      ContentStreamer streamer,
       Iterator<Optional<ByteString>> read) {
-    List<ByteString> ahead = new ArrayList<>(1);
-    boolean isThere = true;
-    for (ResolvedItem part : parts) {
-      if (part.isReadAhead) {
+    List<ByteString> prefetched = new ArrayList<>(1);
+    boolean isComplete = true;
+    for (ResolvedItem resolved : resolvedItems) {
+      if (resolved.isReadAhead) {
         ByteString bytes = read.next().orElse(ByteString.emptyByteString());
-        isThere &= bytes.size() == part.shown.orElseThrow().stretch().length();
-        ahead.add(bytes);
+        isComplete &= bytes.size() == resolved.content.orElseThrow().stretch().length();
+        prefetched.add(bytes);
       }
     }
-    if (!isThere) {
+    if (!isComplete) {
       return false;
     }
-    Iterator<ByteString> next = ahead.iterator();
-    table.writeStart(pieces.out(), sequenceNumber, message);
-    for (ResolvedItem part : parts) {
-      pieces.out().ascii(part.requested.label());
-      if (part.requested.shown().isEmpty()) {
-        attribute(pieces.out(), (Attribute) part.requested.item(), table);
-      } else if (part.shown.isEmpty()) {
-        pieces.out().ascii(part.requested.shown().get().form().absentValue());
+    Iterator<ByteString> next = prefetched.iterator();
+    attributeWriter.writeStart(builder.out(), sequenceNumber, message);
+    for (ResolvedItem resolved : resolvedItems) {
+      builder.out().ascii(resolved.requested.label());
+      if (resolved.requested.shown().isEmpty()) {
+        writeAttribute(builder.out(), (Attribute) resolved.requested.item(), attributeWriter);
+      } else if (resolved.content.isEmpty()) {
+        builder.out().ascii(resolved.requested.shown().get().form().absentValue());
       } else if (header.isPresent()) {
-        SectionRange stretch = part.shown.get().stretch();
-        int from = (int) stretch.offset();
-        part.shown
+        SectionRange range = resolved.content.get().stretch();
+        int from = (int) range.offset();
+        resolved
+            .content
             .get()
-            .write(pieces.out(), header.get().slice(from, from + (int) stretch.length()));
-      } else if (part.isReadAhead) {
-        part.shown.get().write(pieces.out(), next.next());
+            .write(builder.out(), header.get().slice(from, from + (int) range.length()));
+      } else if (resolved.isReadAhead) {
+        resolved.content.get().write(builder.out(), next.next());
       } else {
-        part.shown.get().write(pieces, streamed, message.content());
+        resolved.content.get().write(builder, streamer, message.content());
       }
     }
-    pieces.out().ascii(")\r\n");
+    builder.out().ascii(")\r\n");
     return true;
   }
 
-  private void attribute(ImapResponseWriter out, Attribute item, FetchAttributeWriter table) {
+  private void writeAttribute(
+      ImapResponseWriter out, Attribute item, FetchAttributeWriter attributeWriter) {
     switch (item) {
       case ENVELOPE -> EnvelopeWriter.write(out, summary.orElseThrow().envelope());
       case BODY -> new BodyStructureWriter(out, false, isRev2).write(summary.orElseThrow().body());
       case BODYSTRUCTURE ->
           new BodyStructureWriter(out, true, isRev2).write(summary.orElseThrow().body());
-      case THREADID -> out.ascii(thread == 0 ? "NIL" : "(" + ImapObjectIds.ofThread(thread) + ")");
-      default -> table.write(out, item, message);
+      case THREADID ->
+          out.ascii(threadId == 0 ? "NIL" : "(" + ImapObjectIds.ofThread(threadId) + ")");
+      default -> attributeWriter.write(out, item, message);
     }
   }
 }

@@ -6,13 +6,13 @@ import java.util.stream.Collectors;
 /**
  * The bytes of a message that BODY[section] selects (RFC 9051 6.4.5.1).
  *
- * @param part part numbers, each from 1; empty: the message itself
- * @param text what of that part
+ * @param part part numbers, each from 1; empty for the message itself
+ * @param text which portion of that part is selected
  * @param fields field names as the client wrote them; only for {@code HEADER.FIELDS} and {@code
  *     HEADER.FIELDS.NOT}, which have at least one
  */
 public record MessageSection(List<Integer> part, Specifier text, List<String> fields) {
-  /** What of a part. */
+  /** Selects a portion of a message or part. */
   public enum Specifier {
     /** The whole message, or the whole body of a part. */
     ALL(""),
@@ -29,13 +29,13 @@ public record MessageSection(List<Integer> part, Specifier text, List<String> fi
       this.name = name;
     }
 
-    /** As the command writes it. */
+    /** The specifier's name in commands. */
     @Override
     public String toString() {
       return name;
     }
 
-    /** Whether it is a message's header, or some of its fields. */
+    /** Whether this selects a message's header or some of its fields. */
     boolean isHeader() {
       return this == HEADER || hasFields();
     }
@@ -69,7 +69,10 @@ public record MessageSection(List<Integer> part, Specifier text, List<String> fi
     return of(List.of(), Specifier.ALL);
   }
 
-  /** As RFC 9051 9 writes it, without the brackets; field names that are no atoms are quoted. */
+  /**
+   * Formats the section as in RFC 9051 9, without the brackets; field names that are not atoms are
+   * quoted.
+   */
   @Override
   public String toString() {
     String path = part.stream().map(String::valueOf).collect(Collectors.joining("."));
@@ -90,8 +93,8 @@ public record MessageSection(List<Integer> part, Specifier text, List<String> fi
     if (atom) {
       return field;
     }
-    // No header field has such a name (RFC 5322 2.2): what a quoted string cannot hold is shown as
-    // ?.
+    // No header field has such a name (RFC 5322 2.2); characters that a quoted string cannot hold
+    // become "?".
     StringBuilder quoted = new StringBuilder("\"");
     field
         .chars()

@@ -7,12 +7,12 @@ import java.util.Optional;
 /**
  * A FETCH item, prepared once and then written for each message of the request.
  *
- * @param label what stands before its value in a response, with the space that divides it from the
- *     item before
- * @param shown the bytes of the message that it shows; empty if it shows none
+ * @param label the text before the item's value in a response, including the space that separates
+ *     it from the previous item
+ * @param shown selects the message bytes that the item returns; empty if it returns none
  */
 record PreparedFetchItem(FetchItem item, String label, Optional<FetchContentSelector> shown) {
-  /** The items of a request, in the order of the answer. */
+  /** Prepares the items of a request, in response order. */
   static List<PreparedFetchItem> of(List<? extends FetchItem> items) {
     List<PreparedFetchItem> requested = new ArrayList<>(items.size());
     for (FetchItem item : items) {
@@ -22,7 +22,7 @@ record PreparedFetchItem(FetchItem item, String label, Optional<FetchContentSele
     return requested;
   }
 
-  /** Whether the message's summary is needed for it. */
+  /** Whether this item needs the message's summary. */
   boolean needsSummary() {
     return shown
         .map(FetchContentSelector::needsSummary)

@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Selects the preview of a message, its first words (RFC 8970 3). */
 record PreviewSelector() implements FetchContentSelector {
-  /** RFC 8970 3.3. */
+  /** The maximum length of a preview (RFC 8970 3.3). */
   private static final int MAX_CHARACTERS = 200;
 
   @Override
@@ -23,7 +23,7 @@ record PreviewSelector() implements FetchContentSelector {
     return true;
   }
 
-  /** Where it cannot there are no words. */
+  /** Always true: a part that cannot be decoded gives an empty preview. */
   @Override
   public boolean canBeDecoded(Optional<MessageSummary> summary) {
     return true;
@@ -41,23 +41,23 @@ record PreviewSelector() implements FetchContentSelector {
                     Optional.empty()));
   }
 
-  /** Makes them of the part's bytes. */
+  /** Builds the preview from a part's bytes. */
   private static final class PreviewTransform implements ByteTransform {
-    private final PreviewExtractor preview;
+    private final PreviewExtractor extractor;
 
     PreviewTransform(BodyPart part) {
-      preview = new PreviewExtractor(part);
+      extractor = new PreviewExtractor(part);
     }
 
     @Override
     public ByteString offer(ByteString chunk) {
-      preview.offer(chunk.toArrayUnsafe());
+      extractor.offer(chunk.toArrayUnsafe());
       return ByteString.emptyByteString();
     }
 
     @Override
     public ByteString finish() {
-      return ByteString.fromString(preview.finish(MAX_CHARACTERS), StandardCharsets.UTF_8);
+      return ByteString.fromString(extractor.finish(MAX_CHARACTERS), StandardCharsets.UTF_8);
     }
   }
 }

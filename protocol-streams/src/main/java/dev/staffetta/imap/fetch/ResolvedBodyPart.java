@@ -10,14 +10,15 @@ import java.util.Optional;
  * body holds a transfer-encoded message: the parts of such a message have no offsets of their own
  * in the stored bytes.
  *
- * @param within the numbers that are left, which lead on in that message; empty: it is the part
+ * @param within the remaining part numbers, relative to the encoded message; empty if {@code part}
+ *     is the selected part
  */
 record ResolvedBodyPart(BodyPart part, List<Integer> within) {
   /**
-   * Follows part numbers.
+   * Resolves part numbers in a message.
    *
    * @param numbers at least one
-   * @param message as the outermost part
+   * @param message the outermost part
    */
   static Optional<ResolvedBodyPart> of(List<Integer> numbers, BodyPart message) {
     Optional<BodyPart> found = partOfMessage(message, numbers.get(0));
@@ -35,19 +36,21 @@ record ResolvedBodyPart(BodyPart part, List<Integer> within) {
     return found.map(part -> new ResolvedBodyPart(part, List.of()));
   }
 
-  /** The message into which the numbers lead on, as the outermost part. */
+  /** Returns the outermost part of the encoded message that the remaining numbers refer to. */
   BodyPart decoded() {
     return part.message().flatMap(EmbeddedMessage::decoded).orElseThrow();
   }
 
-  /** The part itself, be it in a message that is encoded. */
+  /** Returns the selected part, even if it lies inside an encoded message. */
   Optional<BodyPart> target() {
     return within.isEmpty()
         ? Optional.of(part)
         : of(within, decoded()).flatMap(ResolvedBodyPart::target);
   }
 
-  /** A part of a message: the only part of one that is no multipart has number 1. */
+  /**
+   * Returns a numbered part of a message. The only part of a non-multipart message has number 1.
+   */
   private static Optional<BodyPart> partOfMessage(BodyPart message, int number) {
     if (message.contained() instanceof BodyPart.Parts) {
       return partOfMultipart(message, number);
@@ -61,7 +64,7 @@ record ResolvedBodyPart(BodyPart part, List<Integer> within) {
     }
     List<BodyPart> parts = multipart.parts();
     if (parts.isEmpty() && number == 1) {
-      // BODYSTRUCTURE shows an empty text where a multipart has no parts: this is it.
+      // Matches the empty text part that BODYSTRUCTURE shows for a multipart without parts.
       return Optional.of(BodyStructureWriter.emptyPart(part.bodyOffset()));
     }
     return number <= parts.size() ? Optional.of(parts.get(number - 1)) : Optional.empty();

@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 record SectionRange(long offset, long length) {
   /**
-   * Finds a text of the message itself (RFC 9051 6.4.5.1), which has no part numbers; for {@code
-   * HEADER.FIELDS} the whole header.
+   * Locates a section of the top-level message (RFC 9051 6.4.5.1); for {@code HEADER.FIELDS}, the
+   * whole header.
    */
   static Optional<SectionRange> of(MessageSection.Specifier text, MessageSummary summary) {
     return text.isHeader()
@@ -23,8 +23,8 @@ record SectionRange(long offset, long length) {
   }
 
   /**
-   * The same of a part. Of a message that is encoded within it, all of that: {@link
-   * EncodedMessageExtractor} makes the section of it.
+   * Locates a section of a part. For the header or text of a transfer-encoded message, returns the
+   * part's whole body, from which {@link EncodedMessageExtractor} extracts the section.
    */
   static Optional<SectionRange> of(MessageSection.Specifier text, BodyPart part) {
     return switch (text) {
@@ -53,7 +53,10 @@ record SectionRange(long offset, long length) {
     return new SectionRange(part.bodyOffset(), part.bodySize());
   }
 
-  /** What a partial leaves of it (RFC 9051 6.4.5, partial): nothing when that begins beyond it. */
+  /**
+   * Narrows this range to a partial (RFC 9051 6.4.5); the result is empty if the partial begins
+   * beyond its end.
+   */
   SectionRange slice(Optional<Partial> partial) {
     if (partial.isEmpty()) {
       return this;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /**
  * Selects a section of a message, or a byte range of that section (RFC 9051 6.4.5.1).
  *
- * @param filter lets the fields of a header pass that the section names; empty: it names none
+ * @param filter selects header fields; empty if the section names no fields
  */
 record SectionSelector(
     MessageSection section,
@@ -30,17 +30,17 @@ record SectionSelector(
             : Optional.empty());
   }
 
-  /** What the header of a mail has that came some way, in bytes. */
-  private static final long HEADER = 2048;
+  /** The estimated size of the header of a message that has passed several relays. */
+  private static final long ESTIMATED_HEADER_BYTES = 2048;
 
-  /** A text of the message itself. */
+  /** Selects a section of the top-level message. */
   static Optional<FetchContentSelector> ofMessage(MessageSection.Specifier text) {
     return Optional.of(
         new SectionSelector(
             MessageSection.of(List.of(), text), Optional.empty(), FetchDataFormat.TEXT));
   }
 
-  /** A part, with its transfer encoding undone. */
+  /** Selects a part with its transfer encoding decoded. */
   static Optional<FetchContentSelector> decoded(
       List<Integer> part, Optional<Partial> partial, FetchDataFormat form) {
     return Optional.of(
@@ -59,15 +59,15 @@ record SectionSelector(
 
   @Override
   public SelectedContent selectInHeader(int size) {
-    return shown(new SectionRange(0, size), filter);
+    return toContent(new SectionRange(0, size), filter);
   }
 
   @Override
   public long estimateSize(long size) {
-    return needsOnlyHeader() ? Math.min(size, HEADER) : size;
+    return needsOnlyHeader() ? Math.min(size, ESTIMATED_HEADER_BYTES) : size;
   }
 
-  /** Whether it is the message itself, of which nothing but its size must be known. */
+  /** Whether the whole message is selected, for which only its size is needed. */
   private boolean isWholeMessage() {
     return section.part().isEmpty() && section.text() == MessageSection.Specifier.ALL;
   }
@@ -80,33 +80,36 @@ record SectionSelector(
   @Override
   public Optional<SelectedContent> select(Message message, Optional<MessageSummary> summary) {
     if (isWholeMessage()) {
-      return Optional.of(shown(new SectionRange(0, message.size()), decoder(Optional.empty())));
+      return Optional.of(toContent(new SectionRange(0, message.size()), decoder(Optional.empty())));
     }
     return section.part().isEmpty()
         ? SectionRange.of(section.text(), summary.orElseThrow())
-            .map(stretch -> shown(stretch, filter))
-        : inPart(summary.orElseThrow().body());
+            .map(range -> toContent(range, filter))
+        : selectInPart(summary.orElseThrow().body());
   }
 
-  private Optional<SelectedContent> inPart(BodyPart message) {
+  private Optional<SelectedContent> selectInPart(BodyPart message) {
     return ResolvedBodyPart.of(section.part(), message)
         .flatMap(
-            named ->
-                named.within().isEmpty()
-                    ? SectionRange.of(section.text(), named.part())
-                        .map(stretch -> shown(stretch, transform(named.part())))
-                    : encoded(named));
+            resolved ->
+                resolved.within().isEmpty()
+                    ? SectionRange.of(section.text(), resolved.part())
+                        .map(range -> toContent(range, transform(resolved.part())))
+                    : selectInEncodedMessage(resolved));
   }
 
-  /** A section of a message that is encoded: all of that is read, and the section made of it. */
-  private Optional<SelectedContent> encoded(ResolvedBodyPart named) {
-    MessageSection rest = new MessageSection(named.within(), section.text(), section.fields());
-    BodyPart part = named.part();
+  /**
+   * Selects a section inside a transfer-encoded message, which is read in full to extract the
+   * section.
+   */
+  private Optional<SelectedContent> selectInEncodedMessage(ResolvedBodyPart resolved) {
+    MessageSection rest = new MessageSection(resolved.within(), section.text(), section.fields());
+    BodyPart part = resolved.part();
     return new SectionSelector(rest, Optional.empty(), form, filter)
-        .inPart(named.decoded())
+        .selectInPart(resolved.decoded())
         .map(
             inner ->
-                shown(
+                toContent(
                     SectionRange.of(MessageSection.Specifier.ALL, part).orElseThrow(),
                     Optional.of(
                         () ->
@@ -117,13 +120,14 @@ record SectionSelector(
                                 form))));
   }
 
-  private SelectedContent shown(SectionRange stretch, Optional<Supplier<ByteTransform>> transform) {
-    // Where a partial begins is not known before the text is made that it counts in.
-    SectionRange shown = transform.isPresent() ? stretch : stretch.slice(partial);
-    return new SelectedContent(form, shown, transform, partial);
+  private SelectedContent toContent(
+      SectionRange range, Optional<Supplier<ByteTransform>> transform) {
+    // With a transform, the partial refers to its output and can only be applied afterwards.
+    SectionRange selectedRange = transform.isPresent() ? range : range.slice(partial);
+    return new SelectedContent(form, selectedRange, transform, partial);
   }
 
-  /** What is done to the bytes of a part before the client sees them. */
+  /** Returns the transform applied to a part's bytes before they are sent. */
   private Optional<Supplier<ByteTransform>> transform(BodyPart part) {
     if (form != FetchDataFormat.TEXT) {
       return decoder(encoding(part));
@@ -139,8 +143,8 @@ record SectionSelector(
   }
 
   /**
-   * The transfer encoding of a part. What has parts itself has none (RFC 2045 6.4), and neither has
-   * the message as a whole.
+   * Returns the transfer encoding of the selected part. A multipart has none (RFC 2045 6.4), nor
+   * has the whole message.
    */
   private Optional<String> encoding(Optional<MessageSummary> summary) {
     if (isWholeMessage()) {

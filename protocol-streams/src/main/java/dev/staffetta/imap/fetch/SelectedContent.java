@@ -10,42 +10,44 @@ import org.apache.pekko.util.ByteString;
  * The content that a FETCH item returns for one message: its location, the transformation applied
  * before it is sent, and its format.
  *
- * @param stretch of the content; what a partial leaves of it already, unless it is transformed
- * @param transform made anew for each reading; empty: it is shown as it is
- * @param partial counted in what the transform gives
+ * @param stretch the byte range to read; already narrowed to the partial unless there is a
+ *     transform
+ * @param transform creates a new transform for each read; empty if the bytes are sent unchanged
+ * @param partial a range of the transform's output
  */
 record SelectedContent(
     FetchDataFormat form,
     SectionRange stretch,
     Optional<Supplier<ByteTransform>> transform,
     Optional<Partial> partial) {
-  /** Whether it cannot be written without reading the content. */
+  /** Whether writing this item requires reading the content. */
   boolean needsRead() {
     return stretch.length() > 0 && (transform.isPresent() || form != FetchDataFormat.SIZE);
   }
 
-  /** Writes it from the bytes of its stretch. */
+  /** Writes the item from the bytes of its range, which were read ahead. */
   void write(ImapResponseWriter out, ByteString bytes) {
-    form.write(out, transform.map(made -> transformed(made.get(), bytes)).orElse(bytes));
+    form.write(out, transform.map(factory -> transformed(factory.get(), bytes)).orElse(bytes));
   }
 
-  private ByteString transformed(ByteTransform made, ByteString bytes) {
-    ByteString all = made.offer(bytes).concat(made.finish());
-    SectionRange shown = new SectionRange(0, all.size()).slice(partial);
-    return all.slice((int) shown.offset(), (int) (shown.offset() + shown.length()));
+  private ByteString transformed(ByteTransform transformer, ByteString bytes) {
+    ByteString all = transformer.offer(bytes).concat(transformer.finish());
+    SectionRange selectedRange = new SectionRange(0, all.size()).slice(partial);
+    return all.slice(
+        (int) selectedRange.offset(), (int) (selectedRange.offset() + selectedRange.length()));
   }
 
-  /** Writes it without its bytes: what there is to read is read when it is pulled. */
-  void write(FetchResponseBuilder pieces, ContentStreamer streamed, ContentId content) {
+  /** Writes the item without read-ahead; any content is streamed on demand. */
+  void write(FetchResponseBuilder builder, ContentStreamer streamer, ContentId content) {
     if (!needsRead() && form == FetchDataFormat.SIZE) {
-      pieces.out().number(stretch.length());
+      builder.out().number(stretch.length());
     } else if (!needsRead()) {
-      form.write(pieces.out(), ByteString.emptyByteString());
+      form.write(builder.out(), ByteString.emptyByteString());
     } else if (transform.isEmpty()) {
-      pieces.out().literalHeader(stretch.length());
-      pieces.stream(streamed.bytes(content, stretch));
+      builder.out().literalHeader(stretch.length());
+      builder.stream(streamer.bytes(content, stretch));
     } else {
-      pieces.stream(form.stream(this, streamed, content));
+      builder.stream(form.stream(this, streamer, content));
     }
   }
 }

@@ -13,31 +13,31 @@ public sealed interface ImapFrame {
   record Line(ByteString text) implements ImapFrame {}
 
   /**
-   * The rest of a line that ends with the announcement of a literal. No further frame comes until
-   * the session has told the framer by an {@link ImapFramingMode} what is to become of the literal.
+   * The rest of a line that ends by announcing a literal. No further frame comes until the session
+   * sets an {@link ImapFramingMode} for the literal.
    *
    * @param text without its line end, the announcement included
    */
   record LineWithLiteral(ByteString text, Literal literal) implements ImapFrame {}
 
-  /** A stretch of a literal: as many bytes as fit in a frame, but for the last. */
+  /** A chunk of a literal. All but the last have the maximum chunk size. */
   record Chunk(ByteString bytes) implements ImapFrame {}
 
   /**
-   * A line that was longer than allowed; all of it was dropped but its start.
+   * A line over the length limit, of which only the start is kept.
    *
    * @param start enough to find the tag
-   * @param literal what the line announced at its end; as for {@link LineWithLiteral}, the framer
-   *     waits for a mode when there is one
+   * @param literal the literal announced at the line's end; as for {@link LineWithLiteral}, the
+   *     framer then waits for a mode
    */
   record OverlongLine(ByteString start, Optional<Literal> literal) implements ImapFrame {}
 
   /**
-   * A literal that is announced, {@code {310}} or {@code {310+}}.
+   * The announcement of a literal, {@code {310}} or {@code {310+}}.
    *
-   * @param size in bytes; what has more digits than a long counts as {@link Long#MAX_VALUE}
-   * @param synchronizing the client waits for a continuation request before it sends the literal
-   *     (RFC 3501 7.5); otherwise it follows at once (RFC 7888)
+   * @param size in bytes; capped at {@link Long#MAX_VALUE}
+   * @param synchronizing whether the client waits for a continuation request before it sends the
+   *     literal (RFC 3501 7.5); otherwise it follows at once (RFC 7888)
    */
   record Literal(long size, boolean synchronizing) {}
 }

@@ -14,62 +14,65 @@ import org.apache.pekko.util.ByteString;
  * <p>Mutable; changed by its callers, one thread at a time.
  */
 public final class ImapFramer implements Framer<ImapFrame> {
-  /** The most bytes in a {@link ImapFrame.Chunk}. */
+  /** The maximum size of an {@link ImapFrame.Chunk}, in bytes. */
   public static final int CHUNK = 64 * 1024;
 
   /** How much of the start of an overlong line is kept. */
-  private static final int KEPT_START = 256;
+  private static final int KEPT_START_BYTES = 256;
 
-  /** How much of the end of a line can be the announcement of a literal, line end included. */
-  private static final int KEPT_END = 64;
+  /**
+   * How much of the end of an overlong line is kept: enough for a literal announcement and the line
+   * end.
+   */
+  private static final int KEPT_END_BYTES = 64;
 
   private enum FramerState {
     LINES,
-    /** A literal was announced; the session has yet to say what becomes of it. */
+    /** A literal was announced, and the session has not yet set a mode for it. */
     WAITING,
     LITERAL,
     SKIP
   }
 
-  private FramerState cutting = FramerState.LINES;
-  private int maxLine;
+  private FramerState state = FramerState.LINES;
+  private int maxLineBytes;
 
-  /** Bytes of the literal or of what is skipped that are still to come. */
-  private long remaining;
+  /** The bytes still to come of the literal being read or skipped. */
+  private long remainingBytes;
 
-  /** buffer[start..end) is not yet cut; buffer[start..scanned) has no LF. */
+  /** buffer[start..end) is not yet framed; buffer[start..scanned) has no LF. */
   private byte[] buffer = new byte[512];
 
-  private int start;
-  private int end;
-  private int scanned;
+  private int readOffset;
+  private int writeOffset;
+  private int scanOffset;
 
-  /** The start of the overlong line that is being dropped; empty: none is. */
-  private ByteString overlong = ByteString.emptyByteString();
+  /** The start of the overlong line that is being dropped; empty if there is none. */
+  private ByteString overlongLineStart = ByteString.emptyByteString();
 
   /**
-   * @param maxLineInBytes the longest line until a mode says otherwise
+   * @param maxLineInBytes the line length limit until a mode sets another
    */
   public ImapFramer(int maxLineInBytes) {
-    maxLine = maxLineInBytes;
+    maxLineBytes = maxLineInBytes;
   }
 
   @Override
   public void offer(ByteString bytes) {
     int size = bytes.size();
-    if (buffer.length - end < size) {
-      makeRoom(size);
+    if (buffer.length - writeOffset < size) {
+      ensureCapacity(size);
     }
-    bytes.copyToArray(buffer, end, size);
-    end += size;
+    bytes.copyToArray(buffer, writeOffset, size);
+    writeOffset += size;
   }
 
   @Override
   public Optional<ImapFrame> poll() {
-    if (cutting == FramerState.SKIP) {
+    if (state == FramerState.SKIP) {
       skip();
     }
-    return switch (cutting) {
+    return switch (state) {
       case WAITING, SKIP -> Optional.empty();
       case LITERAL -> chunk();
       case LINES -> line();
@@ -79,14 +82,14 @@ public final class ImapFramer implements Framer<ImapFrame> {
   @Override
   public void mode(Mode mode) {
     if (mode instanceof ImapFramingMode.Lines lines) {
-      maxLine = lines.maxLineInBytes();
-      cutting = FramerState.LINES;
+      maxLineBytes = lines.maxLineInBytes();
+      state = FramerState.LINES;
     } else if (mode instanceof ImapFramingMode.Literal literal) {
-      remaining = literal.sizeInBytes();
-      cutting = remaining == 0 ? FramerState.LINES : FramerState.LITERAL;
+      remainingBytes = literal.sizeInBytes();
+      state = remainingBytes == 0 ? FramerState.LINES : FramerState.LITERAL;
     } else if (mode instanceof ImapFramingMode.Skip skip) {
-      remaining = skip.sizeInBytes();
-      cutting = remaining == 0 ? FramerState.LINES : FramerState.SKIP;
+      remainingBytes = skip.sizeInBytes();
+      state = remainingBytes == 0 ? FramerState.LINES : FramerState.SKIP;
     } else {
       throw new IllegalArgumentException("not an IMAP framing mode: " + mode);
     }
@@ -94,59 +97,60 @@ public final class ImapFramer implements Framer<ImapFrame> {
 
   @Override
   public void reset() {
-    start = 0;
-    end = 0;
-    scanned = 0;
-    overlong = ByteString.emptyByteString();
-    cutting = FramerState.LINES;
+    readOffset = 0;
+    writeOffset = 0;
+    scanOffset = 0;
+    overlongLineStart = ByteString.emptyByteString();
+    state = FramerState.LINES;
   }
 
   private void skip() {
-    long dropped = Math.min(remaining, end - start);
+    long dropped = Math.min(remainingBytes, writeOffset - readOffset);
     consume((int) dropped);
-    remaining -= dropped;
-    if (remaining == 0) {
-      cutting = FramerState.LINES;
+    remainingBytes -= dropped;
+    if (remainingBytes == 0) {
+      state = FramerState.LINES;
     }
   }
 
   private Optional<ImapFrame> chunk() {
-    int size = (int) Math.min(remaining, CHUNK);
-    if (end - start < size) {
+    int size = (int) Math.min(remainingBytes, CHUNK);
+    if (writeOffset - readOffset < size) {
       return Optional.empty();
     }
     ByteString bytes = take(size);
-    remaining -= size;
-    if (remaining == 0) {
-      cutting = FramerState.LINES;
+    remainingBytes -= size;
+    if (remainingBytes == 0) {
+      state = FramerState.LINES;
     }
     return Optional.of(new ImapFrame.Chunk(bytes));
   }
 
   private Optional<ImapFrame> line() {
-    while (scanned < end && buffer[scanned] != '\n') {
-      scanned++;
+    while (scanOffset < writeOffset && buffer[scanOffset] != '\n') {
+      scanOffset++;
     }
-    boolean whole = scanned < end;
-    int length = scanned - start - (endsWithCr(scanned) ? 1 : 0);
-    if (overlong.isEmpty() && length > maxLine) {
-      overlong = ByteString.fromArray(buffer, start, Math.min(KEPT_START, maxLine));
+    boolean isComplete = scanOffset < writeOffset;
+    int length = scanOffset - readOffset - (endsWithCr(scanOffset) ? 1 : 0);
+    if (overlongLineStart.isEmpty() && length > maxLineBytes) {
+      overlongLineStart =
+          ByteString.fromArray(buffer, readOffset, Math.min(KEPT_START_BYTES, maxLineBytes));
     }
-    if (!whole) {
-      if (overlong.nonEmpty() && end - start > KEPT_END) {
-        consume(end - start - KEPT_END);
+    if (!isComplete) {
+      if (overlongLineStart.nonEmpty() && writeOffset - readOffset > KEPT_END_BYTES) {
+        consume(writeOffset - readOffset - KEPT_END_BYTES);
       }
       return Optional.empty();
     }
-    Optional<ImapFrame.Literal> literal = announcedBefore(start + length);
-    ByteString text = ByteString.fromArray(buffer, start, length);
-    consume(scanned + 1 - start);
+    Optional<ImapFrame.Literal> literal = parseLiteralAnnouncement(readOffset + length);
+    ByteString text = ByteString.fromArray(buffer, readOffset, length);
+    consume(scanOffset + 1 - readOffset);
     if (literal.isPresent()) {
-      cutting = FramerState.WAITING;
+      state = FramerState.WAITING;
     }
-    if (overlong.nonEmpty()) {
-      ByteString lineStart = overlong;
-      overlong = ByteString.emptyByteString();
+    if (overlongLineStart.nonEmpty()) {
+      ByteString lineStart = overlongLineStart;
+      overlongLineStart = ByteString.emptyByteString();
       return Optional.of(new ImapFrame.OverlongLine(lineStart, literal));
     }
     return Optional.of(
@@ -156,26 +160,29 @@ public final class ImapFramer implements Framer<ImapFrame> {
   }
 
   private boolean endsWithCr(int lineEnd) {
-    return lineEnd > start && buffer[lineEnd - 1] == '\r';
+    return lineEnd > readOffset && buffer[lineEnd - 1] == '\r';
   }
 
-  /** The literal that the line ending before {@code to} announces: {@code {digits}} or with +. */
-  private Optional<ImapFrame.Literal> announcedBefore(int to) {
+  /**
+   * Parses a literal announcement, {@code {digits}} or {@code {digits+}}, that ends just before
+   * {@code to}.
+   */
+  private Optional<ImapFrame.Literal> parseLiteralAnnouncement(int to) {
     int at = to - 1;
-    if (at < start || buffer[at] != '}') {
+    if (at < readOffset || buffer[at] != '}') {
       return Optional.empty();
     }
     at--;
     boolean synchronizing = true;
-    if (at >= start && buffer[at] == '+') {
+    if (at >= readOffset && buffer[at] == '+') {
       synchronizing = false;
       at--;
     }
     int lastDigit = at;
-    while (at >= start && buffer[at] >= '0' && buffer[at] <= '9') {
+    while (at >= readOffset && buffer[at] >= '0' && buffer[at] <= '9') {
       at--;
     }
-    if (at < start || buffer[at] != '{' || at == lastDigit) {
+    if (at < readOffset || buffer[at] != '{' || at == lastDigit) {
       return Optional.empty();
     }
     long size = 0;
@@ -187,34 +194,34 @@ public final class ImapFramer implements Framer<ImapFrame> {
   }
 
   private ByteString take(int size) {
-    ByteString bytes = ByteString.fromArray(buffer, start, size);
+    ByteString bytes = ByteString.fromArray(buffer, readOffset, size);
     consume(size);
     return bytes;
   }
 
   private void consume(int size) {
-    start += size;
-    if (start == end) {
-      start = 0;
-      end = 0;
-      if (cutting == FramerState.LINES && buffer.length > CHUNK / 8) {
+    readOffset += size;
+    if (readOffset == writeOffset) {
+      readOffset = 0;
+      writeOffset = 0;
+      if (state == FramerState.LINES && buffer.length > CHUNK / 8) {
         // An idle session keeps no large buffer.
         buffer = new byte[512];
       }
     }
-    scanned = start;
+    scanOffset = readOffset;
   }
 
-  private void makeRoom(int size) {
-    int kept = end - start;
+  private void ensureCapacity(int size) {
+    int kept = writeOffset - readOffset;
     byte[] target = buffer;
     if (buffer.length - kept < size) {
       target = new byte[Math.max(buffer.length * 2, kept + size)];
     }
-    System.arraycopy(buffer, start, target, 0, kept);
+    System.arraycopy(buffer, readOffset, target, 0, kept);
     buffer = target;
-    scanned -= start;
-    start = 0;
-    end = kept;
+    scanOffset -= readOffset;
+    readOffset = 0;
+    writeOffset = kept;
   }
 }

@@ -5,15 +5,15 @@ import dev.staffetta.wire.Framer;
 /** How the next bytes from an IMAP client are split into frames. */
 public sealed interface ImapFramingMode extends Framer.Mode {
   /**
-   * Lines from here on, each no longer than this.
+   * Splits the input into lines.
    *
-   * @param maxLineInBytes without the line end
+   * @param maxLineInBytes the length limit, excluding the line end
    */
   record Lines(int maxLineInBytes) implements ImapFramingMode {}
 
-  /** A literal of this size as chunks, then lines again. */
+  /** Reads a literal of this size in chunks, then returns to lines. */
   record Literal(long sizeInBytes) implements ImapFramingMode {}
 
-  /** So many bytes are dropped without a frame, then lines again. */
+  /** Discards this many bytes without a frame, then returns to lines. */
   record Skip(long sizeInBytes) implements ImapFramingMode {}
 }

@@ -10,9 +10,9 @@ import org.apache.pekko.util.ByteString;
  * An APPEND command up to a message literal (RFC 3501 6.3.11), which may be one of several (RFC
  * 3502 6.3.11); or the same part of a REPLACE command (RFC 8508 3).
  *
- * @param replaced the message that goes when this one is there (RFC 8508 3.2)
- * @param flags names
- * @param internalDate empty: now
+ * @param replaced the message to expunge once the new one is stored (RFC 8508 3.2)
+ * @param flags the flag names
+ * @param internalDate empty for the current time
  */
 public record AppendCommandPrefix(
     String tag,
@@ -22,24 +22,24 @@ public record AppendCommandPrefix(
     Optional<Instant> internalDate,
     LiteralKind form) {
   /**
-   * A message of the selected mailbox.
+   * The message in the selected mailbox that a REPLACE replaces.
    *
    * @param number its sequence number or UID, or {@link SequenceSet#STAR}
    */
   public record ReplacedMessage(boolean byUid, long number) {}
 
-  /** As what a message comes. */
+  /** The kind of literal that carries a message. */
   public enum LiteralKind {
     LITERAL(""),
-    /** It may hold NUL (RFC 3516 4.4). */
+    /** A literal that may contain NUL (RFC 3516 4.4). */
     LITERAL8(""),
-    /** A literal8 in parentheses: its header may be in UTF-8 (RFC 6855 4). */
+    /** A literal8 in parentheses, whose message may have a UTF-8 header (RFC 6855 4). */
     UTF8(")");
 
-    private final String behind;
+    private final String suffix;
 
-    LiteralKind(String behind) {
-      this.behind = behind;
+    LiteralKind(String suffix) {
+      this.suffix = suffix;
     }
   }
 
@@ -51,51 +51,54 @@ public record AppendCommandPrefix(
   /**
    * Whether the command ends with this message.
    *
-   * @param line what stands behind it
+   * @param line the rest of the line after the literal
    */
   public boolean endsWith(ByteString line) {
-    return line.utf8String().equals(form.behind);
+    return line.utf8String().equals(form.suffix);
   }
 
-  /** What the bytes of a command up to a literal's announcement are. */
+  /** The result of parsing a command up to a literal's announcement. */
   public sealed interface PrefixParseResult {}
 
-  /** An APPEND whose message is the literal announced. */
+  /** An APPEND whose message is the announced literal. */
   public record MessageLiteral(AppendCommandPrefix append) implements PrefixParseResult {}
 
-  /** An APPEND that is none. */
+  /** An APPEND with a syntax error. */
   public record Malformed(ImapParseResult.Bad bad) implements PrefixParseResult {}
 
-  /** Another command, or one of these with the mailbox's name as the literal. */
+  /**
+   * The literal is not a message: it belongs to another command, or is the mailbox name of an
+   * APPEND or REPLACE.
+   */
   public record OtherLiteral() implements PrefixParseResult {}
 
   /**
-   * Reads a command up to and with the announcement of a literal, without its superfluous spaces if
-   * need be.
+   * Parses a command up to and including a literal's announcement, retrying without superfluous
+   * spaces if necessary.
    *
-   * @param bytes as far as they came, earlier literals included
+   * @param bytes the command received so far, including earlier literals
    */
-  public static PrefixParseResult read(ByteString bytes, MailboxNameEncoding names) {
-    PrefixParseResult reading = readExactly(bytes, names);
-    if (reading instanceof MessageLiteral) {
-      return reading;
+  public static PrefixParseResult read(ByteString bytes, MailboxNameEncoding nameEncoding) {
+    PrefixParseResult result = readExactly(bytes, nameEncoding);
+    if (result instanceof MessageLiteral) {
+      return result;
     }
-    PrefixParseResult again = readExactly(CommandSpaceNormalizer.normalize(bytes), names);
-    return again instanceof Malformed ? reading : again;
+    PrefixParseResult retried = readExactly(CommandSpaceNormalizer.normalize(bytes), nameEncoding);
+    return retried instanceof Malformed ? result : retried;
   }
 
   /**
-   * Reads what stands between this message and the next of the same command.
+   * Parses the text between this message and the next of the same command.
    *
-   * @param line up to and with the announcement of the literal that is the next message
+   * @param line up to and including the announcement of the next message's literal
    */
   public PrefixParseResult next(ByteString line) {
-    PrefixParseResult reading = nextExactly(line);
-    if (reading instanceof MessageLiteral) {
-      return reading;
+    PrefixParseResult result = nextExactly(line);
+    if (result instanceof MessageLiteral) {
+      return result;
     }
-    PrefixParseResult again = nextExactly(CommandSpaceNormalizer.normalize(line));
-    return again instanceof Malformed ? reading : again;
+    PrefixParseResult retried = nextExactly(CommandSpaceNormalizer.normalize(line));
+    return retried instanceof Malformed ? result : retried;
   }
 
   private PrefixParseResult nextExactly(ByteString line) {
@@ -113,8 +116,8 @@ public record AppendCommandPrefix(
     }
   }
 
-  private static PrefixParseResult readExactly(ByteString bytes, MailboxNameEncoding names) {
-    ImapTokenizer reader = new ImapTokenizer(bytes.toArrayUnsafe(), names);
+  private static PrefixParseResult readExactly(ByteString bytes, MailboxNameEncoding nameEncoding) {
+    ImapTokenizer reader = new ImapTokenizer(bytes.toArrayUnsafe(), nameEncoding);
     Optional<String> tag = Optional.empty();
     try {
       String name = reader.tag();
@@ -140,7 +143,10 @@ public record AppendCommandPrefix(
     }
   }
 
-  /** What is said of a message before it (RFC 3502 6.3.11, append-message). */
+  /**
+   * Parses the flags, date and literal announcement that precede a message (RFC 3502 6.3.11,
+   * append-message).
+   */
   private static PrefixParseResult message(
       String tag, Optional<ReplacedMessage> replaced, String mailbox, ImapTokenizer reader)
       throws ImapSyntaxException {

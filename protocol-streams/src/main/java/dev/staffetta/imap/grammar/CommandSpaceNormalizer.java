@@ -10,9 +10,9 @@ final class CommandSpaceNormalizer {
   private CommandSpaceNormalizer() {}
 
   /**
-   * A command, or its start up to a literal's announcement, with one space where several stand and
-   * with none at its end or just within parentheses: {@code STORE 1 FLAGS (\Seen)} for {@code STORE
-   * 1 FLAGS ( \Seen )}. Strings stay as they are, and so does a command in which one is none.
+   * Collapses runs of spaces in a command, or in its start up to a literal's announcement, and
+   * removes spaces at its end and just inside parentheses. Strings are not changed. A command with
+   * a malformed string is returned as it is.
    */
   static ByteString normalize(ByteString command) {
     byte[] bytes = command.toArrayUnsafe();
@@ -27,7 +27,7 @@ final class CommandSpaceNormalizer {
       if (isSpace) {
         to = from + 1;
         while (reader.take(' ')) {
-          // One is kept, or none.
+          // Skip the run of spaces; at most one is kept.
         }
         if (isListOpened || reader.isNext(')') || reader.atEnd()) {
           to = from;
@@ -47,7 +47,7 @@ final class CommandSpaceNormalizer {
     return ByteString.fromArray(kept, 0, length);
   }
 
-  /** Goes over a string, or over one octet of what is none. */
+  /** Skips a whole string, or else a single octet. */
   private static void skipToken(ImapTokenizer reader) throws ImapSyntaxException {
     if (reader.atLastAnnouncement()) {
       reader.skipRest();

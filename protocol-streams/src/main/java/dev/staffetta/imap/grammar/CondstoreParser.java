@@ -8,32 +8,32 @@ import java.util.Optional;
 final class CondstoreParser {
   private CondstoreParser() {}
 
-  /** The parameters of a SELECT, if it has any: {@code (CONDSTORE)}, {@code (QRESYNC (1 2))}. */
+  /** Parses the optional parameters of a SELECT: {@code (CONDSTORE)}, {@code (QRESYNC (1 2))}. */
   static SelectParameters selectParameters(ImapTokenizer reader) throws ImapSyntaxException {
     if (!reader.take(' ')) {
       return SelectParameters.NONE;
     }
     boolean condstore = false;
-    Optional<SelectParameters.QresyncState> known = Optional.empty();
+    Optional<SelectParameters.QresyncState> qresync = Optional.empty();
     reader.expect('(');
     do {
       String name = reader.keyword();
       switch (name) {
         case "CONDSTORE" -> condstore = true;
         case "QRESYNC" -> {
-          if (known.isPresent()) {
+          if (qresync.isPresent()) {
             throw new ImapSyntaxException("QRESYNC may be given only once");
           }
-          known = Optional.of(known(reader));
+          qresync = Optional.of(qresyncState(reader));
         }
         default -> throw new ImapSyntaxException("unknown SELECT parameter " + name);
       }
     } while (reader.take(' '));
     reader.expect(')');
-    return new SelectParameters(condstore, known);
+    return new SelectParameters(condstore, qresync);
   }
 
-  private static SelectParameters.QresyncState known(ImapTokenizer reader)
+  private static SelectParameters.QresyncState qresyncState(ImapTokenizer reader)
       throws ImapSyntaxException {
     reader.space();
     reader.expect('(');
@@ -47,7 +47,8 @@ final class CondstoreParser {
     }
     boolean hasSequenceNumbers = reader.take('(');
     if (hasSequenceNumbers) {
-      // Which numbers have which UIDs only spares the server some of the answer.
+      // The sequence match data is only validated: it would merely let the server shorten its
+      // response.
       long numbers = size(knownSet(reader));
       reader.space();
       if (numbers != size(knownSet(reader))) {
@@ -79,7 +80,7 @@ final class CondstoreParser {
     return modseq;
   }
 
-  /** What a STORE depends on, if anything: {@code (UNCHANGEDSINCE 12345) }, with its space. */
+  /** Parses the optional STORE modifier {@code (UNCHANGEDSINCE 12345)} and the space after it. */
   static Optional<Long> unchangedSince(ImapTokenizer reader) throws ImapSyntaxException {
     if (!reader.take('(')) {
       return Optional.empty();
@@ -96,8 +97,8 @@ final class CondstoreParser {
   }
 
   /**
-   * The search key MODSEQ after its space. A message has one modseq for all its flags, so it does
-   * not matter whose is asked for (RFC 7162 3.1.5).
+   * Parses the arguments of the search key MODSEQ. A message has one modseq for all its flags, so
+   * the entry name and type are ignored (RFC 7162 3.1.5).
    */
   static SearchKey modseq(ImapTokenizer reader) throws ImapSyntaxException {
     if (reader.isNext('"')) {

@@ -26,7 +26,7 @@ final class FetchItemParser {
 
   private FetchItemParser() {}
 
-  /** The items, each once, in the order in which they were named. */
+  /** Parses the items, without duplicates, in the order in which they were named. */
   static List<FetchItem> items(ImapTokenizer reader) throws ImapSyntaxException {
     if (!reader.take('(')) {
       return itemOrMacro(reader);
@@ -73,8 +73,9 @@ final class FetchItemParser {
   }
 
   /**
-   * The modifier LAZY, if it is there (RFC 8970 4.1): only a preview that takes no time. None takes
-   * more than the message's own bytes. What else stands in brackets limits the FETCH.
+   * Skips the optional modifier LAZY (RFC 8970 4.1), which asks only for previews that are quickly
+   * available; a preview never takes longer than reading the message. Any other parenthesized text
+   * is a FETCH modifier.
    */
   private static void takeLazy(ImapTokenizer reader) throws ImapSyntaxException {
     int start = reader.position();
@@ -93,7 +94,10 @@ final class FetchItemParser {
     return new FetchItem.BodySection(section, partial(reader), peek);
   }
 
-  /** As BINARY may have it: other servers take one without a length for all behind the offset. */
+  /**
+   * Parses a BINARY partial. Like other servers, accepts one without a length, meaning everything
+   * after the offset.
+   */
   private static Optional<FetchItem.Partial> openPartial(ImapTokenizer reader)
       throws ImapSyntaxException {
     int start = reader.position();
@@ -123,7 +127,7 @@ final class FetchItemParser {
     return Optional.of(new FetchItem.Partial(offset, length));
   }
 
-  /** Part numbers alone, or none (RFC 9051 9, section-binary). */
+  /** Parses a possibly empty list of part numbers (RFC 9051 9, section-binary). */
   private static List<Integer> part(ImapTokenizer reader) throws ImapSyntaxException {
     List<Integer> part = new ArrayList<>();
     reader.expect('[');
@@ -180,9 +184,9 @@ final class FetchItemParser {
     return fields;
   }
 
-  private static List<FetchItem> with(List<FetchItem> items, FetchItem one) {
+  private static List<FetchItem> with(List<FetchItem> items, FetchItem extra) {
     List<FetchItem> result = new ArrayList<>(items);
-    result.add(one);
+    result.add(extra);
     return List.copyOf(result);
   }
 }

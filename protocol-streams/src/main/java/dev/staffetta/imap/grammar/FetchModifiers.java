@@ -11,7 +11,7 @@ public record FetchModifiers(
     Optional<PartialRange> partial, Optional<ChangedSinceModifier> changedSince) {
   public static final FetchModifiers NONE = new FetchModifiers(Optional.empty(), Optional.empty());
 
-  /** They stand behind a space and in parentheses, if there are any. */
+  /** Parses the optional modifiers, which follow a space and are in parentheses. */
   static FetchModifiers read(ImapTokenizer reader, boolean byUid) throws ImapSyntaxException {
     if (!reader.take(' ')) {
       return NONE;
@@ -40,8 +40,8 @@ public record FetchModifiers(
       throw new ImapSyntaxException(
           "VANISHED requires UID FETCH with CHANGEDSINCE (RFC 7162 3.2.6)");
     }
-    boolean tellsVanished = vanished;
+    boolean reportsVanished = vanished;
     return new FetchModifiers(
-        partial, modseq.map(since -> new ChangedSinceModifier(since, tellsVanished)));
+        partial, modseq.map(since -> new ChangedSinceModifier(since, reportsVanished)));
   }
 }

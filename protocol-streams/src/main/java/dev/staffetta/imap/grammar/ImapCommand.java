@@ -21,7 +21,7 @@ import java.util.Set;
  * is streamed; see {@link AppendCommandPrefix}.
  */
 public sealed interface ImapCommand {
-  /** Calls the method of the visitor that is this command's. */
+  /** Calls the visitor's method for this command. */
   void accept(ImapCommandVisitor visitor);
 
   /** Valid in every state. */
@@ -60,7 +60,7 @@ public sealed interface ImapCommand {
     }
   }
 
-  /** ID (RFC 2971 3.1); what the client says of itself is not kept. */
+  /** ID (RFC 2971 3.1); the client's fields are not kept. */
   record Id() implements AnyState {
     @Override
     public void accept(ImapCommandVisitor visitor) {
@@ -89,7 +89,7 @@ public sealed interface ImapCommand {
       visitor.authenticate(this);
     }
 
-    /** Without the response, in which the password is. */
+    /** Omits the initial response, which contains the password. */
     @Override
     public String toString() {
       return "Authenticate[" + mechanism + "]";
@@ -103,7 +103,7 @@ public sealed interface ImapCommand {
       visitor.login(this);
     }
 
-    /** Without the password, which no log must show. */
+    /** Omits the password, which must never be logged. */
     @Override
     public String toString() {
       return "Login[" + user + "]";
@@ -142,7 +142,7 @@ public sealed interface ImapCommand {
   /**
    * CREATE (RFC 3501 6.3.3).
    *
-   * @param mailbox a delimiter at its end is the client's hint that it will make inferiors
+   * @param mailbox a trailing delimiter is the client's hint that it will create child mailboxes
    * @param uses special-use attributes as sent, with the backslash (RFC 6154 3)
    */
   record Create(String mailbox, List<String> uses) implements Authenticated {
@@ -373,7 +373,7 @@ public sealed interface ImapCommand {
   /**
    * UIDBATCHES (RFC 10022 3). The first batch has the newest messages.
    *
-   * @param size how many messages a batch has
+   * @param size the number of messages per batch
    */
   record UidBatches(long size, long first, long last) implements Selected {
     @Override
@@ -382,7 +382,10 @@ public sealed interface ImapCommand {
     }
   }
 
-  /** A search, maybe to be saved, in a charset that is not known (RFC 3501 6.4.4, BADCHARSET). */
+  /**
+   * A search in an unsupported charset (RFC 3501 6.4.4, BADCHARSET); {@code isSaved} if it had the
+   * SAVE option.
+   */
   record UnknownCharset(boolean isSaved) implements Selected {
     @Override
     public void accept(ImapCommandVisitor visitor) {
@@ -403,7 +406,7 @@ public sealed interface ImapCommand {
     }
   }
 
-  /** STORE and UID STORE (RFC 3501 6.4.6), maybe of what is unchanged since (RFC 7162 3.1.3). */
+  /** STORE and UID STORE (RFC 3501 6.4.6), optionally with UNCHANGEDSINCE (RFC 7162 3.1.3). */
   record Store(
       boolean byUid,
       SequenceSet messages,

@@ -19,28 +19,28 @@ import org.apache.pekko.util.ByteString;
  * every input yields a value.
  */
 public final class ImapCommandParser {
-  /** RFC 2971 3.3: no more than so many field-value pairs. */
+  /** The maximum number of field-value pairs in an ID command (RFC 2971 3.3). */
   private static final int MAX_ID_FIELDS = 30;
 
   private ImapCommandParser() {}
 
   /**
-   * Reads a command. Where it is none, it may be one without its superfluous spaces, which some
-   * clients send.
+   * Parses a command. If it is invalid, retries without the superfluous spaces that some clients
+   * send.
    *
    * @param bytes without the line end; each literal follows its announcement and CRLF
    */
-  public static ImapParseResult parse(ByteString bytes, MailboxNameEncoding names) {
-    ImapParseResult parsed = parseExactly(bytes, names);
+  public static ImapParseResult parse(ByteString bytes, MailboxNameEncoding nameEncoding) {
+    ImapParseResult parsed = parseExactly(bytes, nameEncoding);
     if (parsed instanceof ImapParseResult.Bad) {
-      ImapParseResult again = parseExactly(CommandSpaceNormalizer.normalize(bytes), names);
-      return again instanceof ImapParseResult.Bad ? parsed : again;
+      ImapParseResult retried = parseExactly(CommandSpaceNormalizer.normalize(bytes), nameEncoding);
+      return retried instanceof ImapParseResult.Bad ? parsed : retried;
     }
     return parsed;
   }
 
-  private static ImapParseResult parseExactly(ByteString bytes, MailboxNameEncoding names) {
-    ImapTokenizer reader = new ImapTokenizer(bytes.toArrayUnsafe(), names);
+  private static ImapParseResult parseExactly(ByteString bytes, MailboxNameEncoding nameEncoding) {
+    ImapTokenizer reader = new ImapTokenizer(bytes.toArrayUnsafe(), nameEncoding);
     Optional<String> tag = Optional.empty();
     try {
       String found = reader.tag();
@@ -57,7 +57,7 @@ public final class ImapCommandParser {
     }
   }
 
-  /** The tag of what is perhaps only the start of a command. */
+  /** Extracts the tag from a possibly incomplete command. */
   public static Optional<String> tag(ByteString start) {
     ImapTokenizer reader =
         new ImapTokenizer(start.toArrayUnsafe(), MailboxNameEncoding.MODIFIED_UTF7);
@@ -112,18 +112,18 @@ public final class ImapCommandParser {
       case "UNAUTHENTICATE" -> new ImapCommand.Unauthenticate();
       case "UNSELECT" -> new ImapCommand.Unselect();
       case "EXPUNGE" -> new ImapCommand.Expunge();
-      case "UID" -> byUid(reader);
+      case "UID" -> uidCommand(reader);
       case "UIDBATCHES" -> uidBatches(reader);
-      default -> ofMessages(name, false, reader);
+      default -> messageCommand(name, false, reader);
     };
   }
 
-  private static ImapCommand byUid(ImapTokenizer reader) throws ImapSyntaxException {
+  private static ImapCommand uidCommand(ImapTokenizer reader) throws ImapSyntaxException {
     reader.space();
     String name = reader.keyword();
     return name.equals("EXPUNGE")
         ? new ImapCommand.UidExpunge(sequenceSet(reader))
-        : ofMessages(name, true, reader);
+        : messageCommand(name, true, reader);
   }
 
   private static ImapCommand uidBatches(ImapTokenizer reader) throws ImapSyntaxException {
@@ -137,8 +137,8 @@ public final class ImapCommandParser {
     return new ImapCommand.UidBatches(size, first, reader.number32(1));
   }
 
-  /** The commands that name messages, by sequence number or UID. */
-  private static ImapCommand ofMessages(String name, boolean byUid, ImapTokenizer reader)
+  /** Parses the commands that name messages, by sequence number or UID. */
+  private static ImapCommand messageCommand(String name, boolean byUid, ImapTokenizer reader)
       throws ImapSyntaxException {
     return switch (name) {
       case "SEARCH" -> SearchCommandParser.search(reader, byUid);
@@ -208,7 +208,7 @@ public final class ImapCommandParser {
 
   private static ImapCommand authenticate(ImapTokenizer reader) throws ImapSyntaxException {
     reader.space();
-    // Some clients send strings, where the grammar has an atom and Base64 alone.
+    // Some clients send strings where the grammar allows only an atom and Base64.
     String mechanism = Unicode.toUpperCase(reader.utf8Astring());
     Optional<String> initial = Optional.empty();
     if (reader.take(' ')) {

@@ -14,7 +14,7 @@ final class ImapDateParser {
 
   private ImapDateParser() {}
 
-  /** A date, in quotes or not: {@code 1-Feb-1994}. */
+  /** Parses an optionally quoted date: {@code 1-Feb-1994}. */
   static LocalDate date(ImapTokenizer reader) throws ImapSyntaxException {
     boolean quoted = reader.take('"');
     long day = reader.number();
@@ -27,8 +27,8 @@ final class ImapDateParser {
   }
 
   /**
-   * A date-time: {@code "17-Jul-1996 02:44:25 -0700"}. A day of one digit has a space before it;
-   * many clients leave that out.
+   * Parses a date-time: {@code "17-Jul-1996 02:44:25 -0700"}. The space before a one-digit day is
+   * optional, since many clients omit it.
    */
   static Instant dateTime(ImapTokenizer reader) throws ImapSyntaxException {
     reader.expect('"');

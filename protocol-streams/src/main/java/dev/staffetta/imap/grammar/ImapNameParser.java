@@ -13,12 +13,12 @@ import java.util.Set;
 final class ImapNameParser {
   private ImapNameParser() {}
 
-  /** A mailbox's name in Unicode, INBOX in upper case (RFC 3501 5.1). */
+  /** Parses a mailbox name into Unicode, with INBOX in upper case (RFC 3501 5.1). */
   static String mailbox(ImapTokenizer reader) throws ImapSyntaxException {
     return FolderTree.canonical(decoded(reader, reader.astring()));
   }
 
-  /** A mailbox's name or a pattern for names, in Unicode. */
+  /** Parses a mailbox name or pattern into Unicode. */
   static String pattern(ImapTokenizer reader) throws ImapSyntaxException {
     return decoded(reader, reader.listMailbox());
   }
@@ -45,33 +45,33 @@ final class ImapNameParser {
   }
 
   /**
-   * The flags of a new message, in parentheses, which some clients write twice, or leave out around
-   * system flags; a bare keyword may be the rest of a mailbox's name. Flags that no message can
-   * have here, as another server's {@code \Indexed}, are gone over: no mail is left behind for its
-   * flags.
+   * Parses the flags of an APPEND. Some clients double the parentheses, or omit them around system
+   * flags; a bare keyword is not accepted, since it may be the rest of a mailbox name. Unsupported
+   * flags, such as another server's {@code \Indexed}, are ignored, so that no message is rejected
+   * for its flags.
    */
   static Set<String> appendFlags(ImapTokenizer reader) throws ImapSyntaxException {
     Set<String> flags = new LinkedHashSet<>();
     if (reader.take('(')) {
       while (!reader.take(')')) {
         if (!reader.take(' ') && !reader.take('(')) {
-          flagOfNew(reader).ifPresent(flags::add);
+          appendFlag(reader).ifPresent(flags::add);
         }
       }
       while (reader.take(')')) {
-        // The second pair ends.
+        // Skip the doubled closing parenthesis.
       }
       reader.space();
     } else if (!reader.takeWord("NIL ")) {
       while (reader.isNext('\\')) {
-        flagOfNew(reader).ifPresent(flags::add);
+        appendFlag(reader).ifPresent(flags::add);
         reader.space();
       }
     }
     return Collections.unmodifiableSet(flags);
   }
 
-  private static Optional<String> flagOfNew(ImapTokenizer reader) throws ImapSyntaxException {
+  private static Optional<String> appendFlag(ImapTokenizer reader) throws ImapSyntaxException {
     String word = reader.flagLike();
     return systemFlag(word).or(() -> keyword(word));
   }
@@ -86,7 +86,7 @@ final class ImapNameParser {
     return SystemFlags.SYSTEM_NAMES.stream().filter(name::equalsIgnoreCase).findFirst();
   }
 
-  /** Flags with spaces between, without parentheses (RFC 3501 9, store-att-flags). */
+  /** Parses space-separated flags without parentheses (RFC 3501 9, store-att-flags). */
   static Set<String> flags(ImapTokenizer reader) throws ImapSyntaxException {
     Set<String> flags = new LinkedHashSet<>();
     do {
@@ -95,7 +95,7 @@ final class ImapNameParser {
     return Collections.unmodifiableSet(flags);
   }
 
-  /** A flag; a system flag in the case in which the RFC writes it. */
+  /** Parses a flag, normalizing a system flag to the RFC's spelling. */
   private static String flag(ImapTokenizer reader) throws ImapSyntaxException {
     if (!reader.take('\\')) {
       return reader.atom();

@@ -8,10 +8,10 @@ public sealed interface ImapParseResult {
   record Valid(String tag, ImapCommand command) implements ImapParseResult {}
 
   /**
-   * No command.
+   * A syntax error.
    *
-   * @param tag empty: there was none, so the reply is untagged (RFC 3501 7.1.3)
-   * @param why for the client
+   * @param tag empty if there was none, so that the reply is untagged (RFC 3501 7.1.3)
+   * @param why the error text for the client
    */
   record Bad(Optional<String> tag, String why) implements ImapParseResult {}
 }

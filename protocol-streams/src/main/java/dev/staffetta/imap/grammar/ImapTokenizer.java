@@ -19,59 +19,59 @@ final class ImapTokenizer {
   private static final int MAX_NUMBER_DIGITS = 19;
 
   private final byte[] bytes;
-  private final MailboxNameEncoding names;
-  private int at;
+  private final MailboxNameEncoding nameEncoding;
+  private int position;
 
   /**
-   * @param names how the client writes mailboxes' names
+   * @param nameEncoding the client's encoding of mailbox names
    */
-  ImapTokenizer(byte[] bytes, MailboxNameEncoding names) {
+  ImapTokenizer(byte[] bytes, MailboxNameEncoding nameEncoding) {
     this.bytes = bytes;
-    this.names = names;
+    this.nameEncoding = nameEncoding;
   }
 
   MailboxNameEncoding nameEncoding() {
-    return names;
+    return nameEncoding;
   }
 
   boolean atEnd() {
-    return at == bytes.length;
+    return position == bytes.length;
   }
 
   void expectEnd() throws ImapSyntaxException {
     if (!atEnd()) {
-      throw new ImapSyntaxException("expected the end of the command at octet " + (at + 1));
+      throw new ImapSyntaxException("expected the end of the command at octet " + (position + 1));
     }
   }
 
   void skipRest() {
-    at = bytes.length;
+    position = bytes.length;
   }
 
-  /** Where it stands, to come back to by {@link #resetTo}. */
+  /** The current offset, for backtracking with {@link #resetTo}. */
   int position() {
-    return at;
+    return position;
   }
 
-  void resetTo(int place) {
-    at = place;
+  void resetTo(int newPosition) {
+    position = newPosition;
   }
 
   /** Whether this octet is next. */
   boolean isNext(char c) {
-    return at < bytes.length && bytes[at] == c;
+    return position < bytes.length && bytes[position] == c;
   }
 
   boolean isDigitNext() {
-    return at < bytes.length && isDigit(bytes[at]);
+    return position < bytes.length && isDigit(bytes[position]);
   }
 
-  /** Whether it stands at the announcement of a literal that is all there is left. */
+  /** Whether the remaining input is just the announcement of a literal. */
   boolean atLastAnnouncement() {
     if (!isNext('{')) {
       return false;
     }
-    for (int i = at + 1; i < bytes.length; i++) {
+    for (int i = position + 1; i < bytes.length; i++) {
       if (bytes[i] == '}') {
         return i == bytes.length - 1;
       }
@@ -79,10 +79,10 @@ final class ImapTokenizer {
     return false;
   }
 
-  /** Goes over this octet if it is next. */
+  /** Consumes this octet if it is next. */
   boolean take(char c) {
     if (isNext(c)) {
-      at++;
+      position++;
       return true;
     }
     return false;
@@ -91,7 +91,7 @@ final class ImapTokenizer {
   void expect(char c) throws ImapSyntaxException {
     if (!take(c)) {
       throw new ImapSyntaxException(
-          "expected " + (c == ' ' ? "a space" : "'" + c + "'") + " at octet " + (at + 1));
+          "expected " + (c == ' ' ? "a space" : "'" + c + "'") + " at octet " + (position + 1));
     }
   }
 
@@ -99,84 +99,86 @@ final class ImapTokenizer {
     expect(' ');
   }
 
-  /** A tag: ASTRING-CHARs but no {@code +}. */
+  /** Reads a tag: ASTRING-CHARs except {@code +}. */
   String tag() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && isAstringChar(bytes[at]) && bytes[at] != '+') {
-      at++;
+    int from = position;
+    while (position < bytes.length && isAstringChar(bytes[position]) && bytes[position] != '+') {
+      position++;
     }
     return text(from, "a tag");
   }
 
   String atom() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && isAtomChar(bytes[at])) {
-      at++;
+    int from = position;
+    while (position < bytes.length && isAtomChar(bytes[position])) {
+      position++;
     }
     return text(from, "an atom");
   }
 
-  /** All up to a space or the end of a list: what is meant for a flag, whether it is one or not. */
+  /** Reads up to a space or a closing parenthesis: text meant as a flag, valid or not. */
   String flagLike() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && bytes[at] != ' ' && bytes[at] != ')') {
-      at++;
+    int from = position;
+    while (position < bytes.length && bytes[position] != ' ' && bytes[position] != ')') {
+      position++;
     }
     return text(from, "a flag");
   }
 
-  /** Whether a text, a char an octet, is an atom. */
+  /** Whether a text, with one char per octet, is an atom. */
   static boolean isAtom(String text) {
     return !text.isEmpty() && text.chars().allMatch(c -> c < 0x7f && isAtomChar((byte) c));
   }
 
-  /** A word of the language, in upper case: letters, digits, and {@code . - =}. */
+  /** Reads a protocol keyword (letters, digits and {@code . - =}) and returns it in upper case. */
   String keyword() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && isKeywordChar(bytes[at])) {
-      at++;
+    int from = position;
+    while (position < bytes.length && isKeywordChar(bytes[position])) {
+      position++;
     }
     return text(from, "a keyword").toUpperCase(Locale.ROOT);
   }
 
-  /** So many letters, in upper case. */
+  /** Reads up to {@code count} letters and returns them in upper case. */
   String letters(int count) throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && at < from + count && isLetter(bytes[at])) {
-      at++;
+    int from = position;
+    while (position < bytes.length && position < from + count && isLetter(bytes[position])) {
+      position++;
     }
     return text(from, count + " letters").toUpperCase(Locale.ROOT);
   }
 
-  /** Goes over this word, in any case, if it is next. */
+  /** Consumes this word, ignoring case, if it is next. */
   boolean takeWord(String word) {
-    if (bytes.length - at < word.length()) {
+    if (bytes.length - position < word.length()) {
       return false;
     }
     for (int i = 0; i < word.length(); i++) {
-      if (upper(bytes[at + i]) != word.charAt(i)) {
+      if (upper(bytes[position + i]) != word.charAt(i)) {
         return false;
       }
     }
-    at += word.length();
+    position += word.length();
     return true;
   }
 
-  /** Base64 text, or the {@code =} that stands for none (RFC 4959 3). */
+  /** Reads Base64 text, or the {@code =} that means an empty response (RFC 4959 3). */
   String base64() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length
-        && (isLetter(bytes[at]) || isDigit(bytes[at]) || "+/=".indexOf(bytes[at]) >= 0)) {
-      at++;
+    int from = position;
+    while (position < bytes.length
+        && (isLetter(bytes[position])
+            || isDigit(bytes[position])
+            || "+/=".indexOf(bytes[position]) >= 0)) {
+      position++;
     }
     return text(from, "Base64");
   }
 
   /** A number that fits in 63 bits. */
   long number() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length && isDigit(bytes[at])) {
-      at++;
+    int from = position;
+    while (position < bytes.length && isDigit(bytes[position])) {
+      position++;
     }
     String digits = text(from, "a number");
     if (digits.length() > MAX_NUMBER_DIGITS) {
@@ -189,24 +191,24 @@ final class ImapTokenizer {
     }
   }
 
-  /** A number from {@code least} to 2^32-1. */
-  long number32(long least) throws ImapSyntaxException {
+  /** Reads a number from {@code min} to 2^32-1. */
+  long number32(long min) throws ImapSyntaxException {
     long number = number();
-    if (number < least || number > 0xFFFF_FFFFL) {
+    if (number < min || number > 0xFFFF_FFFFL) {
       throw new ImapSyntaxException(
-          "number " + number + " is outside the range " + least + " to 4294967295");
+          "number " + number + " is outside the range " + min + " to 4294967295");
     }
     return number;
   }
 
-  /** Exactly so many digits. */
+  /** Reads exactly {@code count} digits. */
   int digits(int count) throws ImapSyntaxException {
     int value = 0;
     for (int i = 0; i < count; i++) {
-      if (at == bytes.length || !isDigit(bytes[at])) {
-        throw new ImapSyntaxException("expected " + count + " digits at octet " + (at + 1));
+      if (position == bytes.length || !isDigit(bytes[position])) {
+        throw new ImapSyntaxException("expected " + count + " digits at octet " + (position + 1));
       }
-      value = value * 10 + bytes[at++] - '0';
+      value = value * 10 + bytes[position++] - '0';
     }
     return value;
   }
@@ -217,12 +219,15 @@ final class ImapTokenizer {
   }
 
   SequenceSet sequenceSet() throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length
-        && (isDigit(bytes[at]) || bytes[at] == ':' || bytes[at] == ',' || bytes[at] == '*')) {
-      at++;
+    int from = position;
+    while (position < bytes.length
+        && (isDigit(bytes[position])
+            || bytes[position] == ':'
+            || bytes[position] == ','
+            || bytes[position] == '*')) {
+      position++;
     }
-    String text = new String(bytes, from, at - from, StandardCharsets.US_ASCII);
+    String text = new String(bytes, from, position - from, StandardCharsets.US_ASCII);
     return SequenceSet.parse(text)
         .orElseThrow(
             () ->
@@ -235,15 +240,17 @@ final class ImapTokenizer {
     if (isNext('"') || isNext('{')) {
       return string();
     }
-    return run(false);
+    return unquoted(false);
   }
 
-  /** A list-mailbox's bytes: as an astring, and the wildcards {@code *} and {@code %} too. */
+  /**
+   * Reads a list-mailbox: an astring that may also contain the wildcards {@code *} and {@code %}.
+   */
   byte[] listMailbox() throws ImapSyntaxException {
     if (isNext('"') || isNext('{')) {
       return string();
     }
-    return run(true);
+    return unquoted(true);
   }
 
   /** A quoted string's or a literal's bytes. */
@@ -254,15 +261,18 @@ final class ImapTokenizer {
     if (isNext('{')) {
       return literal();
     }
-    throw new ImapSyntaxException("expected a string at octet " + (at + 1));
+    throw new ImapSyntaxException("expected a string at octet " + (position + 1));
   }
 
-  /** A string, or a literal8 (RFC 3516 7); in a plain literal some clients send NUL too. */
+  /**
+   * Reads a string or a literal8 (RFC 3516 7). NUL is accepted in a plain literal too, since some
+   * clients send it.
+   */
   byte[] stringOfAnyOctets() throws ImapSyntaxException {
     return take('~') || isNext('{') ? octets() : string();
   }
 
-  /** NIL or a string; whatever it is, it is only gone over. */
+  /** Skips NIL or a string. */
   void nstring() throws ImapSyntaxException {
     if (!takeWord("NIL")) {
       string();
@@ -270,24 +280,24 @@ final class ImapTokenizer {
   }
 
   /**
-   * A user name or password: an astring, in which eight-bit octets may stand without quotes, too,
-   * as some clients send them.
+   * Reads a user name or password: an astring that may also contain unquoted eight-bit octets, as
+   * some clients send.
    */
   String credential() throws ImapSyntaxException {
     if (isNext('"') || isNext('{')) {
       return CredentialDecoder.of(string());
     }
-    int from = at;
-    while (at < bytes.length && (isAstringChar(bytes[at]) || bytes[at] < 0)) {
-      at++;
+    int from = position;
+    while (position < bytes.length && (isAstringChar(bytes[position]) || bytes[position] < 0)) {
+      position++;
     }
-    if (at == from) {
-      throw new ImapSyntaxException("expected an atom or a string at octet " + (at + 1));
+    if (position == from) {
+      throw new ImapSyntaxException("expected an atom or a string at octet " + (position + 1));
     }
-    return CredentialDecoder.of(Arrays.copyOfRange(bytes, from, at));
+    return CredentialDecoder.of(Arrays.copyOfRange(bytes, from, position));
   }
 
-  /** The astring as text in UTF-8. */
+  /** Reads an astring and decodes it as UTF-8. */
   String utf8Astring() throws ImapSyntaxException {
     return decode(astring(), StandardCharsets.UTF_8);
   }
@@ -300,38 +310,39 @@ final class ImapTokenizer {
     }
   }
 
-  private byte[] run(boolean wildcards) throws ImapSyntaxException {
-    int from = at;
-    while (at < bytes.length
-        && (isAstringChar(bytes[at]) || (wildcards && isWildcard(bytes[at])))) {
-      at++;
+  private byte[] unquoted(boolean wildcards) throws ImapSyntaxException {
+    int from = position;
+    while (position < bytes.length
+        && (isAstringChar(bytes[position]) || (wildcards && isWildcard(bytes[position])))) {
+      position++;
     }
-    if (at == from) {
-      throw new ImapSyntaxException("expected an atom or a string at octet " + (at + 1));
+    if (position == from) {
+      throw new ImapSyntaxException("expected an atom or a string at octet " + (position + 1));
     }
-    return Arrays.copyOfRange(bytes, from, at);
+    return Arrays.copyOfRange(bytes, from, position);
   }
 
   /**
-   * Eight-bit octets are let pass, as RFC 9051 9 does with UTF-8; who reads the text decodes it.
+   * Reads a quoted string. Eight-bit octets are accepted, since RFC 9051 9 allows UTF-8; the caller
+   * decodes them.
    */
   private byte[] quoted() throws ImapSyntaxException {
     expect('"');
-    int end = at;
+    int end = position;
     while (end < bytes.length && bytes[end] != '"') {
       end += bytes[end] == '\\' ? 2 : 1;
     }
-    byte[] text = new byte[Math.min(end, bytes.length) - at];
+    byte[] text = new byte[Math.min(end, bytes.length) - position];
     int length = 0;
     while (!take('"')) {
-      if (at == bytes.length) {
+      if (position == bytes.length) {
         throw new ImapSyntaxException("unterminated quoted string");
       }
       if (take('\\') && !isNext('"') && !isNext('\\')) {
         throw new ImapSyntaxException(
             "only \\\" and \\\\ may follow a backslash in a quoted string");
       }
-      byte b = bytes[at++];
+      byte b = bytes[position++];
       if (b == 0 || b == '\r' || b == '\n') {
         throw new ImapSyntaxException("a quoted string must not contain NUL, CR or LF");
       }
@@ -357,19 +368,19 @@ final class ImapTokenizer {
     expect('}');
     take('\r');
     expect('\n');
-    if (size > bytes.length - at) {
+    if (size > bytes.length - position) {
       throw new ImapSyntaxException("incomplete literal");
     }
-    int from = at;
-    at += (int) size;
-    return Arrays.copyOfRange(bytes, from, at);
+    int from = position;
+    position += (int) size;
+    return Arrays.copyOfRange(bytes, from, position);
   }
 
   private String text(int from, String expected) throws ImapSyntaxException {
-    if (at == from) {
-      throw new ImapSyntaxException("expected " + expected + " at octet " + (at + 1));
+    if (position == from) {
+      throw new ImapSyntaxException("expected " + expected + " at octet " + (position + 1));
     }
-    return new String(bytes, from, at - from, StandardCharsets.US_ASCII);
+    return new String(bytes, from, position - from, StandardCharsets.US_ASCII);
   }
 
   private static boolean isAtomChar(byte b) {

@@ -7,12 +7,12 @@ import java.util.Set;
 
 /** Parses the arguments of LIST and STATUS (RFC 3501 9, RFC 5258 6, RFC 5819 4). */
 final class ListCommandParser {
-  /** Patterns in one LIST; each costs a walk over the names. */
+  /** The maximum number of patterns in one LIST; each costs a scan of all names. */
   private static final int MAX_PATTERNS = 100;
 
   private ListCommandParser() {}
 
-  /** All after the word LIST. */
+  /** Parses the arguments of LIST. */
   static ListRequest list(ImapTokenizer reader) throws ImapSyntaxException {
     boolean extended = false;
     Set<ListRequest.SelectionOption> selection = EnumSet.noneOf(ListRequest.SelectionOption.class);
@@ -37,13 +37,14 @@ final class ListCommandParser {
     } else {
       patterns.add(ImapNameParser.pattern(reader));
     }
-    Set<ListRequest.ListReturnOption> returned = EnumSet.noneOf(ListRequest.ListReturnOption.class);
+    Set<ListRequest.ListReturnOption> returnOptions =
+        EnumSet.noneOf(ListRequest.ListReturnOption.class);
     Set<StatusItem> status = EnumSet.noneOf(StatusItem.class);
     if (reader.takeWord(" RETURN ")) {
       extended = true;
-      returns(reader, returned, status);
+      parseReturnOptions(reader, returnOptions, status);
     }
-    return new ListRequest(extended, selection, reference, patterns, returned, status);
+    return new ListRequest(extended, selection, reference, patterns, returnOptions, status);
   }
 
   private static Set<ListRequest.SelectionOption> selection(ImapTokenizer reader)
@@ -67,15 +68,15 @@ final class ListCommandParser {
     if (selection.contains(ListRequest.SelectionOption.RECURSIVEMATCH)
         && !selection.contains(ListRequest.SelectionOption.SUBSCRIBED)
         && !selection.contains(ListRequest.SelectionOption.SPECIAL_USE)) {
-      // RFC 5258 3.1: it modifies another option.
+      // RFC 5258 3.1: RECURSIVEMATCH only modifies another option.
       throw new ImapSyntaxException(
           "RECURSIVEMATCH requires another selection option, such as SUBSCRIBED");
     }
     return selection;
   }
 
-  private static void returns(
-      ImapTokenizer reader, Set<ListRequest.ListReturnOption> returned, Set<StatusItem> status)
+  private static void parseReturnOptions(
+      ImapTokenizer reader, Set<ListRequest.ListReturnOption> returnOptions, Set<StatusItem> status)
       throws ImapSyntaxException {
     reader.expect('(');
     if (reader.take(')')) {
@@ -84,10 +85,10 @@ final class ListCommandParser {
     do {
       String name = reader.keyword();
       switch (name) {
-        case "SUBSCRIBED" -> returned.add(ListRequest.ListReturnOption.SUBSCRIBED);
-        case "CHILDREN" -> returned.add(ListRequest.ListReturnOption.CHILDREN);
-        case "SPECIAL-USE" -> returned.add(ListRequest.ListReturnOption.SPECIAL_USE);
-        case "MYRIGHTS" -> returned.add(ListRequest.ListReturnOption.MYRIGHTS);
+        case "SUBSCRIBED" -> returnOptions.add(ListRequest.ListReturnOption.SUBSCRIBED);
+        case "CHILDREN" -> returnOptions.add(ListRequest.ListReturnOption.CHILDREN);
+        case "SPECIAL-USE" -> returnOptions.add(ListRequest.ListReturnOption.SPECIAL_USE);
+        case "MYRIGHTS" -> returnOptions.add(ListRequest.ListReturnOption.MYRIGHTS);
         case "STATUS" -> {
           reader.space();
           status.addAll(statusItems(reader));

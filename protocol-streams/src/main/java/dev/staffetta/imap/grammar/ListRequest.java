@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a LIST asks for (RFC 5258 3).
+ * The arguments of a LIST command (RFC 5258 3).
  *
  * @param isExtended whether the client used anything beyond RFC 3501's LIST
  * @param patterns at least one, with the wildcards {@code *} and {@code %}
- * @param status RFC 5819; empty: no STATUS is asked for
+ * @param status the STATUS items to return (RFC 5819); may be empty
  */
 public record ListRequest(
     boolean isExtended,
@@ -17,17 +17,17 @@ public record ListRequest(
     List<String> patterns,
     Set<ListReturnOption> returned,
     Set<StatusItem> status) {
-  /** Which names are wanted. */
+  /** Selects which mailboxes are listed. */
   public enum SelectionOption {
     SUBSCRIBED,
-    /** There are no remote mailboxes here, so it changes nothing. */
+    /** Has no effect, since there are no remote mailboxes. */
     REMOTE,
     RECURSIVEMATCH,
     /** RFC 6154 2. */
     SPECIAL_USE
   }
 
-  /** What is to be said of each name. */
+  /** Selects what is returned for each listed mailbox. */
   public enum ListReturnOption {
     SUBSCRIBED,
     CHILDREN,
@@ -42,7 +42,7 @@ public record ListRequest(
     returned = Set.copyOf(returned);
   }
 
-  /** RFC 3501's LIST. */
+  /** Creates a basic LIST request of RFC 3501. */
   public static ListRequest plain(String reference, String pattern) {
     return new ListRequest(false, Set.of(), reference, List.of(pattern), Set.of(), Set.of());
   }

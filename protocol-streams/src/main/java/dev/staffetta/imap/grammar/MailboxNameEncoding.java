@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The encoding of mailbox names on the wire. */
 public enum MailboxNameEncoding {
-  /** IMAP4rev1's (RFC 3501 5.1.3). */
+  /** The encoding of IMAP4rev1 (RFC 3501 5.1.3). */
   MODIFIED_UTF7("modified UTF-7") {
     @Override
     Optional<String> decode(byte[] wire) {
@@ -19,13 +19,14 @@ public enum MailboxNameEncoding {
       return ModifiedUtf7.encode(name);
     }
   },
-  /** IMAP4rev2's (RFC 9051 5.1). */
+  /** The encoding of IMAP4rev2 (RFC 9051 5.1). */
   UTF8("UTF-8 without control characters") {
     @Override
     Optional<String> decode(byte[] wire) {
       try {
         String name = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(wire)).toString();
-        // The other encoding has no control characters either: who uses it must see all names.
+        // Control characters are rejected as in modified UTF-7, whose clients must be able to see
+        // every name.
         return name.chars().anyMatch(c -> c < ' ' || c == 0x7f)
             ? Optional.empty()
             : Optional.of(name);
@@ -46,13 +47,13 @@ public enum MailboxNameEncoding {
     this.description = description;
   }
 
-  /** The Unicode name of what came on the wire; empty when it is not written so. */
+  /** Decodes a name from the wire into Unicode; empty if it is not validly encoded. */
   abstract Optional<String> decode(byte[] wire);
 
-  /** What goes on the wire for a Unicode name: a char an octet. */
+  /** Encodes a Unicode name for the wire, one char per octet. */
   public abstract String encode(String name);
 
-  /** For people. */
+  /** A human-readable name for error messages. */
   @Override
   public String toString() {
     return description;

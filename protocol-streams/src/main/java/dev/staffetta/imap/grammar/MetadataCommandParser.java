@@ -15,8 +15,8 @@ final class MetadataCommandParser {
   private MetadataCommandParser() {}
 
   /**
-   * Options stand before the mailbox. Some clients send them behind it, and some leave the names
-   * out, who want all there are.
+   * Parses GETMETADATA. Options belong before the mailbox, but some clients send them after it.
+   * Some omit the entry names, which requests all entries.
    */
   static MetadataRequest parseGet(ImapTokenizer reader) throws ImapSyntaxException {
     Map<String, Long> options = new HashMap<>();
@@ -43,10 +43,10 @@ final class MetadataCommandParser {
   }
 
   private static boolean isOptionNext(ImapTokenizer reader) {
-    int place = reader.position();
+    int start = reader.position();
     boolean isList = reader.take('(');
     boolean isName = reader.isNext('/') || reader.isNext('"') || reader.isNext('{');
-    reader.resetTo(place);
+    reader.resetTo(start);
     return isList && !isName;
   }
 
@@ -116,7 +116,7 @@ final class MetadataCommandParser {
     return new MetadataRequest.SetMetadata(mailbox, values);
   }
 
-  /** NIL or a string, around which some clients leave the quotes out. */
+  /** Parses NIL or a string; some clients omit the quotes. */
   private static Optional<ByteString> value(ImapTokenizer reader) throws ImapSyntaxException {
     if (reader.isNext('"') || reader.isNext('{') || reader.isNext('~')) {
       return Optional.of(ByteString.fromArrayUnsafe(reader.stringOfAnyOctets()));

@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class ModifiedUtf7 {
   private ModifiedUtf7() {}
 
-  /** A Unicode name in US-ASCII. */
+  /** Encodes a Unicode name as US-ASCII. */
   public static String encode(String name) {
     StringBuilder encoded = new StringBuilder();
     int i = 0;
@@ -38,23 +38,23 @@ public final class ModifiedUtf7 {
   }
 
   /**
-   * The Unicode name of what came on the wire; empty when that is not the one way to write a name:
-   * not US-ASCII, a control character, a shift that does not end, Base64 of what could stand for
-   * itself, two shifts in a row, bits left over, half of a surrogate pair.
+   * Decodes a name strictly. Empty unless the encoding is canonical, which excludes non-ASCII and
+   * control characters, an unterminated shift, Base64 of printable ASCII, two shifts in a row,
+   * leftover bits and unpaired surrogates.
    */
   public static Optional<String> decode(byte[] wire) {
     return decode(wire, false);
   }
 
   /**
-   * The same for what people type: an {@code &} that begins no shift is an atom's character (RFC
-   * 3501 9) and stands for itself, as in {@code R&D}.
+   * Decodes leniently, for names that people type: an {@code &} that begins no valid shift is an
+   * atom character (RFC 3501 9) and represents itself, as in {@code R&D}.
    */
   public static Optional<String> decodeTyped(byte[] wire) {
     return decode(wire, true);
   }
 
-  private static Optional<String> decode(byte[] wire, boolean isTyped) {
+  private static Optional<String> decode(byte[] wire, boolean isLenient) {
     StringBuilder name = new StringBuilder();
     int i = 0;
     boolean afterShift = false;
@@ -77,8 +77,10 @@ public final class ModifiedUtf7 {
         continue;
       }
       Optional<String> shifted =
-          end < 0 || afterShift ? Optional.empty() : shifted(Arrays.copyOfRange(wire, i + 1, end));
-      if (shifted.isEmpty() && !isTyped) {
+          end < 0 || afterShift
+              ? Optional.empty()
+              : decodeShift(Arrays.copyOfRange(wire, i + 1, end));
+      if (shifted.isEmpty() && !isLenient) {
         return Optional.empty();
       }
       name.append(shifted.orElse("&"));
@@ -88,8 +90,8 @@ public final class ModifiedUtf7 {
     return Optional.of(name.toString());
   }
 
-  /** What Base64 between {@code &} and {@code -} stands for. */
-  private static Optional<String> shifted(byte[] base64) {
+  /** Decodes the Base64 between {@code &} and {@code -}. */
+  private static Optional<String> decodeShift(byte[] base64) {
     for (int i = 0; i < base64.length; i++) {
       if (base64[i] == '/' || base64[i] == '=') {
         return Optional.empty();
@@ -104,8 +106,8 @@ public final class ModifiedUtf7 {
         return Optional.empty();
       }
       CharBuffer text = StandardCharsets.UTF_16BE.newDecoder().decode(ByteBuffer.wrap(utf16));
-      boolean needed = text.chars().noneMatch(c -> isDirect((char) c) || c < ' ' || c == 0x7f);
-      return needed ? Optional.of(text.toString()) : Optional.empty();
+      boolean isCanonical = text.chars().noneMatch(c -> isDirect((char) c) || c < ' ' || c == 0x7f);
+      return isCanonical ? Optional.of(text.toString()) : Optional.empty();
     } catch (IllegalArgumentException | CharacterCodingException e) {
       return Optional.empty();
     }
@@ -120,7 +122,7 @@ public final class ModifiedUtf7 {
     return -1;
   }
 
-  /** Whether a character stands for itself (but for {@code &}, which is written {@code &-}). */
+  /** Whether a character represents itself (except that {@code &} is written {@code &-}). */
   private static boolean isDirect(char c) {
     return c >= 0x20 && c <= 0x7e;
   }

@@ -8,14 +8,14 @@ import java.util.List;
 /**
  * A search of several mailboxes (RFC 7377 2.1).
  *
- * @param places where; together they are each mailbox once
+ * @param places the mailboxes to search; one that matches several specifiers is searched once
  */
 public record MultiMailboxSearch(
     List<MailboxSpecifier> places, SearchReturnOptions options, SearchKey key) {
-  /** In one search: each name is looked up. */
+  /** The maximum number of mailbox names in one search, since each is looked up. */
   private static final int MAX_NAMES = 1000;
 
-  /** What a place is (RFC 5465 6, RFC 7377 2.2). */
+  /** The kind of a mailbox specifier (RFC 5465 6, RFC 7377 2.2). */
   public enum Kind {
     SELECTED,
     INBOXES,
@@ -31,9 +31,9 @@ public record MultiMailboxSearch(
   }
 
   /**
-   * Some mailboxes.
+   * Selects a set of mailboxes.
    *
-   * @param names none where the kind says it all
+   * @param names empty for kinds that take no names
    */
   public record MailboxSpecifier(Kind kind, List<String> names) {
     public MailboxSpecifier {
@@ -45,25 +45,25 @@ public record MultiMailboxSearch(
     places = List.copyOf(places);
   }
 
-  /** Whether it is the selected mailbox alone. */
+  /** Whether only the selected mailbox is searched. */
   public boolean isSelectedOnly() {
-    return places.stream().allMatch(place -> place.kind() == Kind.SELECTED);
+    return places.stream().allMatch(specifier -> specifier.kind() == Kind.SELECTED);
   }
 
-  /** All after the word ESEARCH. */
+  /** Parses the arguments of ESEARCH. */
   static MultiMailboxSearch read(ImapTokenizer reader) throws ImapSyntaxException {
     reader.space();
-    List<MailboxSpecifier> places = new ArrayList<>();
+    List<MailboxSpecifier> specifiers = new ArrayList<>();
     if (reader.takeWord("IN (")) {
       do {
-        places.add(place(reader));
+        specifiers.add(specifier(reader));
       } while (reader.take(' '));
       reader.expect(')');
       reader.space();
     } else {
-      places.add(new MailboxSpecifier(Kind.SELECTED, List.of()));
+      specifiers.add(new MailboxSpecifier(Kind.SELECTED, List.of()));
     }
-    if (places.stream().mapToInt(place -> place.names().size()).sum() > MAX_NAMES) {
+    if (specifiers.stream().mapToInt(specifier -> specifier.names().size()).sum() > MAX_NAMES) {
       throw new ImapSyntaxException("a search may name at most " + MAX_NAMES + " mailboxes");
     }
     SearchReturnOptions options = SearchReturnOptions.ALL;
@@ -74,10 +74,10 @@ public record MultiMailboxSearch(
     if (reader.takeWord("CHARSET ") && !SearchCommandParser.takeKnownCharset(reader)) {
       throw new ImapSyntaxException("the search charset must be US-ASCII or UTF-8");
     }
-    return new MultiMailboxSearch(places, options, SearchCommandParser.keys(reader));
+    return new MultiMailboxSearch(specifiers, options, SearchCommandParser.keys(reader));
   }
 
-  private static MailboxSpecifier place(ImapTokenizer reader) throws ImapSyntaxException {
+  private static MailboxSpecifier specifier(ImapTokenizer reader) throws ImapSyntaxException {
     String name = reader.keyword();
     for (Kind kind : Kind.values()) {
       if (kind.name().replace('_', '-').equals(Unicode.toUpperCase(name))) {

@@ -13,9 +13,9 @@ import java.util.List;
  * <p>Mutable; lives only while one command is parsed.
  */
 final class NestedSearchKeyParser {
-  /** What waits for keys. */
+  /** The kind of a compound key. */
   private enum Kind {
-    /** Takes any number, all of which must hold. */
+    /** A list of any number of keys, all of which must match. */
     ALL,
     OR,
     NOT
@@ -24,20 +24,20 @@ final class NestedSearchKeyParser {
   private record PendingKey(Kind kind, List<SearchKey> keys) {}
 
   private final ImapTokenizer reader;
-  private final Deque<PendingKey> open = new ArrayDeque<>();
+  private final Deque<PendingKey> pendingKeys = new ArrayDeque<>();
 
   NestedSearchKeyParser(ImapTokenizer reader) {
     this.reader = reader;
   }
 
-  /** Keys with spaces between, up to what is none. */
+  /** Parses space-separated keys until no more follow. */
   SearchKey read() throws ImapSyntaxException {
     open(Kind.ALL);
     while (true) {
-      SearchKey key = next();
-      while (!isTaken(key)) {
+      SearchKey key = nextLeaf();
+      while (!addToInnermost(key)) {
         key = close();
-        if (open.isEmpty()) {
+        if (pendingKeys.isEmpty()) {
           return key;
         }
       }
@@ -45,11 +45,11 @@ final class NestedSearchKeyParser {
   }
 
   private void open(Kind kind) {
-    open.push(new PendingKey(kind, new ArrayList<>()));
+    pendingKeys.push(new PendingKey(kind, new ArrayList<>()));
   }
 
-  /** The next key that has no others in it. */
-  private SearchKey next() throws ImapSyntaxException {
+  /** Reads the next leaf key, opening any compound keys that precede it. */
+  private SearchKey nextLeaf() throws ImapSyntaxException {
     while (true) {
       if (reader.take('(')) {
         open(Kind.ALL);
@@ -70,9 +70,9 @@ final class NestedSearchKeyParser {
     }
   }
 
-  /** Gives a key to what waits for it; whether that waits for another one now. */
-  private boolean isTaken(SearchKey key) throws ImapSyntaxException {
-    PendingKey innermost = open.element();
+  /** Adds a key to the innermost open compound key; returns whether that expects another. */
+  private boolean addToInnermost(SearchKey key) throws ImapSyntaxException {
+    PendingKey innermost = pendingKeys.element();
     innermost.keys().add(key);
     return switch (innermost.kind()) {
       case ALL -> reader.take(' ');
@@ -86,15 +86,15 @@ final class NestedSearchKeyParser {
     };
   }
 
-  /** The key that what waited last has become. */
+  /** Completes the innermost open compound key and returns it. */
   private SearchKey close() throws ImapSyntaxException {
-    PendingKey done = open.pop();
+    PendingKey done = pendingKeys.pop();
     List<SearchKey> keys = done.keys();
     return switch (done.kind()) {
       case NOT -> new SearchKey.Not(keys.get(0));
       case OR -> new SearchKey.Or(keys.get(0), keys.get(1));
       case ALL -> {
-        if (!open.isEmpty()) {
+        if (!pendingKeys.isEmpty()) {
           reader.expect(')');
         }
         yield keys.size() == 1 ? keys.get(0) : new SearchKey.And(keys);

@@ -23,7 +23,7 @@ final class NotifyCommandParser {
     this.reader = reader;
   }
 
-  /** All after the word NOTIFY. */
+  /** Parses the arguments of NOTIFY. */
   static NotifyRequest parse(ImapTokenizer reader) throws ImapSyntaxException {
     reader.space();
     return switch (reader.keyword()) {
@@ -57,7 +57,7 @@ final class NotifyCommandParser {
     switch (specifier) {
       case "SELECTED" -> readSelected(false);
       case "SELECTED-DELAYED" -> readSelected(true);
-      // Sieve scripts deliver to any folder (RFC 5465 6.3).
+      // INBOXES equals PERSONAL, because Sieve scripts can deliver to any folder (RFC 5465 6.3).
       case "PERSONAL", "INBOXES" -> readOthers(NotifyRequest.Scope.PERSONAL, List.of());
       case "SUBSCRIBED" -> readOthers(NotifyRequest.Scope.SUBSCRIBED, List.of());
       case "SUBTREE" -> readOthers(NotifyRequest.Scope.SUBTREE, MultiMailboxSearch.names(reader));

@@ -13,14 +13,14 @@ import java.util.Set;
  * 3501 9).
  */
 final class SearchCommandParser {
-  /** How many keys there may be: each is asked of every message. */
+  /** The maximum number of keys in a search, since each is evaluated for every message. */
   private static final int MAX_KEYS = 10_000;
 
   private static final Set<String> CHARSETS = Set.of("US-ASCII", "UTF-8");
 
   private SearchCommandParser() {}
 
-  /** All after the word SEARCH. */
+  /** Parses the arguments of SEARCH. */
   static ImapCommand search(ImapTokenizer reader, boolean byUid) throws ImapSyntaxException {
     reader.space();
     SearchReturnOptions options = SearchReturnOptions.PLAIN;
@@ -35,7 +35,10 @@ final class SearchCommandParser {
     return new ImapCommand.Search(byUid, options, hasCharset, keys(reader));
   }
 
-  /** Takes a charset and a space; takes all that is left when it is said in one that is unknown. */
+  /**
+   * Consumes a supported charset and a space. For an unsupported one, skips the rest of the command
+   * and returns false.
+   */
   static boolean takeKnownCharset(ImapTokenizer reader) throws ImapSyntaxException {
     if (CHARSETS.contains(Unicode.toUpperCase(reader.utf8Astring()))) {
       reader.space();
@@ -45,7 +48,7 @@ final class SearchCommandParser {
     return false;
   }
 
-  /** What is searched for, to the end of the command. */
+  /** Parses the search keys, up to the end of the command. */
   static SearchKey keys(ImapTokenizer reader) throws ImapSyntaxException {
     SearchKey keys = new NestedSearchKeyParser(reader).read();
     if (SearchKey.leafKeys(keys).size() > MAX_KEYS) {
@@ -54,9 +57,9 @@ final class SearchCommandParser {
     return keys;
   }
 
-  /** What is to be told, in parentheses. */
+  /** Parses the parenthesized return options. */
   static SearchReturnOptions options(ImapTokenizer reader) throws ImapSyntaxException {
-    Set<SearchReturnOptions.ResultOption> returned =
+    Set<SearchReturnOptions.ResultOption> resultOptions =
         EnumSet.noneOf(SearchReturnOptions.ResultOption.class);
     boolean isSaved = false;
     Optional<PartialRange> partial = Optional.empty();
@@ -70,19 +73,19 @@ final class SearchCommandParser {
           reader.space();
           partial = Optional.of(PartialRange.read(reader));
         } else {
-          returned.add(option(name));
+          resultOptions.add(option(name));
         }
       } while (reader.take(' '));
       reader.expect(')');
     }
-    if (partial.isPresent() && returned.contains(SearchReturnOptions.ResultOption.ALL)) {
+    if (partial.isPresent() && resultOptions.contains(SearchReturnOptions.ResultOption.ALL)) {
       throw new ImapSyntaxException("ALL and PARTIAL are mutually exclusive (RFC 9394 3.1)");
     }
-    if (returned.isEmpty() && !isSaved && partial.isEmpty()) {
+    if (resultOptions.isEmpty() && !isSaved && partial.isEmpty()) {
       // RFC 4731 3.1: an empty list means ALL.
-      returned.add(SearchReturnOptions.ResultOption.ALL);
+      resultOptions.add(SearchReturnOptions.ResultOption.ALL);
     }
-    return new SearchReturnOptions(true, isSaved, returned, partial);
+    return new SearchReturnOptions(true, isSaved, resultOptions, partial);
   }
 
   private static SearchReturnOptions.ResultOption option(String name) throws ImapSyntaxException {
@@ -94,7 +97,7 @@ final class SearchCommandParser {
     throw new ImapSyntaxException("unknown SEARCH return option " + name);
   }
 
-  /** A key that has no others in it, after its name was read. */
+  /** Parses a leaf key whose name has already been read. */
   static SearchKey simpleKey(String name, ImapTokenizer reader) throws ImapSyntaxException {
     return switch (name) {
       // Every mailbox has save dates (RFC 8514 4.3).

@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * How the result of a SEARCH is to be returned.
  *
- * @param isExtended by an ESEARCH response (RFC 4731)
- * @param isSaved whether {@code $} is to name it from now on (RFC 5182 2.1)
- * @param partial the part of what was found that is to be told; never with ALL (RFC 9394 3.1)
+ * @param isExtended whether to use an ESEARCH response (RFC 4731)
+ * @param isSaved whether to save the result as {@code $} (RFC 5182 2.1)
+ * @param partial the range of the results to return; never with ALL (RFC 9394 3.1)
  */
 public record SearchReturnOptions(
     boolean isExtended,
@@ -19,7 +19,7 @@ public record SearchReturnOptions(
   public static final SearchReturnOptions PLAIN =
       new SearchReturnOptions(false, false, Set.of(), Optional.empty());
 
-  /** An ESEARCH response with all that was found. */
+  /** An ESEARCH response with all matches. */
   public static final SearchReturnOptions ALL =
       new SearchReturnOptions(true, false, Set.of(ResultOption.ALL), Optional.empty());
 
@@ -35,7 +35,7 @@ public record SearchReturnOptions(
     returned = Set.copyOf(returned);
   }
 
-  /** Whether nothing is told, as when the result is only saved (RFC 5182 2.1). */
+  /** Whether no result is returned, as when it is only saved (RFC 5182 2.1). */
   public boolean isSilent() {
     return isExtended && returned.isEmpty() && partial.isEmpty();
   }

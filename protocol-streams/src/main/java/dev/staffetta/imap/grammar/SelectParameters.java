@@ -6,19 +6,19 @@ import java.util.Optional;
 /**
  * The parameters of a SELECT or EXAMINE other than the mailbox (RFC 7162 3.1.8, 3.2.5).
  *
- * @param condstore whether modseqs are to be told from now on
- * @param known what the client knows of the mailbox and wants to be brought up to date (QRESYNC)
+ * @param condstore whether modseqs are reported from now on
+ * @param known the client's cached state, to be brought up to date (QRESYNC)
  */
 public record SelectParameters(boolean condstore, Optional<QresyncState> known) {
-  /** Nothing. */
+  /** No parameters. */
   public static final SelectParameters NONE = new SelectParameters(false, Optional.empty());
 
   /**
-   * What a client knows from before.
+   * The client's cached state of a mailbox.
    *
-   * @param modseq all changes up to this one
-   * @param uids of messages that it knows; empty: any
-   * @param hasSequenceNumbers whether it also said which sequence numbers have which UIDs
+   * @param modseq the client knows all changes up to this modseq
+   * @param uids the UIDs that the client knows; empty for all
+   * @param hasSequenceNumbers whether the client also sent sequence match data
    */
   public record QresyncState(
       long uidValidity, long modseq, Optional<SequenceSet> uids, boolean hasSequenceNumbers) {}

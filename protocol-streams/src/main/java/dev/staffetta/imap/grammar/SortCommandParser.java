@@ -12,7 +12,7 @@ import java.util.List;
 final class SortCommandParser {
   private SortCommandParser() {}
 
-  /** All after the word SORT. */
+  /** Parses the arguments of SORT. */
   static ImapCommand sort(ImapTokenizer reader, boolean byUid) throws ImapSyntaxException {
     reader.space();
     SearchReturnOptions options = SearchReturnOptions.PLAIN;
@@ -24,10 +24,11 @@ final class SortCommandParser {
     reader.expect('(');
     do {
       boolean isReversed = reader.takeWord("REVERSE ");
-      SortKey.Criterion by = one(SortKey.Criterion.values(), "sort key", reader);
-      if (keys.stream().noneMatch(key -> key.by() == by)) {
-        // A second time it decides nothing, and would be kept of each message again.
-        keys.add(new SortKey(by, isReversed));
+      SortKey.Criterion criterion = enumConstant(SortKey.Criterion.values(), "sort key", reader);
+      if (keys.stream().noneMatch(key -> key.by() == criterion)) {
+        // A repeated criterion is dropped: it cannot affect the order, and would cost memory for
+        // each message.
+        keys.add(new SortKey(criterion, isReversed));
       }
     } while (reader.take(' '));
     reader.expect(')');
@@ -37,24 +38,24 @@ final class SortCommandParser {
         : new ImapCommand.UnknownCharset(options.isSaved());
   }
 
-  /** All after the word THREAD. */
+  /** Parses the arguments of THREAD. */
   static ImapCommand thread(ImapTokenizer reader, boolean byUid) throws ImapSyntaxException {
     reader.space();
-    ThreadAlgorithm algorithm = one(ThreadAlgorithm.values(), "algorithm", reader);
+    ThreadAlgorithm algorithm = enumConstant(ThreadAlgorithm.values(), "algorithm", reader);
     reader.space();
     return SearchCommandParser.takeKnownCharset(reader)
         ? new ImapCommand.Threads(byUid, algorithm, SearchCommandParser.keys(reader))
         : new ImapCommand.UnknownCharset(false);
   }
 
-  private static <E extends Enum<E>> E one(E[] all, String what, ImapTokenizer reader)
-      throws ImapSyntaxException {
+  private static <E extends Enum<E>> E enumConstant(
+      E[] constants, String description, ImapTokenizer reader) throws ImapSyntaxException {
     String name = reader.keyword();
-    for (E one : all) {
-      if (one.name().equals(name)) {
-        return one;
+    for (E constant : constants) {
+      if (constant.name().equals(name)) {
+        return constant;
       }
     }
-    throw new ImapSyntaxException("unknown " + what + " " + name);
+    throw new ImapSyntaxException("unknown " + description + " " + name);
   }
 }

@@ -16,7 +16,7 @@ public enum StatusItem {
   HIGHESTMODSEQ,
   /** The sum of all sizes, in octets (RFC 8438). */
   SIZE,
-  /** The largest message that APPEND takes, in octets (RFC 7889). */
+  /** The largest message that APPEND accepts, in octets (RFC 7889). */
   APPENDLIMIT,
   /** RFC 8474 4.3. */
   MAILBOXID;

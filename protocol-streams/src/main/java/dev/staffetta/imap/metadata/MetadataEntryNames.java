@@ -7,22 +7,25 @@ import java.util.regex.Pattern;
 
 /** Names of metadata entries: paths below {@code /private} or {@code /shared} (RFC 5464 3.2). */
 public final class MetadataEntryNames {
-  /** What a mailbox is for, as LIST tells it too (RFC 6154 4). */
+  /** The entry for a mailbox's special-use attribute, which LIST also reports (RFC 6154 4). */
   public static final String SPECIAL_USE = "/private/specialuse";
 
   /** Printable ASCII without the wildcards; no level is empty. */
   private static final Pattern PATH =
       Pattern.compile("(/(private|shared)(/[ -~&&[^/*%]]+)*+)?", Pattern.CASE_INSENSITIVE);
 
-  /** What is a vendor's begins with his name (RFC 5464 3.2.1.2, 3.2.2.2). */
-  private static final Pattern WITH_VALUE =
+  /**
+   * Names that can have a value. A vendor entry must lie below the vendor's name (RFC 5464 3.2.1.2,
+   * 3.2.2.2).
+   */
+  private static final Pattern COMPLETE_ENTRY_NAME =
       Pattern.compile("/[^/]+/(?!vendor(/[^/]+)?$).+", Pattern.CASE_INSENSITIVE);
 
   private MetadataEntryNames() {}
 
   /**
-   * A name, or the beginning of names, as all have it: case does not matter. The empty one is the
-   * beginning of all; empty: nothing can be called so.
+   * Validates an entry name or prefix and converts it to lower case; empty if it is invalid. The
+   * empty string is the prefix of all names.
    */
   public static Optional<String> read(String text) {
     return PATH.matcher(text).matches()
@@ -30,17 +33,17 @@ public final class MetadataEntryNames {
         : Optional.empty();
   }
 
-  /** Whether an entry can have this name, which is not only the beginning of some. */
+  /** Whether this is a complete entry name rather than only a prefix. */
   public static boolean isEntry(String name) {
-    return WITH_VALUE.matcher(name).matches();
+    return COMPLETE_ENTRY_NAME.matcher(name).matches();
   }
 
-  /** As a response writes it. */
+  /** Formats a name for a response, quoting it if necessary. */
   public static String format(String name) {
     return name.matches("[a-z0-9/._-]+") ? name : ImapFormatter.quoted(name);
   }
 
-  /** Whether all see it who see its mailbox. */
+  /** Whether the entry is visible to all users who can see its mailbox. */
   public static boolean isShared(String name) {
     return name.startsWith("/shared/");
   }

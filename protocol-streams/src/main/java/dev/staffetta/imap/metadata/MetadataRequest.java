@@ -11,15 +11,15 @@ import org.apache.pekko.util.ByteString;
 
 /** A client's request to read or change annotations (RFC 5464 4.2, 4.3). */
 public sealed interface MetadataRequest {
-  /** A mailbox's name; empty: they are the server's. */
+  /** The mailbox name; empty for server annotations. */
   String mailbox();
 
   /**
    * GETMETADATA.
    *
-   * @param names of entries, or their beginnings
-   * @param depth how many levels below each name are wanted too
-   * @param longest value that is wanted, in octets
+   * @param names entry names or prefixes
+   * @param depth how many levels below each name are included
+   * @param longest the MAXSIZE option: the largest value to return, in octets
    */
   record GetMetadata(String mailbox, List<String> names, long depth, long longest)
       implements MetadataRequest {
@@ -27,36 +27,39 @@ public sealed interface MetadataRequest {
       names = List.copyOf(names);
     }
 
-    /** What is wanted of what there is, by name; an entry asked for by itself may have no value. */
+    /**
+     * Selects the requested entries by name. At depth 0, a requested entry that does not exist maps
+     * to an empty value.
+     */
     public SortedMap<String, Optional<ByteString>> selectFrom(Map<String, ByteString> entries) {
-      SortedMap<String, Optional<ByteString>> wanted = new TreeMap<>();
+      SortedMap<String, Optional<ByteString>> selected = new TreeMap<>();
       if (depth == 0) {
         names.stream()
             .filter(MetadataEntryNames::isEntry)
-            .forEach(name -> wanted.put(name, Optional.empty()));
+            .forEach(name -> selected.put(name, Optional.empty()));
       }
       entries.forEach(
           (name, value) -> {
-            if (names.stream().anyMatch(above -> isWithin(above, name))) {
-              wanted.put(name, Optional.of(value));
+            if (names.stream().anyMatch(prefix -> isWithin(prefix, name))) {
+              selected.put(name, Optional.of(value));
             }
           });
-      return wanted;
+      return selected;
     }
 
-    private boolean isWithin(String above, String name) {
-      if (name.equals(above)) {
+    private boolean isWithin(String prefix, String name) {
+      if (name.equals(prefix)) {
         return true;
       }
-      return name.startsWith(above + "/")
-          && name.substring(above.length()).chars().filter(c -> c == '/').count() <= depth;
+      return name.startsWith(prefix + "/")
+          && name.substring(prefix.length()).chars().filter(c -> c == '/').count() <= depth;
     }
   }
 
   /**
    * SETMETADATA.
    *
-   * @param values by the names of their entries; an entry without one is to go
+   * @param values by entry name; an empty value removes the entry
    */
   record SetMetadata(String mailbox, Map<String, Optional<ByteString>> values)
       implements MetadataRequest {

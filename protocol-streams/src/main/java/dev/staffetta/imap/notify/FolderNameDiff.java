@@ -18,25 +18,28 @@ final class FolderNameDiff {
   private final WatchedFolders before;
   private final WatchedFolders after;
   private final MailboxFilter filter;
-  private final Set<OwnChange> own;
+  private final Set<OwnChange> ownChanges;
 
   /** The names to report, in order, each with its old name if it was renamed. */
-  private final Map<String, Optional<String>> reported = new LinkedHashMap<>();
+  private final Map<String, Optional<String>> namesToReport = new LinkedHashMap<>();
 
-  /** From old name to new name, of the renames that the client knows of or will. */
+  /** Maps old name to new name, for the renames that the client made or will be notified of. */
   private final Map<String, String> renames = new HashMap<>();
 
-  /** The names that those renames have removed and created, with their inferiors. */
+  /** The names that the renames removed and created, including child mailboxes. */
   private final Set<String> renamedFrom = new HashSet<>();
 
   private final Set<String> renamedTo = new HashSet<>();
 
   FolderNameDiff(
-      WatchedFolders before, WatchedFolders after, MailboxFilter filter, Set<OwnChange> own) {
+      WatchedFolders before,
+      WatchedFolders after,
+      MailboxFilter filter,
+      Set<OwnChange> ownChanges) {
     this.before = before;
     this.after = after;
     this.filter = filter;
-    this.own = own;
+    this.ownChanges = ownChanges;
   }
 
   Map<String, Optional<String>> find() {
@@ -47,10 +50,10 @@ final class FolderNameDiff {
       names.addAll(folders.tree().subscriptions());
     }
     names.forEach(this::compare);
-    return reported;
+    return namesToReport;
   }
 
-  /** A parent sorts before its inferiors, whose renames follow from its own. */
+  /** Relies on a parent sorting before its children, whose renames are implied by the parent's. */
   private void findRenames() {
     Map<MailboxId, String> newNames = new HashMap<>();
     after
@@ -78,7 +81,7 @@ final class FolderNameDiff {
     return Optional.ofNullable(renames.get(parent)).map(to -> to + name.substring(parent.length()));
   }
 
-  /** Whether the client will know of the rename. */
+  /** Reports a rename if it is wanted; returns whether the client will know of it. */
   private boolean reportRename(String from, String to) {
     if (isOwn(NotifyEvent.MAILBOX_NAME, from)) {
       return true;
@@ -86,7 +89,7 @@ final class FolderNameDiff {
     boolean isWanted =
         isWanted(NotifyEvent.MAILBOX_NAME, from) || isWanted(NotifyEvent.MAILBOX_NAME, to);
     if (isWanted) {
-      reported.put(to, Optional.of(from));
+      namesToReport.put(to, Optional.of(from));
     }
     return isWanted;
   }
@@ -119,7 +122,7 @@ final class FolderNameDiff {
   }
 
   private void report(String name) {
-    reported.putIfAbsent(name, Optional.empty());
+    namesToReport.putIfAbsent(name, Optional.empty());
   }
 
   private boolean isWanted(NotifyEvent event, String name) {
@@ -130,6 +133,6 @@ final class FolderNameDiff {
   }
 
   private boolean isOwn(NotifyEvent event, String name) {
-    return !own.isEmpty() && own.contains(new OwnChange(event, name));
+    return !ownChanges.isEmpty() && ownChanges.contains(new OwnChange(event, name));
   }
 }
