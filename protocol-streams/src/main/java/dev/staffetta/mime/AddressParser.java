@@ -8,31 +8,33 @@ import java.util.List;
  * input: any text between two commas yields an entry. Runs in linear time. Single use.
  */
 public final class AddressParser {
-  /** What ends a word; a dot does not. */
+  /** Characters that end a word. A dot is not one of them. */
   private static final String SPECIALS = "()<>@,;:\"[]";
 
   /**
-   * A word, or an {@code @}.
+   * A word or an {@code @} sign.
    *
-   * @param isSpaced whether white space or a comment stands before it
+   * @param isSpaced whether white space or a comment precedes it
    */
   private record Word(String text, boolean isAt, boolean isSpaced) {
-    /** Whether it goes on with the word before, as in {@code a . b} (RFC 5322 4.4, obs-domain). */
+    /**
+     * Whether this word continues the previous one, as in {@code a . b} (RFC 5322 4.4, obs-domain).
+     */
     boolean continues(Word before) {
       return !isSpaced || text.startsWith(".") || before.text.endsWith(".");
     }
   }
 
   private final StructuredFieldScanner scanner;
-  private final List<HeaderAddress> found = new ArrayList<>();
+  private final List<HeaderAddress> addresses = new ArrayList<>();
   private boolean isInGroup;
 
-  // What was read since the last address.
+  // The words read since the end of the previous address.
   private final List<Word> words = new ArrayList<>();
   private boolean hasAt;
-  private boolean isSpaced;
+  private boolean isAfterSpace;
   private String comment = "";
-  private boolean hasAngles;
+  private boolean hasAngleBrackets;
   private String route = "";
   private String mailbox = "";
   private String host = "";
@@ -42,41 +44,41 @@ public final class AddressParser {
   }
 
   /**
-   * The addresses and marks of groups in a field's value.
+   * Returns the addresses and group markers in a field value.
    *
-   * @param most so many; what follows is left out
+   * @param maxAddresses the entry limit; the rest of the value is ignored
    */
-  public static List<HeaderAddress> parse(String value, int most) {
+  public static List<HeaderAddress> parse(String value, int maxAddresses) {
     AddressParser parser = new AddressParser(value);
-    while (!parser.scanner.atEnd() && parser.found.size() < most) {
+    while (!parser.scanner.atEnd() && parser.addresses.size() < maxAddresses) {
       parser.step();
     }
     parser.endAddress();
     parser.endGroup();
-    return parser.found;
+    return parser.addresses;
   }
 
   private void step() {
     char c = scanner.peek();
     if (StructuredFieldScanner.isSpace(c)) {
       scanner.next();
-      isSpaced = true;
+      isAfterSpace = true;
     } else if (c == '(') {
       String text = scanner.comment().strip();
       comment = comment.isEmpty() ? text : comment;
-      isSpaced = true;
+      isAfterSpace = true;
     } else if (c == '"') {
       word(scanner.quotedString());
     } else if (c == '[') {
       word(scanner.domainLiteral());
     } else if (c == '<') {
-      if (hasAngles) {
+      if (hasAngleBrackets) {
         endAddress();
       }
       scanner.next();
       angleAddress();
     } else if (c == '>') {
-      // Closes nothing, as in <<a@example.com>>.
+      // Skip an unmatched closing bracket, as in <<a@example.com>>.
       scanner.next();
     } else if (c == ',') {
       scanner.next();
@@ -85,16 +87,16 @@ public final class AddressParser {
       scanner.next();
       endAddress();
       endGroup();
-    } else if (c == ':' && !isInGroup && !hasAngles && !hasAt) {
+    } else if (c == ':' && !isInGroup && !hasAngleBrackets && !hasAt) {
       scanner.next();
-      found.add(HeaderAddress.groupStart(phrase(0, words.size())));
+      addresses.add(HeaderAddress.groupStart(phrase(0, words.size())));
       isInGroup = true;
       clear();
     } else if (c == '@') {
       scanner.next();
-      words.add(new Word("@", true, isSpaced));
+      words.add(new Word("@", true, isAfterSpace));
       hasAt = true;
-      isSpaced = false;
+      isAfterSpace = false;
     } else {
       String text = scanner.encodedWord();
       text = text.isEmpty() ? scanner.until(SPECIALS) : text;
@@ -103,14 +105,14 @@ public final class AddressParser {
   }
 
   private void word(String text) {
-    words.add(new Word(text, false, isSpaced));
-    isSpaced = false;
+    words.add(new Word(text, false, isAfterSpace));
+    isAfterSpace = false;
   }
 
-  /** Reads up to {@code >}, or to the comma where that is forgotten. */
+  /** Reads up to {@code >}, or up to the next comma if the bracket is missing. */
   private void angleAddress() {
-    hasAngles = true;
-    isSpaced = true;
+    hasAngleBrackets = true;
+    isAfterSpace = true;
     StringBuilder inside = new StringBuilder();
     int at = -1;
     boolean mayBeRoute = false;
@@ -148,7 +150,7 @@ public final class AddressParser {
   }
 
   private void endAddress() {
-    if (hasAngles) {
+    if (hasAngleBrackets) {
       add(phrase(0, words.size()));
     } else if (!words.isEmpty()) {
       endBareAddress();
@@ -156,7 +158,7 @@ public final class AddressParser {
     clear();
   }
 
-  /** An address without angles (RFC 5322 3.4, addr-spec), or any other text. */
+  /** Ends an address without angle brackets (RFC 5322 3.4, addr-spec), or any other text. */
   private void endBareAddress() {
     int at = words.size() - 1;
     while (at >= 0 && !words.get(at).isAt()) {
@@ -181,12 +183,12 @@ public final class AddressParser {
   }
 
   private void add(String name) {
-    found.add(HeaderAddress.of(name.isEmpty() ? comment : name, route, mailbox, host));
+    addresses.add(HeaderAddress.of(name.isEmpty() ? comment : name, route, mailbox, host));
   }
 
   private void endGroup() {
     if (isInGroup) {
-      found.add(HeaderAddress.GROUP_END);
+      addresses.add(HeaderAddress.GROUP_END);
       isInGroup = false;
     }
   }
@@ -194,15 +196,17 @@ public final class AddressParser {
   private void clear() {
     words.clear();
     hasAt = false;
-    isSpaced = false;
+    isAfterSpace = false;
     comment = "";
-    hasAngles = false;
+    hasAngleBrackets = false;
     route = "";
     mailbox = "";
     host = "";
   }
 
-  /** The words with one space where the text has any (RFC 5322 3.2.5, phrase). */
+  /**
+   * Joins the words, with one space wherever the input had white space (RFC 5322 3.2.5, phrase).
+   */
   private String phrase(int from, int to) {
     StringBuilder phrase = new StringBuilder();
     for (int i = from; i < to; i++) {

@@ -13,48 +13,48 @@ import java.util.regex.Pattern;
  * a sentence after an empty line.
  */
 final class Base64Decoder implements TransferDecoder {
-  /** A longer line is classified by its beginning. */
-  private static final int MAX_HELD = 256;
+  /** The most bytes of a line that are buffered; a longer line is classified by its beginning. */
+  private static final int MAX_BUFFERED_BYTES = 256;
 
-  /** Longer than words are: a line of this length need not have whole groups of four. */
+  /** A line at least this long is taken for data even if its length is not a multiple of four. */
   private static final int MIN_WRAPPED_LINE = 40;
 
   private static final Pattern SEPARATOR = Pattern.compile("(?:--|__)[-_ ]*+");
   private static final Pattern SENTENCE = Pattern.compile("[^ ]++ ++[^ ]++ ++[^ ]");
-  private static final byte[] VALUES = new byte[256];
+  private static final byte[] SEXTET_BY_BYTE = new byte[256];
 
   static {
-    Arrays.fill(VALUES, (byte) -1);
+    Arrays.fill(SEXTET_BY_BYTE, (byte) -1);
     String alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     for (int i = 0; i < alphabet.length(); i++) {
-      VALUES[alphabet.charAt(i)] = (byte) i;
+      SEXTET_BY_BYTE[alphabet.charAt(i)] = (byte) i;
     }
   }
 
   private enum State {
     DATA,
-    /** The line may begin a footer, and is held until that is known. */
+    /** The line may start a footer and is buffered until that is known. */
     HOLDING,
     FOOTER
   }
 
   private State state = State.DATA;
-  private final byte[] held = new byte[MAX_HELD];
-  private int heldSize;
+  private final byte[] lineBuffer = new byte[MAX_BUFFERED_BYTES];
+  private int lineBufferSize;
 
-  /** The bits of the chars since the last whole group of four. */
+  /** The bits of the characters read since the last complete group of four. */
   private int bits;
 
-  private int chars;
+  private int charsInGroup;
   private boolean hasData;
   private boolean hasPadding;
   private boolean isLineEmpty = true;
   private boolean isAfterEmptyLine;
 
-  /** What the current call returns. */
+  /** The output buffer of the current call. */
   private byte[] decoded = {};
 
-  private int size;
+  private int decodedSize;
 
   @Override
   public byte[] decode(byte[] bytes, int from, int to) {
@@ -63,7 +63,7 @@ final class Base64Decoder implements TransferDecoder {
     while (at < to && state != State.FOOTER) {
       if (state == State.HOLDING) {
         hold(bytes[at++]);
-      } else if (VALUES[bytes[at] & 0xff] >= 0) {
+      } else if (SEXTET_BY_BYTE[bytes[at] & 0xff] >= 0) {
         at = decodeRun(bytes, at, to);
       } else {
         skip(bytes[at++]);
@@ -83,12 +83,12 @@ final class Base64Decoder implements TransferDecoder {
   }
 
   private void begin(int length) {
-    decoded = new byte[(length + heldSize) / 4 * 3 + 6];
-    size = 0;
+    decoded = new byte[(length + lineBufferSize) / 4 * 3 + 6];
+    decodedSize = 0;
   }
 
   private byte[] result() {
-    byte[] result = Arrays.copyOf(decoded, size);
+    byte[] result = Arrays.copyOf(decoded, decodedSize);
     decoded = new byte[0];
     return result;
   }
@@ -96,13 +96,13 @@ final class Base64Decoder implements TransferDecoder {
   /** Decodes up to the first character outside the alphabet, and returns its index. */
   private int decodeRun(byte[] bytes, int from, int to) {
     int at = from;
-    for (; at < to && VALUES[bytes[at] & 0xff] >= 0; at++) {
-      bits = bits << 6 | VALUES[bytes[at] & 0xff];
-      if (++chars == 4) {
-        decoded[size++] = (byte) (bits >> 16);
-        decoded[size++] = (byte) (bits >> 8);
-        decoded[size++] = (byte) bits;
-        chars = 0;
+    for (; at < to && SEXTET_BY_BYTE[bytes[at] & 0xff] >= 0; at++) {
+      bits = bits << 6 | SEXTET_BY_BYTE[bytes[at] & 0xff];
+      if (++charsInGroup == 4) {
+        decoded[decodedSize++] = (byte) (bits >> 16);
+        decoded[decodedSize++] = (byte) (bits >> 8);
+        decoded[decodedSize++] = (byte) bits;
+        charsInGroup = 0;
       }
     }
     hasData = true;
@@ -110,10 +110,10 @@ final class Base64Decoder implements TransferDecoder {
     return at;
   }
 
-  /** Takes a character outside the alphabet. */
+  /** Handles a character outside the base64 alphabet. */
   private void skip(byte b) {
-    if (b == '=' && chars > 0) {
-      hasPadding |= chars > 1;
+    if (b == '=' && charsInGroup > 0) {
+      hasPadding |= charsInGroup > 1;
       flush();
       state = hasPadding ? State.HOLDING : State.DATA;
     } else if (b == '\n') {
@@ -132,9 +132,9 @@ final class Base64Decoder implements TransferDecoder {
 
   private void hold(byte b) {
     if (b != '\n') {
-      held[heldSize++] = b;
+      lineBuffer[lineBufferSize++] = b;
     }
-    if (b == '\n' || heldSize == MAX_HELD) {
+    if (b == '\n' || lineBufferSize == MAX_BUFFERED_BYTES) {
       release();
       if (b == '\n' && state == State.DATA) {
         endLine();
@@ -142,18 +142,18 @@ final class Base64Decoder implements TransferDecoder {
     }
   }
 
-  /** Decodes what was held, unless it begins the footer. */
+  /** Decodes the buffered line, unless it starts the footer. */
   private void release() {
-    int length = heldSize;
-    heldSize = 0;
-    String line = new String(held, 0, length, StandardCharsets.ISO_8859_1).strip();
+    int length = lineBufferSize;
+    lineBufferSize = 0;
+    String line = new String(lineBuffer, 0, length, StandardCharsets.ISO_8859_1).strip();
     state = beginsFooter(line) ? State.FOOTER : State.DATA;
     int at = 0;
     while (at < length && state == State.DATA) {
-      if (VALUES[held[at] & 0xff] >= 0) {
-        at = decodeRun(held, at, length);
-      } else if (held[at++] == '=') {
-        hasPadding |= chars > 1;
+      if (SEXTET_BY_BYTE[lineBuffer[at] & 0xff] >= 0) {
+        at = decodeRun(lineBuffer, at, length);
+      } else if (lineBuffer[at++] == '=') {
+        hasPadding |= charsInGroup > 1;
         flush();
       }
     }
@@ -165,20 +165,20 @@ final class Base64Decoder implements TransferDecoder {
           || (isAfterEmptyLine && SENTENCE.matcher(line).lookingAt());
     }
     int padding = line.lastIndexOf('=');
-    int lastRun = padding < 0 ? chars + line.length() : line.length() - padding - 1;
+    int lastRun = padding < 0 ? charsInGroup + line.length() : line.length() - padding - 1;
     return !line.isEmpty()
-        && (line.chars().anyMatch(c -> c != '=' && VALUES[c] < 0)
+        && (line.chars().anyMatch(c -> c != '=' && SEXTET_BY_BYTE[c] < 0)
             || (lastRun % 4 != 0 && line.length() < MIN_WRAPPED_LINE));
   }
 
-  /** Writes the whole bytes of an unfinished group. */
+  /** Writes the complete bytes of an unfinished group. */
   private void flush() {
-    if (chars == 2) {
-      decoded[size++] = (byte) (bits >> 4);
-    } else if (chars == 3) {
-      decoded[size++] = (byte) (bits >> 10);
-      decoded[size++] = (byte) (bits >> 2);
+    if (charsInGroup == 2) {
+      decoded[decodedSize++] = (byte) (bits >> 4);
+    } else if (charsInGroup == 3) {
+      decoded[decodedSize++] = (byte) (bits >> 10);
+      decoded[decodedSize++] = (byte) (bits >> 2);
     }
-    chars = 0;
+    charsInGroup = 0;
   }
 }

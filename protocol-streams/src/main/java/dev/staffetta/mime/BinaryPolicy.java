@@ -1,8 +1,8 @@
 package dev.staffetta.mime;
 
 /**
- * What becomes of the octets of a new message that a text protocol cannot carry (RFC 2045 2.9). A
- * part with NUL always gets a transfer encoding if it can have one.
+ * How to handle octets in a new message that a text protocol cannot carry (RFC 2045 2.9). A part
+ * with NUL is always transfer-encoded if possible.
  */
 public enum BinaryPolicy {
   /** Line ends are kept, and so is a NUL that cannot be encoded. */
@@ -20,7 +20,7 @@ public enum BinaryPolicy {
    */
   SUBMITTED;
 
-  /** Whether bare CR and LF matter. */
+  /** Whether line ends must be CRLF, so that bare CR and LF need handling. */
   public boolean requiresCrlf() {
     return this == FORWARDABLE || this == SUBMITTED;
   }

@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One part of a message as MIME has it (RFC 2045): where its bytes lie, and what its header says of
- * them, for BODYSTRUCTURE (RFC 9051 7.5.2). All offsets and sizes are in bytes of the whole message
- * as stored.
+ * One MIME part of a message (RFC 2045): its byte range and the header values needed for
+ * BODYSTRUCTURE (RFC 9051 7.5.2). Offsets and sizes are in bytes and refer to the whole message as
+ * stored.
  *
- * @param headerOffset where its header begins
- * @param headerSize with the empty line that ends it, if there is one; the body follows
- * @param bodySize without the line end that belongs to the next boundary (RFC 2046 5.1.1)
- * @param lines of the body; the last one counts whether it has a line end or not
+ * @param headerSize including the empty line that ends the header, if any; the body follows
+ * @param bodySize excluding the line end that belongs to the next boundary (RFC 2046 5.1.1)
+ * @param lines the number of body lines, including a last line without a line end
  * @param encoding Content-Transfer-Encoding, lower-case
  */
 public record BodyPart(
@@ -28,10 +27,10 @@ public record BodyPart(
     List<String> languages,
     Optional<String> location,
     Structure contained) {
-  /** What a body consists of. */
+  /** The nested structure of a body. */
   public sealed interface Structure {}
 
-  /** Nothing that has a structure of its own. */
+  /** A body without nested parts. */
   public record Leaf() implements Structure {
     static final Leaf INSTANCE = new Leaf();
   }
@@ -48,10 +47,10 @@ public record BodyPart(
   }
 
   /**
-   * A message within the message (RFC 2046 5.2.1): its header begins where the body does.
+   * An embedded message (RFC 2046 5.2.1), whose header starts at the body of the enclosing part.
    *
-   * @param decoded what it consists of where it is encoded and not long; all of its offsets are in
-   *     what decoding gives
+   * @param decoded the structure of a transfer-encoded message that is short enough to parse; its
+   *     offsets refer to the decoded bytes
    */
   public record EmbeddedMessage(MessageEnvelope envelope, BodyPart body, Optional<BodyPart> decoded)
       implements Structure {
@@ -64,7 +63,10 @@ public record BodyPart(
     languages = List.copyOf(languages);
   }
 
-  /** The outermost part, whose header is longer by so many bytes, or shorter. */
+  /**
+   * Returns this top-level part with its header size changed by {@code bytes}, which may be
+   * negative.
+   */
   BodyPart withLongerHeader(int bytes) {
     return with(headerOffset, headerSize + bytes, moved(contained, bytes));
   }
@@ -101,22 +103,21 @@ public record BodyPart(
         newContained);
   }
 
-  /** Where its body begins. */
   public long bodyOffset() {
     return headerOffset + headerSize;
   }
 
-  /** The parts of a multipart; none if it is not one. */
+  /** The child parts; empty unless this is a multipart. */
   public List<BodyPart> parts() {
     return contained instanceof Parts multipart ? multipart.parts() : List.of();
   }
 
-  /** The message it contains; empty if it is no message/rfc822. */
+  /** The embedded message; empty if this part does not contain one. */
   public Optional<EmbeddedMessage> message() {
     return contained instanceof EmbeddedMessage message ? Optional.of(message) : Optional.empty();
   }
 
-  /** Whether it contains a message whose bytes can only be had by decoding its body. */
+  /** Whether this part contains an embedded message that must be transfer-decoded first. */
   public boolean hasEncodedMessage() {
     return message().isPresent()
         && TransferDecoder.isKnown(encoding)

@@ -13,43 +13,46 @@ import java.util.Optional;
 
 /** A MIME part that is still being parsed. Modified only by {@link MessageParser}. */
 final class BodyPartBuilder {
-  /** What its body turned out to be when its header was read. */
+  /** The kind of body, determined when the header ends. */
   enum Kind {
     LEAF,
     MULTIPART,
     MESSAGE,
-    /** In base64 or quoted-printable, as only a message/global may be (RFC 6532 3.7). */
+    /**
+     * An embedded message in base64 or quoted-printable, which is valid only for message/global
+     * (RFC 6532 3.7).
+     */
     ENCODED_MESSAGE
   }
 
-  /** RFC 2046 5.1.1 allows 70; a boundary longer than this does not delimit anything. */
+  /** RFC 2046 5.1.1 allows 70 characters. A boundary longer than this limit is ignored. */
   static final int MAX_BOUNDARY_LENGTH = 250;
 
   /** RFC 2045 5.1, tspecials. */
-  private static final String NO_TOKEN = "()<>@,;:\\\"/[]?=";
+  private static final String TSPECIALS = "()<>@,;:\\\"/[]?=";
 
   private final MimeLimits limits;
   private final long headerOffset;
   private final ContentType defaultType;
   private final HeaderFieldCollector fields;
-  private final List<BodyPart> parts = new ArrayList<>();
+  private final List<BodyPart> childParts = new ArrayList<>();
 
   private long headerSize;
   private long newlinesBeforeBody;
   private boolean headerEnded;
 
-  /** Where the lines begin that end its header without being fields; negative: there are none. */
+  /** The offset of the non-field lines at the end of the header; negative if there are none. */
   private long textOffset = -1;
 
   private long newlinesBeforeText;
 
   private ContentType type;
   private Kind kind = Kind.LEAF;
-  private Optional<EmbeddedMessage> message = Optional.empty();
+  private Optional<EmbeddedMessage> embeddedMessage = Optional.empty();
   private MessageEnvelope encodedEnvelope = MessageEnvelope.EMPTY;
-  private Optional<BodyPart> decoded = Optional.empty();
+  private Optional<BodyPart> decodedBody = Optional.empty();
 
-  /** Of a multipart that is not closed; empty otherwise. */
+  /** The boundary of a multipart that is still open; otherwise empty. */
   private byte[] boundary = {};
 
   BodyPartBuilder(
@@ -77,17 +80,20 @@ final class BodyPartBuilder {
     return boundary;
   }
 
-  /** Where its body begins, as far as is known: until its header has ended, where that begins. */
+  /** The offset of the body, or of the header as long as the header has not ended. */
   long bodyOffset() {
     return headerOffset + headerSize;
   }
 
-  /** The type of its parts that do not say theirs (RFC 2046 5.1.5). */
+  /** The type of child parts that have no Content-Type field (RFC 2046 5.1.5). */
   ContentType defaultTypeOfParts() {
     return type.is("multipart", "digest") ? ContentType.DIGEST_DEFAULT : ContentType.DEFAULT;
   }
 
-  /** A line of its header, which began at this offset and after so many newlines, has ended. */
+  /**
+   * Records the end of a header line that started at {@code offset}, after {@code newlines}
+   * newlines.
+   */
   void endHeaderLine(long offset, long newlines) {
     if (!fields.isInText()) {
       textOffset = -1;
@@ -98,8 +104,8 @@ final class BodyPartBuilder {
   }
 
   /**
-   * Moves text that stands directly below the header, without an empty line, into the body. Above
-   * another field, base64 or an attachment, such lines are rather a badly folded field.
+   * Moves text that directly follows the header, without an empty line, into the body. If another
+   * field, base64 or an attachment follows, such lines are treated as a badly folded field instead.
    *
    * @param isOnlyContent whether the body is empty without that text
    */
@@ -120,19 +126,19 @@ final class BodyPartBuilder {
   }
 
   /**
-   * Its header ends here.
+   * Ends the header at {@code offset} and determines the kind of body.
    *
-   * @param newlines in the message so far
-   * @param mayContain whether its body may be looked into, or is too deep
+   * @param newlines the number of newlines in the message so far
+   * @param mayNest false if the part is nested too deeply for its body to be parsed
    */
-  void endHeader(long offset, long newlines, boolean mayContain) {
+  void endHeader(long offset, long newlines, boolean mayNest) {
     headerEnded = true;
     headerSize = offset - headerOffset;
     newlinesBeforeBody = newlines;
     type = fields.text(KnownHeaderField.CONTENT_TYPE).map(this::contentType).orElse(defaultType);
     boolean isMessage = type.is("message", "rfc822") || type.is("message", "global");
     Optional<byte[]> delimiter = type.is("multipart") ? boundary(type) : Optional.empty();
-    if ((isMessage || delimiter.isPresent()) && !mayContain) {
+    if ((isMessage || delimiter.isPresent()) && !mayNest) {
       type = ContentType.OPAQUE;
     } else if (isMessage) {
       Optional<String> encoding = encoding();
@@ -143,7 +149,7 @@ final class BodyPartBuilder {
       kind = Kind.MULTIPART;
       boundary = delimiter.get();
     } else if (type.is("multipart")) {
-      // Its boundary is missing, so the field is not valid (RFC 2046 5.1.1, RFC 2045 5.2).
+      // A multipart Content-Type without a boundary is invalid (RFC 2046 5.1.1, RFC 2045 5.2).
       type = ContentType.DEFAULT;
     }
   }
@@ -152,7 +158,7 @@ final class BodyPartBuilder {
     return fields.text(KnownHeaderField.CONTENT_TRANSFER_ENCODING).flatMap(BodyPartBuilder::token);
   }
 
-  /** It is not looked into at all, its header included. */
+  /** Marks the part as opaque: neither its header nor its body is parsed. */
   void makeOpaque(long newlines) {
     headerEnded = true;
     newlinesBeforeBody = newlines;
@@ -162,13 +168,13 @@ final class BodyPartBuilder {
   private ContentType contentType(String value) {
     StructuredFieldScanner scanner = new StructuredFieldScanner(value);
     scanner.skipSpaceAndComments();
-    String main = scanner.until(NO_TOKEN);
+    String main = scanner.until(TSPECIALS);
     scanner.skipSpaceAndComments();
     if (main.isEmpty() || !scanner.take('/')) {
       return ContentType.DEFAULT;
     }
     scanner.skipSpaceAndComments();
-    String sub = scanner.until(NO_TOKEN);
+    String sub = scanner.until(TSPECIALS);
     if (sub.isEmpty()) {
       return ContentType.DEFAULT;
     }
@@ -183,22 +189,22 @@ final class BodyPartBuilder {
         .map(b -> b.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** Its close delimiter was seen: what follows is its epilogue. */
+  /** Records the close delimiter; what follows is the epilogue. */
   void closeMultipart() {
     boundary = new byte[0];
   }
 
-  /** Takes a part that has ended. */
+  /** Adds a completed child part. */
   void add(BodyPart part) {
-    parts.add(part);
+    childParts.add(part);
   }
 
-  /** Takes the message it contains, which has ended. */
+  /** Sets the embedded message once it has been parsed. */
   void setEmbeddedMessage(MessageEnvelope envelope, BodyPart body) {
-    message = Optional.of(new EmbeddedMessage(envelope, body));
+    embeddedMessage = Optional.of(new EmbeddedMessage(envelope, body));
   }
 
-  /** The message it contains is encoded: gives what can be had of it by decoding its start. */
+  /** Transfer-decodes the first bytes of an encoded embedded message. */
   byte[] decode(byte[] start) {
     TransferDecoder decoder = TransferDecoder.of(encoding());
     byte[] text = decoder.decode(start, 0, start.length);
@@ -208,24 +214,24 @@ final class BodyPartBuilder {
     return all;
   }
 
-  /** Takes the message that decoding gave. */
+  /** Sets the result of parsing the decoded embedded message. */
   void setDecodedMessage(MessageEnvelope envelope, BodyPart body) {
     encodedEnvelope = envelope;
-    decoded = Optional.of(body);
+    decodedBody = Optional.of(body);
   }
 
   /**
-   * Takes only the header of it.
+   * Parses only the header of an encoded embedded message.
    *
-   * @param start of the message, decoded
-   * @param header gathers its fields
+   * @param start the first decoded bytes of the message
+   * @param header collects the header fields
    */
   void setEmbeddedHeader(byte[] start, HeaderFieldCollector header) {
     header.offer(start, 0, endOfHeader(start));
     encodedEnvelope = header.envelope();
   }
 
-  /** Where the empty line begins that ends a header. */
+  /** Returns the offset of the empty line that ends the header. */
   private static int endOfHeader(byte[] text) {
     int line = 0;
     for (int i = 0; i < text.length; i++) {
@@ -240,17 +246,16 @@ final class BodyPartBuilder {
   }
 
   /**
-   * It ends.
+   * Ends the part and builds it.
    *
    * @param end the offset after its last byte
-   * @param newlines in the message before {@code end}
+   * @param newlines the number of newlines in the message before {@code end}
    * @param endsWithinLine whether the last line before {@code end} has text but no line end
-   * @param isInner whether it ends together with the part that contains it, and so may not reach
-   *     beyond it
+   * @param isInner whether the part ends together with its parent, and so must not extend beyond it
    */
   BodyPart end(long end, long newlines, boolean endsWithinLine, boolean isInner) {
-    // Between two delimiters that follow each other, the line end is the second one's, and an inner
-    // part would begin behind the end of the part around it.
+    // The line end between two adjacent delimiters belongs to the second one, so an inner part
+    // could otherwise start after the end of its parent.
     long start = isInner ? Math.min(headerOffset, end) : headerOffset;
     long header = isInner ? Math.min(headerSize, end - start) : headerSize;
     long bodySize = Math.max(0, end - start - header);
@@ -258,11 +263,11 @@ final class BodyPartBuilder {
     Structure contained =
         switch (kind) {
           case LEAF -> Leaf.INSTANCE;
-          case MULTIPART -> new Parts(parts);
-          case MESSAGE -> message.orElseGet(() -> emptyMessage(start + header));
+          case MULTIPART -> new Parts(childParts);
+          case MESSAGE -> embeddedMessage.orElseGet(() -> emptyMessage(start + header));
           case ENCODED_MESSAGE ->
               new EmbeddedMessage(
-                  encodedEnvelope, encodedBody(start + header, bodySize, lines), decoded);
+                  encodedEnvelope, encodedBody(start + header, bodySize, lines), decodedBody);
         };
     return new BodyPart(
         start,
@@ -281,8 +286,8 @@ final class BodyPartBuilder {
   }
 
   /**
-   * All of an encoded message as one part of it, for who does not decode it; so that a client that
-   * fetches this part of a long one gets something to decode.
+   * Represents a whole encoded message as one opaque part, so that a client can fetch and decode a
+   * message that is too long to be parsed here.
    */
   private BodyPart encodedBody(long offset, long size, long lines) {
     return new BodyPart(
@@ -301,21 +306,23 @@ final class BodyPartBuilder {
         Leaf.INSTANCE);
   }
 
-  /** What a message/rfc822 contains that ends before its body begins. */
+  /** The content of a message/rfc822 part that ends before its body starts. */
   private EmbeddedMessage emptyMessage(long offset) {
-    HeaderFieldCollector none =
+    HeaderFieldCollector emptyHeader =
         new HeaderFieldCollector(limits, HeaderFieldCollector.Budgets.of(limits), true);
-    BodyPartBuilder empty = new BodyPartBuilder(limits, offset, ContentType.DEFAULT, none);
-    return new EmbeddedMessage(none.envelope(), empty.end(offset, 0, false, true));
+    BodyPartBuilder empty = new BodyPartBuilder(limits, offset, ContentType.DEFAULT, emptyHeader);
+    return new EmbeddedMessage(emptyHeader.envelope(), empty.end(offset, 0, false, true));
   }
 
-  /** What has no white space of its own, without that of a folded line and without comments. */
+  /**
+   * Removes folding white space and comments from a value that cannot itself contain white space.
+   */
   private static String compact(String value) {
     StructuredFieldScanner scanner = new StructuredFieldScanner(value);
     StringBuilder text = new StringBuilder();
     scanner.skipSpaceAndComments();
     while (!scanner.atEnd()) {
-      // A parenthesis within belongs to it: URIs may have some.
+      // A parenthesis inside a word is kept, because URIs may contain them.
       text.append(scanner.until(""));
       scanner.skipSpaceAndComments();
     }
@@ -325,19 +332,19 @@ final class BodyPartBuilder {
   private static Optional<String> token(String value) {
     StructuredFieldScanner scanner = new StructuredFieldScanner(value);
     scanner.skipSpaceAndComments();
-    return Optional.of(scanner.until(NO_TOKEN).toLowerCase(Locale.ROOT)).filter(t -> !t.isEmpty());
+    return Optional.of(scanner.until(TSPECIALS).toLowerCase(Locale.ROOT)).filter(t -> !t.isEmpty());
   }
 
   private Optional<ContentDisposition> disposition(String value) {
     StructuredFieldScanner scanner = new StructuredFieldScanner(value);
     scanner.skipSpaceAndComments();
-    String disposition = scanner.until(NO_TOKEN).toLowerCase(Locale.ROOT);
+    String disposition = scanner.until(TSPECIALS).toLowerCase(Locale.ROOT);
     return disposition.isEmpty()
         ? Optional.empty()
         : Optional.of(new ContentDisposition(disposition, fields.parameters(scanner)));
   }
 
-  /** Language tags divided by commas (RFC 3282 2). */
+  /** Parses comma-separated language tags (RFC 3282 2). */
   private List<String> languages(String value) {
     List<String> languages = new ArrayList<>();
     StructuredFieldScanner scanner = new StructuredFieldScanner(value);

@@ -4,38 +4,34 @@ import java.util.Arrays;
 
 /** Buffers the first bytes of a streamed body for later inspection. Not thread-safe. */
 final class BodyPrefixBuffer {
-  /** Longer headers are read up to here. */
+  /** The buffer limit; a longer embedded header is truncated here. */
   private static final int MAX_BYTES = 64 * 1024;
 
-  private final long offset;
+  private final long bodyOffset;
   private byte[] bytes = {};
 
-  /**
-   * Of a body that begins here in the message.
-   *
-   * @param offset of its first byte
-   */
-  BodyPrefixBuffer(long offset) {
-    this.offset = offset;
+  /** Creates a buffer for the body that starts at {@code bodyOffset} in the message. */
+  BodyPrefixBuffer(long bodyOffset) {
+    this.bodyOffset = bodyOffset;
   }
 
   /**
-   * Takes what there is of it in a chunk; of one that was taken already there is nothing more.
+   * Buffers the bytes of a chunk that belong to the body and are not buffered yet.
    *
-   * @param chunkOffset where the chunk's byte {@code from} is in the message
+   * @param chunkOffset the message offset of the chunk's byte at index {@code from}
    */
   void take(byte[] chunk, int from, int to, long chunkOffset) {
-    long missing = offset + bytes.length - chunkOffset;
-    int count = (int) Math.min(MAX_BYTES - bytes.length, to - from - missing);
+    long skipCount = bodyOffset + bytes.length - chunkOffset;
+    int count = (int) Math.min(MAX_BYTES - bytes.length, to - from - skipCount);
     if (count > 0) {
-      byte[] more = new byte[bytes.length + count];
-      System.arraycopy(bytes, 0, more, 0, bytes.length);
-      System.arraycopy(chunk, from + (int) missing, more, bytes.length, count);
-      bytes = more;
+      byte[] grown = new byte[bytes.length + count];
+      System.arraycopy(bytes, 0, grown, 0, bytes.length);
+      System.arraycopy(chunk, from + (int) skipCount, grown, bytes.length, count);
+      bytes = grown;
     }
   }
 
-  /** What it began with, where it turned out to have so many bytes. */
+  /** Returns the buffered bytes, truncated to the actual size of the body. */
   byte[] upTo(long size) {
     return Arrays.copyOf(bytes, (int) Math.min(bytes.length, size));
   }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Looks up charsets by the names used in mail, and decodes text that declares none. */
 final class Charsets {
-  /** ISO 8859-1 with printable characters where that has controls. */
+  /** ISO 8859-1 with printable characters in place of the C1 controls. */
   static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
   private static final int MAX_NAME_LENGTH = 80;
@@ -25,7 +25,7 @@ final class Charsets {
 
   private static final Map<String, Charset> BY_NAME = new HashMap<>();
 
-  /** By {@link #shortened} names. */
+  /** Charsets by {@link #shortened} name. */
   private static final Map<String, Charset> BY_SHORT_NAME = new HashMap<>();
 
   static {
@@ -35,43 +35,43 @@ final class Charsets {
         BY_NAME.putIfAbsent(alias.toLowerCase(Locale.ROOT), charset);
       }
     }
-    // Names under which mail programs send a superset of what the name says.
-    supersede("iso-8859-1", "windows-1252");
-    supersede("latin1", "windows-1252");
-    supersede("gb2312", "gb18030");
-    supersede("gbk", "gb18030");
-    supersede("ks_c_5601-1987", "x-windows-949");
-    supersede("euc-kr", "x-windows-949");
-    supersede("shift_jis", "windows-31j");
-    supersede("iso-8859-8-i", "iso-8859-8");
-    supersede("unicode-1-1-utf-8", "utf-8");
-    // Names that Java does not have: of old systems, and those that people make up.
-    supersede("macintosh", "x-macroman");
-    supersede("mac", "x-macroman");
-    supersede("x-mac-ce", "x-maccentraleurope");
-    supersede("x-mac-japanese", "windows-31j");
-    supersede("ansi", "windows-1252");
-    supersede("x-user-defined", "windows-1252");
-    supersede("x-x-big5", "big5");
-    supersede("iso-8859-8-e", "iso-8859-8");
-    supersede("iso-8859-6-i", "iso-8859-6");
-    supersede("utf8mb4", "utf-8");
+    // Mail clients use these labels for a superset of the named charset.
+    addAlias("iso-8859-1", "windows-1252");
+    addAlias("latin1", "windows-1252");
+    addAlias("gb2312", "gb18030");
+    addAlias("gbk", "gb18030");
+    addAlias("ks_c_5601-1987", "x-windows-949");
+    addAlias("euc-kr", "x-windows-949");
+    addAlias("shift_jis", "windows-31j");
+    addAlias("iso-8859-8-i", "iso-8859-8");
+    addAlias("unicode-1-1-utf-8", "utf-8");
+    // Legacy and non-standard names that Java does not know.
+    addAlias("macintosh", "x-macroman");
+    addAlias("mac", "x-macroman");
+    addAlias("x-mac-ce", "x-maccentraleurope");
+    addAlias("x-mac-japanese", "windows-31j");
+    addAlias("ansi", "windows-1252");
+    addAlias("x-user-defined", "windows-1252");
+    addAlias("x-x-big5", "big5");
+    addAlias("iso-8859-8-e", "iso-8859-8");
+    addAlias("iso-8859-6-i", "iso-8859-6");
+    addAlias("utf8mb4", "utf-8");
     BY_NAME.forEach((name, charset) -> BY_SHORT_NAME.putIfAbsent(shortened(name), charset));
   }
 
   private Charsets() {}
 
-  private static void supersede(String name, String superset) {
+  private static void addAlias(String name, String superset) {
     Charset charset = BY_NAME.get(superset);
-    // A runtime without the module jdk.charsets knows fewer.
+    // A runtime without the jdk.charsets module lacks some charsets.
     if (charset != null) {
       BY_NAME.put(name, charset);
     }
   }
 
   /**
-   * What all ways of writing a name have in common: {@code cp-850}, {@code CP 850}, {@code dos850}
-   * and {@code x-cp850} are one.
+   * Normalizes a charset name, so that {@code cp-850}, {@code CP 850}, {@code dos850} and {@code
+   * x-cp850} are equal.
    */
   private static String shortened(String name) {
     String plain = PUNCTUATION.matcher(name).replaceAll("");
@@ -81,14 +81,13 @@ final class Charsets {
   }
 
   /**
-   * The charset of this name in any case, and however it is written; empty when it is unknown, or
-   * is us-ascii, which says no more.
+   * Looks up a charset, ignoring case and spelling variants. Empty for an unknown name and for
+   * us-ascii, which is treated as unlabelled.
    */
   static Optional<Charset> named(String name) {
     return find(name).filter(charset -> !charset.equals(StandardCharsets.US_ASCII));
   }
 
-  /** Whether there is a charset of this name. */
   static boolean isKnown(String name) {
     return find(name).isPresent();
   }
@@ -101,13 +100,15 @@ final class Charsets {
     }
     int end = wanted.indexOf(' ');
     if (charset == null && end > 0) {
-      // Something else follows, whose name was forgotten.
+      // Ignore trailing text, such as a parameter value without a name.
       return find(wanted.substring(0, end));
     }
     return Optional.ofNullable(charset);
   }
 
-  /** Text in a charset; when that is unknown, as {@link #decodeUnlabelled}. */
+  /**
+   * Decodes text in the named charset, or with {@link #decodeUnlabelled} if the charset is unknown.
+   */
   static String decode(byte[] octets, String charset) {
     Optional<Charset> known = named(charset);
     return known.isPresent()
@@ -115,7 +116,7 @@ final class Charsets {
         : decodeUnlabelled(new String(octets, StandardCharsets.ISO_8859_1));
   }
 
-  /** Text that says no charset: UTF-8 if it can be that, else windows-1252. */
+  /** Decodes text that declares no charset: as UTF-8 if valid, otherwise as windows-1252. */
   static String decodeUnlabelled(String octets) {
     if (octets.chars().allMatch(c -> c < 0x80)) {
       return octets;

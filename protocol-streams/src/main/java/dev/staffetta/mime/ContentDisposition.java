@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a part is to be shown (RFC 2183).
+ * The Content-Disposition of a part (RFC 2183).
  *
  * @param type lower-case: {@code inline}, {@code attachment}
- * @param parameters in order
+ * @param parameters in field order
  */
 public record ContentDisposition(String type, List<MimeParameter> parameters) {
   public ContentDisposition {

@@ -11,28 +11,25 @@ import java.util.Optional;
  * @param parameters in order
  */
 public record ContentType(String type, String subtype, List<MimeParameter> parameters) {
-  /**
-   * What a body without a Content-Type field is, or with one that cannot be read (RFC 2045 5.2).
-   */
+  /** The type of a body whose Content-Type field is missing or invalid (RFC 2045 5.2). */
   public static final ContentType DEFAULT =
       new ContentType("text", "plain", List.of(new MimeParameter("charset", "us-ascii")));
 
-  /** What a part of a multipart/digest without a Content-Type field is (RFC 2046 5.1.5). */
+  /** The type of a multipart/digest child without a Content-Type field (RFC 2046 5.1.5). */
   static final ContentType DIGEST_DEFAULT = new ContentType("message", "rfc822", List.of());
 
-  /** What is not looked into. */
+  /** The type given to a part whose content is not parsed. */
   static final ContentType OPAQUE = new ContentType("application", "octet-stream", List.of());
 
   public ContentType {
     parameters = List.copyOf(parameters);
   }
 
-  /** Whether it is of this type, whatever the subtype. */
+  /** Whether the top-level type matches, whatever the subtype. */
   public boolean is(String wantedType) {
     return type.equals(wantedType);
   }
 
-  /** Whether it is this type and subtype. */
   public boolean is(String wantedType, String wantedSubtype) {
     return type.equals(wantedType) && subtype.equals(wantedSubtype);
   }

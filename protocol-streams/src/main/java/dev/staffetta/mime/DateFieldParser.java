@@ -20,7 +20,7 @@ public final class DateFieldParser {
   private static final List<String> MONTHS =
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
 
-  /** Hours and minutes, perhaps seconds; then the zone, if there is one. */
+  /** Hours and minutes, with optional seconds and an optional zone. */
   private static final Pattern TIME =
       Pattern.compile("(\\d{1,2}) ?: ?(\\d{2})(?: ?: ?(\\d{2}))?(?: ?([+-]\\d{4}|[A-Za-z]+))?");
 
@@ -29,29 +29,31 @@ public final class DateFieldParser {
       Map.of(
           "EDT", -4, "EST", -5, "CDT", -5, "CST", -6, "MDT", -6, "MST", -7, "PDT", -7, "PST", -8);
 
-  /** As far as Java has them; there is none further than 14 hours. */
+  /** The largest offset that Java supports; real zones do not exceed 14 hours. */
   private static final Duration MAX_ZONE_OFFSET = Duration.ofHours(18);
 
   private DateFieldParser() {}
 
   /**
-   * The moment that the field names, as SORT and THREAD compare it (RFC 5256 2.2): without a zone
-   * that can be read it is UTC, without such a time midnight. Empty when it names no day.
+   * Returns the instant as SORT and THREAD compare it (RFC 5256 2.2). An invalid zone means UTC and
+   * an invalid time means midnight. Empty if the field has no valid date.
    */
   public static Optional<Instant> instant(String field) {
     return day(field).map(day -> instant(day, TIME.matcher(withoutComments(field))));
   }
 
-  /** The same with the zone in which it was written. */
+  /** Like {@link #instant(String)}, but keeps the zone offset given in the field. */
   public static Optional<OffsetDateTime> zoned(String field) {
     return instant(field)
         .map(
             instant -> {
               Matcher time = TIME.matcher(withoutComments(field));
-              Duration ahead = time.find() ? offset(zone(time)) : Duration.ZERO;
-              boolean isZone = ahead.abs().compareTo(MAX_ZONE_OFFSET) <= 0;
+              Duration zoneOffset = time.find() ? offset(zone(time)) : Duration.ZERO;
+              boolean isZone = zoneOffset.abs().compareTo(MAX_ZONE_OFFSET) <= 0;
               return instant.atOffset(
-                  isZone ? ZoneOffset.ofTotalSeconds((int) ahead.toSeconds()) : ZoneOffset.UTC);
+                  isZone
+                      ? ZoneOffset.ofTotalSeconds((int) zoneOffset.toSeconds())
+                      : ZoneOffset.UTC);
             });
   }
 
@@ -73,7 +75,7 @@ public final class DateFieldParser {
     return Objects.requireNonNullElse(time.group(4), "UT");
   }
 
-  /** How far a zone is ahead of UTC. */
+  /** Returns the offset of a zone from UTC. */
   private static Duration offset(String zone) {
     if (Character.isLetter(zone.charAt(0))) {
       return Duration.ofHours(ZONES.getOrDefault(zone.toUpperCase(Locale.ROOT), 0));
@@ -83,7 +85,7 @@ public final class DateFieldParser {
     return zone.charAt(0) == '-' ? offset.negated() : offset;
   }
 
-  /** With one space for each stretch of white space and comments. */
+  /** Replaces each run of white space and comments with one space. */
   private static String withoutComments(String field) {
     StructuredFieldScanner scanner = new StructuredFieldScanner(field);
     StringBuilder text = new StringBuilder();
@@ -99,9 +101,9 @@ public final class DateFieldParser {
   }
 
   /**
-   * The day that the field names, whatever the time and zone; empty when it names none.
+   * Returns the date in the field, ignoring time and zone; empty if there is no valid date.
    *
-   * <p>Reads the obsolete forms (years of two and three digits, comments: RFC 5322 4.3) and the
+   * <p>Accepts the obsolete forms (two- and three-digit years, comments: RFC 5322 4.3) and the
    * order of C's asctime.
    */
   public static Optional<LocalDate> day(String field) {
@@ -129,13 +131,13 @@ public final class DateFieldParser {
     }
   }
 
-  /** 1 to 12; 0 when it is none. */
+  /** Returns 1 to 12, or 0 if the word is not a month name. */
   private static int month(String word) {
     String start = word.substring(0, Math.min(3, word.length())).toLowerCase(Locale.ROOT);
     return MONTHS.indexOf(start) + 1;
   }
 
-  /** -1 when it is none, as a time with its colons. */
+  /** Returns -1 unless the word is a number of at most four digits. */
   private static int number(String word) {
     if (word.length() > 4 || !word.chars().allMatch(c -> c >= '0' && c <= '9')) {
       return -1;

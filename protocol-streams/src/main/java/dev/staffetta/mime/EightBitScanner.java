@@ -14,50 +14,48 @@ import org.apache.pekko.util.ByteString;
  * lines that SMTP allows (RFC 6152 3, RFC 2045 6). Keeps a few counters per part. Not thread-safe.
  */
 public final class EightBitScanner {
-  /** RFC 5321 4.5.3.1.6, without the line end. */
+  /** The SMTP line length limit, excluding the line end (RFC 5321 4.5.3.1.6). */
   public static final int MAX_LINE_LENGTH = 998;
 
-  /** What of a segment matters. */
+  /** Statistics collected for one segment of the message. */
   private static final class SegmentStats {
     private long octets;
-    private long eightBit;
+    private long eightBitOctets;
 
-    /** Those that quoted-printable has to write as three. */
-    private long quoted;
+    /** The number of 7-bit octets that quoted-printable would have to escape. */
+    private long escapedOctets;
 
     private boolean hasLongLine;
   }
 
   private final MessageSummary message;
   private final List<PartRange> segments;
-  private final SegmentStats[] counts;
-  private int current;
+  private final SegmentStats[] segmentStats;
+  private int segmentIndex;
   private long offset;
 
-  /** Octets of the current line so far. */
-  private int line;
+  private int lineLength;
 
-  /** Of a message with this structure. */
   public EightBitScanner(MessageSummary message) {
     this.message = message;
     this.segments = PartRange.of(message);
-    this.counts = new SegmentStats[segments.size()];
-    for (int i = 0; i < counts.length; i++) {
-      counts[i] = new SegmentStats();
+    this.segmentStats = new SegmentStats[segments.size()];
+    for (int i = 0; i < segmentStats.length; i++) {
+      segmentStats[i] = new SegmentStats();
     }
   }
 
-  /** Takes the next chunk of the message. */
+  /** Scans the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
     int at = 0;
-    while (at < bytes.length && current < counts.length) {
-      int to = (int) Math.min(bytes.length, at + (segments.get(current).end() - offset));
-      count(bytes, at, to, counts[current]);
+    while (at < bytes.length && segmentIndex < segmentStats.length) {
+      int to = (int) Math.min(bytes.length, at + (segments.get(segmentIndex).end() - offset));
+      count(bytes, at, to, segmentStats[segmentIndex]);
       offset += to - at;
       at = to;
-      if (offset >= segments.get(current).end()) {
-        current++;
+      if (offset >= segments.get(segmentIndex).end()) {
+        segmentIndex++;
       }
     }
     offset += bytes.length - at;
@@ -68,43 +66,43 @@ public final class EightBitScanner {
     for (int i = from; i < to; i++) {
       byte b = bytes[i];
       if (b == '\n') {
-        line = 0;
-      } else if (b != '\r' && ++line > MAX_LINE_LENGTH) {
+        lineLength = 0;
+      } else if (b != '\r' && ++lineLength > MAX_LINE_LENGTH) {
         count.hasLongLine = true;
       }
       if (b < 0) {
-        count.eightBit++;
+        count.eightBitOctets++;
       } else if (b == '=' || b == 0x7f || (b < ' ' && b != '\r' && b != '\n' && b != '\t')) {
-        count.quoted++;
+        count.escapedOctets++;
       }
     }
   }
 
   /** Whether a body, or a header that may be folded, has a line that is too long for SMTP. */
   public boolean hasLongLines() {
-    return IntStream.range(0, counts.length).anyMatch(i -> hasLongLine(i) || isToBeFolded(i));
+    return IntStream.range(0, segmentStats.length).anyMatch(i -> hasLongLine(i) || isToBeFolded(i));
   }
 
   private boolean isToBeFolded(int segment) {
     return segments.get(segment).kind() == Kind.HEADER
         && !segments.get(segment).isSigned()
-        && counts[segment].hasLongLine;
+        && segmentStats[segment].hasLongLine;
   }
 
   private boolean hasLongLine(int segment) {
-    return segments.get(segment).kind() == Kind.BODY && counts[segment].hasLongLine;
+    return segments.get(segment).kind() == Kind.BODY && segmentStats[segment].hasLongLine;
   }
 
-  /** The message has ended. */
+  /** Ends the scan and returns the encoding plan. */
   public SevenBitEncodingPlan finish() {
     if (offset != message.size()) {
       return SevenBitEncodingPlan.impossible(
           "its MIME structure does not match the stored message");
     }
     List<Optional<String>> encodings = new ArrayList<>();
-    for (int i = 0; i < counts.length; i++) {
+    for (int i = 0; i < segmentStats.length; i++) {
       PartRange segment = segments.get(i);
-      if (counts[i].eightBit == 0 && !hasLongLine(i)) {
+      if (segmentStats[i].eightBitOctets == 0 && !hasLongLine(i)) {
         encodings.add(Optional.empty());
         continue;
       }
@@ -114,13 +112,13 @@ public final class EightBitScanner {
       }
       encodings.add(
           segment.kind() == Kind.BODY
-              ? Optional.of(encoding(segment.part(), counts[i]))
+              ? Optional.of(encoding(segment.part(), segmentStats[i]))
               : Optional.empty());
     }
     return SevenBitEncodingPlan.of(
         segments,
         encodings,
-        IntStream.range(0, counts.length)
+        IntStream.range(0, segmentStats.length)
             .filter(this::isToBeFolded)
             .boxed()
             .collect(Collectors.toSet()),
@@ -138,7 +136,7 @@ public final class EightBitScanner {
               segment.isOfMessage()
                   ? "the header of an embedded message is not ASCII"
                   : "the header of a body part is not ASCII");
-      // What stands before, between and behind parts is for nobody; but a boundary is for all.
+      // Clients ignore the preamble and epilogue, but the boundary must be ASCII.
       case BETWEEN ->
           type.parameter("boundary").filter(b -> !isAscii(b)).isPresent()
               ? Optional.of("a multipart boundary is not ASCII")
@@ -149,7 +147,7 @@ public final class EightBitScanner {
 
   private Optional<String> bodyObstacle(PartRange segment, ContentType type) {
     if (type.is("message") || type.is("multipart")) {
-      // RFC 2045 6.4: these may not have an encoding.
+      // RFC 2045 6.4: message and multipart types must not be encoded.
       return Optional.of(
           "a part of type " + type.type() + "/" + type.subtype() + " must not be encoded");
     }
@@ -168,13 +166,16 @@ public final class EightBitScanner {
     return StandardCharsets.US_ASCII.newEncoder().canEncode(text);
   }
 
-  /** The one that it has, wrongly; for text the shorter one; for all else base64. */
+  /**
+   * Keeps a declared base64 or quoted-printable encoding. Otherwise chooses the shorter one for
+   * text and base64 for other types.
+   */
   private static String encoding(BodyPart part, SegmentStats count) {
-    String has = part.encoding().orElse("8bit");
-    if (has.equals("base64") || has.equals("quoted-printable")) {
-      return has;
+    String declared = part.encoding().orElse("8bit");
+    if (declared.equals("base64") || declared.equals("quoted-printable")) {
+      return declared;
     }
-    boolean isShorterQuoted = 2 * (count.eightBit + count.quoted) <= count.octets / 3;
+    boolean isShorterQuoted = 2 * (count.eightBitOctets + count.escapedOctets) <= count.octets / 3;
     return part.type().is("text") && isShorterQuoted ? "quoted-printable" : "base64";
   }
 }

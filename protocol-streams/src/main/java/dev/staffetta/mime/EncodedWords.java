@@ -6,23 +6,23 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * Encoded words (RFC 2047): text in any charset within a header field. Decoding never fails: what
- * is no encoded word stays as it is.
+ * Encodes and decodes encoded words (RFC 2047), which carry text in any charset in a header field.
+ * Decoding never fails: anything that is not an encoded word is left unchanged.
  */
 public final class EncodedWords {
-  /** The longest name of a charset with a language (RFC 2231 5) that is looked at. */
+  /** The longest accepted charset name, including a language suffix (RFC 2231 5). */
   private static final int MAX_CHARSET_LENGTH = 80;
 
-  /** So many are 60 characters of base64, within the 75 of RFC 2047 2. */
+  /** 45 octets encode to 60 base64 characters, which keeps a word within the 75 of RFC 2047 2. */
   private static final int OCTETS_IN_WORD = 45;
 
   private EncodedWords() {}
 
   /**
-   * The text that a reader should see.
+   * Decodes a field value for display.
    *
-   * @param octets a field's value, unfolded, one char an octet; octets above 127 are taken for
-   *     UTF-8 if they can be (RFC 6532), else for windows-1252
+   * @param octets the unfolded value, one char per octet; octets above 127 are read as UTF-8 if
+   *     valid (RFC 6532), otherwise as windows-1252
    */
   public static String decode(String octets) {
     int start = octets.indexOf("=?");
@@ -31,7 +31,8 @@ public final class EncodedWords {
     }
     StringBuilder text = new StringBuilder();
     String charset = "";
-    // Words of one charset are decoded together: a character may be cut between two of them.
+    // Adjacent words in the same charset are decoded together, because a character may be split
+    // between them.
     ByteArrayOutputStream encoded = new ByteArrayOutputStream();
     int rest = 0;
     while (start >= 0) {
@@ -41,15 +42,15 @@ public final class EncodedWords {
         continue;
       }
       String between = octets.substring(rest, start);
-      String itsCharset = charset(octets, start);
+      String wordCharset = charset(octets, start);
       // White space between two encoded words is not shown (RFC 2047 6.2).
       boolean follows = rest > 0 && between.isBlank();
-      if (!follows || !itsCharset.equals(charset)) {
+      if (!follows || !wordCharset.equals(charset)) {
         text.append(Charsets.decode(encoded.toByteArray(), charset));
         encoded.reset();
         text.append(follows ? "" : Charsets.decodeUnlabelled(between));
       }
-      charset = itsCharset;
+      charset = wordCharset;
       decodeWord(octets, start, end, encoded);
       rest = end;
       start = octets.indexOf("=?", end);
@@ -58,7 +59,7 @@ public final class EncodedWords {
     return text.append(Charsets.decodeUnlabelled(octets.substring(rest))).toString();
   }
 
-  /** Text as encoded words that stand in a phrase, divided by spaces (RFC 2047 5). */
+  /** Encodes text as space-separated encoded words for use in a phrase (RFC 2047 5). */
   public static String encode(String text) {
     StringBuilder words = new StringBuilder();
     StringBuilder word = new StringBuilder();
@@ -83,7 +84,7 @@ public final class EncodedWords {
   }
 
   /**
-   * The end of the encoded word that begins at {@code start}; -1 when none does. Looks no further
+   * Returns the end of the encoded word at {@code start}, or -1 if there is none. Scans no further
    * than the fourth question mark.
    */
   static int endOfWord(String octets, int start) {

@@ -3,14 +3,14 @@ package dev.staffetta.mime;
 import java.util.Optional;
 
 /**
- * An address of a header field, in IMAP's four pieces (RFC 9051 7.5.2, ENVELOPE), without quotes
- * and backslashes.
+ * An address in a header field, as IMAP's four components (RFC 9051 7.5.2, ENVELOPE), without
+ * quotes and backslashes.
  *
- * <p>A group is a start mark, its addresses, an end mark. The start has only a mailbox, which is
- * the group's name; the end has nothing. Every other address has a mailbox and a host, either of
- * which may be an empty text when the field lacks it.
+ * <p>A group is a start marker, its addresses and an end marker. The start marker has only a
+ * mailbox, which is the group's name; the end marker has no components. Every other address has a
+ * mailbox and a host, either of which is an empty string if the field lacks it.
  *
- * @param name who it is; encoded words are not decoded
+ * @param name the display name; encoded words are not decoded
  * @param route source route as sent: {@code @a,@b} (RFC 5322 4.4)
  * @param mailbox the local part
  * @param host the domain
@@ -20,11 +20,11 @@ public record HeaderAddress(
     Optional<String> route,
     Optional<String> mailbox,
     Optional<String> host) {
-  /** Ends a group. */
+  /** The marker that ends a group. */
   static final HeaderAddress GROUP_END =
       new HeaderAddress(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-  /** Starts the group of this name. */
+  /** Returns the marker that starts the named group. */
   static HeaderAddress groupStart(String name) {
     return new HeaderAddress(
         Optional.empty(), Optional.empty(), Optional.of(name), Optional.empty());
@@ -38,7 +38,7 @@ public record HeaderAddress(
         Optional.of(host));
   }
 
-  /** Whether it only marks the start or the end of a group. */
+  /** Whether this is a group start or end marker rather than an address. */
   public boolean isGroupMark() {
     return host.isEmpty();
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * within limits. Not thread-safe.
  */
 final class HeaderFieldCollector implements HeaderReader.Listener {
-  /** What the headers of one message may still keep. */
+  /** The memory budgets shared by all headers of one message. */
   record Budgets(Budget authors, Budget envelopes, Budget contents) {
     static Budgets of(MimeLimits limits) {
       return new Budgets(
@@ -21,7 +21,7 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
           new Budget(limits.contentBytes()));
     }
 
-    /** Those of the messages within the message. */
+    /** The budgets for embedded messages, whose From fields count against the envelope budget. */
     Budgets within() {
       return new Budgets(envelopes, envelopes, contents);
     }
@@ -34,32 +34,35 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     }
   }
 
-  /** How many bytes fields of one kind may still keep. */
+  /** The remaining memory budget for one kind of field. */
   static final class Budget {
-    private int bytes;
+    private int remainingBytes;
 
-    private Budget(int bytes) {
-      this.bytes = bytes;
+    private Budget(int remainingBytes) {
+      this.remainingBytes = remainingBytes;
     }
 
-    /** How many things of {@link #ENTRY_OVERHEAD_BYTES} may still be made, at most {@code most}. */
-    private int affordable(int most) {
-      return Math.max(0, Math.min(most, bytes / ENTRY_OVERHEAD_BYTES));
+    /**
+     * The number of entries of {@link #ENTRY_OVERHEAD_BYTES} that still fit, up to the given
+     * maximum.
+     */
+    private int affordable(int maxEntries) {
+      return Math.max(0, Math.min(maxEntries, remainingBytes / ENTRY_OVERHEAD_BYTES));
     }
 
-    private void spend(int things) {
-      bytes -= things * ENTRY_OVERHEAD_BYTES;
+    private void spend(int entries) {
+      remainingBytes -= entries * ENTRY_OVERHEAD_BYTES;
     }
   }
 
-  /** What an address or a parameter takes besides its text, in bytes. */
+  /** The memory that an address or parameter needs in addition to its text. */
   private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-  /** A field's value so far. */
+  /** The part of a field value collected so far. */
   private static final class Value {
     private byte[] bytes = new byte[80];
     private int size;
-    private boolean isCut;
+    private boolean isTruncated;
 
     boolean endsWithCr() {
       return size > 0 && bytes[size - 1] == '\r';
@@ -77,8 +80,8 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
 
   private final HeaderReader reader = new HeaderReader(this);
 
-  /** The field that the current line belongs to; null: one that nobody asks for. */
-  private KnownHeaderField field;
+  /** The field that the current line belongs to; null if that field is not collected. */
+  private KnownHeaderField currentField;
 
   private boolean isInText;
   private boolean hasFieldInText;
@@ -89,7 +92,7 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     this.wantsEnvelope = wantsEnvelope;
   }
 
-  /** Takes more bytes of the header, without the empty line that ends it. */
+  /** Reads more bytes of the header, excluding the empty line that ends it. */
   void offer(byte[] bytes, int from, int to) {
     reader.offer(bytes, from, to);
   }
@@ -97,21 +100,21 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
   @Override
   public void field(String name, byte[] bytes, int from, int to) {
     isInText |= name.isEmpty();
-    field = start(name);
+    currentField = start(name);
     hasFieldInText = isInText && (hasFieldInText || !name.isEmpty());
   }
 
-  /** Nothing follows, not even a line end. */
+  /** Signals the end of input, possibly in the middle of a line. */
   void finish() {
     reader.finish();
   }
 
-  /** Whether there was a line that is not a field, and no known field after it. */
+  /** Whether a non-field line has been seen with no known field after it. */
   boolean isInText() {
     return isInText;
   }
 
-  /** Whether there was any other field after that line. */
+  /** Whether an unknown field has followed the non-field line. */
   boolean hasFieldInText() {
     return hasFieldInText;
   }
@@ -130,7 +133,7 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     } else if (found.isJoined()) {
       append(before, found, new byte[] {','}, 0, 1);
     } else if (found.isEnvelopeField()) {
-      budgets.of(found).bytes += before.size;
+      budgets.of(found).remainingBytes += before.size;
       values.put(found, new Value());
     } else {
       return null;
@@ -138,28 +141,28 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     return found;
   }
 
-  /** Keeps more of a value; line ends are none of it (RFC 5322 2.2.3). */
+  /** Appends to the current value, dropping line ends (RFC 5322 2.2.3). */
   @Override
   public void more(byte[] bytes, int from, int to) {
-    if (field == null || from == to) {
+    if (currentField == null || from == to) {
       return;
     }
-    Value value = values.get(field);
+    Value value = values.get(currentField);
     int end = bytes[to - 1] == '\n' ? to - 1 : to;
     if (end < to && end > from && bytes[end - 1] == '\r') {
       end--;
     } else if (end < to && end == from && value.endsWithCr()) {
       value.size--;
-      budgets.of(field).bytes++;
+      budgets.of(currentField).remainingBytes++;
     }
-    append(value, field, bytes, from, end);
+    append(value, currentField, bytes, from, end);
   }
 
-  private void append(Value value, KnownHeaderField which, byte[] bytes, int from, int to) {
-    int most = which.isEnvelopeField() ? limits.fieldBytes() : limits.mimeFieldBytes();
-    Budget budget = budgets.of(which);
-    int taken = Math.min(to - from, Math.min(most - value.size, budget.bytes));
-    value.isCut |= taken < to - from;
+  private void append(Value value, KnownHeaderField headerField, byte[] bytes, int from, int to) {
+    int maxBytes = headerField.isEnvelopeField() ? limits.fieldBytes() : limits.mimeFieldBytes();
+    Budget budget = budgets.of(headerField);
+    int taken = Math.min(to - from, Math.min(maxBytes - value.size, budget.remainingBytes));
+    value.isTruncated |= taken < to - from;
     if (taken <= 0) {
       return;
     }
@@ -169,15 +172,14 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     }
     System.arraycopy(bytes, from, value.bytes, value.size, taken);
     value.size += taken;
-    budget.bytes -= taken;
+    budget.remainingBytes -= taken;
   }
 
-  /** The value of a field, without white space around it; empty: the header does not have it. */
-  Optional<String> text(KnownHeaderField which) {
-    return Optional.ofNullable(values.get(which)).map(Value::text).map(String::strip);
+  /** The trimmed value of a field; empty if the header lacks the field. */
+  Optional<String> text(KnownHeaderField headerField) {
+    return Optional.ofNullable(values.get(headerField)).map(Value::text).map(String::strip);
   }
 
-  /** The envelope of this header. */
   MessageEnvelope envelope() {
     return new MessageEnvelope(
         text(KnownHeaderField.DATE),
@@ -192,7 +194,7 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
         text(KnownHeaderField.MESSAGE_ID));
   }
 
-  /** The parameters that follow in a structured field's value. */
+  /** Parses the remaining parameters of a structured field value, within the budget. */
   List<MimeParameter> parameters(StructuredFieldScanner scanner) {
     List<MimeParameter> parameters =
         scanner.parameters(budgets.contents().affordable(limits.parameters()));
@@ -200,25 +202,25 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     return parameters;
   }
 
-  /** All or none: who is checked by them must not have others behind those. */
+  /** Returns all From addresses or none: a truncated list would hide authors from sender checks. */
   private List<HeaderAddress> authors() {
     Value value = values.get(KnownHeaderField.FROM);
-    int most = budgets.authors().affordable(limits.addresses());
-    if (value == null || value.isCut) {
+    int maxAddresses = budgets.authors().affordable(limits.addresses());
+    if (value == null || value.isTruncated) {
       return List.of();
     }
-    List<HeaderAddress> authors = AddressParser.parse(value.text().strip(), most + 1);
-    if (authors.size() > most) {
+    List<HeaderAddress> authors = AddressParser.parse(value.text().strip(), maxAddresses + 1);
+    if (authors.size() > maxAddresses) {
       return List.of();
     }
     budgets.authors().spend(authors.size());
     return authors;
   }
 
-  private List<HeaderAddress> addresses(KnownHeaderField which) {
+  private List<HeaderAddress> addresses(KnownHeaderField headerField) {
     Budget budget = budgets.envelopes();
     List<HeaderAddress> addresses =
-        text(which)
+        text(headerField)
             .map(value -> AddressParser.parse(value, budget.affordable(limits.addresses())))
             .orElse(List.of());
     budget.spend(addresses.size());

@@ -14,44 +14,49 @@ public final class HeaderFieldReader implements HeaderReader.Listener {
   private static final byte[] CR = {'\r'};
 
   private final Predicate<String> isWanted;
-  private final BiConsumer<String, String> fields;
+  private final BiConsumer<String, String> fieldConsumer;
   private final HeaderReader reader = new HeaderReader(this);
   private byte[] value = new byte[256];
-  private int length;
+  private int valueLength;
   private String name = "";
   private boolean isInField;
   private boolean isAfterCr;
 
   /**
-   * @param fields told name, lower-case, and unfolded value of each; a char an octet. A line that
-   *     is no field has no name.
+   * Creates a reader for all fields.
+   *
+   * @param fieldConsumer receives the lower-case name and unfolded value of each field, one char
+   *     per octet. A line that is not a field has an empty name.
    */
-  public HeaderFieldReader(BiConsumer<String, String> fields) {
-    this(name -> true, fields);
+  public HeaderFieldReader(BiConsumer<String, String> fieldConsumer) {
+    this(name -> true, fieldConsumer);
   }
 
-  /** The same for some fields, by their names: the others cost next to nothing. */
-  public HeaderFieldReader(Predicate<String> isWanted, BiConsumer<String, String> fields) {
+  /**
+   * Creates a reader for the fields whose names match {@code isWanted}; the others are skipped
+   * cheaply.
+   */
+  public HeaderFieldReader(Predicate<String> isWanted, BiConsumer<String, String> fieldConsumer) {
     this.isWanted = isWanted;
-    this.fields = fields;
+    this.fieldConsumer = fieldConsumer;
   }
 
-  /** The next bytes of the header. */
+  /** Reads the next bytes of the header. */
   public void offer(byte[] bytes) {
     offer(bytes, bytes.length);
   }
 
-  /** The same of the first so many. */
+  /** Reads the first {@code count} bytes as the next bytes of the header. */
   public void offer(byte[] bytes, int count) {
     reader.offer(bytes, 0, count);
   }
 
-  /** Whether all fields were told. */
+  /** Whether the header has ended and all fields have been reported. */
   public boolean isFinished() {
     return reader.isInBody();
   }
 
-  /** The header has ended. */
+  /** Signals the end of input and reports the last field. */
   public void finish() {
     reader.finish();
     endField();
@@ -67,27 +72,27 @@ public final class HeaderFieldReader implements HeaderReader.Listener {
     }
   }
 
-  /** Unfolding takes line ends away (RFC 5322 2.2.3); any other CR is text. */
+  /** Unfolding removes line ends (RFC 5322 2.2.3); any other CR is kept as text. */
   @Override
   public void more(byte[] bytes, int from, int to) {
     int at = from;
-    while (isInField && at < to && length < MAX_FIELD_LENGTH) {
+    while (isInField && at < to && valueLength < MAX_FIELD_LENGTH) {
       if (isAfterCr && bytes[at] != '\n') {
         keep(CR, 0, 1);
       }
       int end = OctetSearch.first('\r', '\n', bytes, at, to);
       isAfterCr = end == at && bytes[at] == '\r';
-      keep(bytes, at, Math.min(end - at, MAX_FIELD_LENGTH - length));
+      keep(bytes, at, Math.min(end - at, MAX_FIELD_LENGTH - valueLength));
       at = Math.max(end, at + 1);
     }
   }
 
   private void keep(byte[] bytes, int from, int count) {
-    if (length + count > value.length) {
-      value = Arrays.copyOf(value, 2 * (length + count));
+    if (valueLength + count > value.length) {
+      value = Arrays.copyOf(value, 2 * (valueLength + count));
     }
-    System.arraycopy(bytes, from, value, length, count);
-    length += count;
+    System.arraycopy(bytes, from, value, valueLength, count);
+    valueLength += count;
   }
 
   @Override
@@ -99,8 +104,9 @@ public final class HeaderFieldReader implements HeaderReader.Listener {
     if (isInField) {
       isInField = false;
       isAfterCr = false;
-      fields.accept(name, new String(value, 0, length, StandardCharsets.ISO_8859_1).strip());
-      length = 0;
+      fieldConsumer.accept(
+          name, new String(value, 0, valueLength, StandardCharsets.ISO_8859_1).strip());
+      valueLength = 0;
     }
   }
 }

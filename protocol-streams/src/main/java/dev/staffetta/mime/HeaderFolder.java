@@ -8,15 +8,15 @@ import java.io.ByteArrayOutputStream;
  * semicolon; failing that at the length limit. Buffers one line. Not thread-safe.
  */
 public final class HeaderFolder {
-  /** Without its line end. */
+  /** The line length limit, excluding the line end. */
   private static final int MAX_LINE_LENGTH = EightBitScanner.MAX_LINE_LENGTH;
 
   /** The current line, and a CR that may end it. */
   private final byte[] line = new byte[MAX_LINE_LENGTH + 1];
 
-  private int size;
+  private int lineSize;
 
-  /** Writes more of the header, as far as it is known. */
+  /** Folds and writes more of the header; an incomplete last line stays buffered. */
   public void write(byte[] bytes, int from, int to, ByteArrayOutputStream out) {
     for (int i = from; i < to; i++) {
       byte b = bytes[i];
@@ -24,53 +24,53 @@ public final class HeaderFolder {
         finish(out);
         out.write(b);
       } else {
-        if (size > MAX_LINE_LENGTH || (size == MAX_LINE_LENGTH && b != '\r')) {
+        if (lineSize > MAX_LINE_LENGTH || (lineSize == MAX_LINE_LENGTH && b != '\r')) {
           fold(out);
         }
-        line[size++] = b;
+        line[lineSize++] = b;
       }
     }
   }
 
-  /** Writes what was held back; nothing follows, or what is not to be folded. */
+  /** Writes the buffered line. Call at the end of input or before bytes that must not be folded. */
   public void finish(ByteArrayOutputStream out) {
-    out.write(line, 0, size);
-    size = 0;
+    out.write(line, 0, lineSize);
+    lineSize = 0;
   }
 
   private void fold(ByteArrayOutputStream out) {
-    int text = 0;
-    while (text < size && isSpace(line[text])) {
-      text++;
+    int textStart = 0;
+    while (textStart < lineSize && isSpace(line[textStart])) {
+      textStart++;
     }
-    int at = size - 2;
-    // White space with text before and behind it: no line may be of white space alone.
-    while (at > text && !(isSpace(line[at]) && !isSpace(line[at + 1]))) {
+    int at = lineSize - 2;
+    // Look for white space with text on both sides: a line must not consist of white space only.
+    while (at > textStart && !(isSpace(line[at]) && !isSpace(line[at + 1]))) {
       at--;
     }
-    boolean isAtSpace = at > text;
+    boolean isAtSpace = at > textStart;
     if (!isAtSpace) {
-      at = size - 1;
-      while (at > text && line[at - 1] != ',' && line[at - 1] != ';') {
+      at = lineSize - 1;
+      while (at > textStart && line[at - 1] != ',' && line[at - 1] != ';') {
         at--;
       }
-      at = at > text ? at : wholeCharacters();
+      at = at > textStart ? at : wholeCharacters();
     }
     out.write(line, 0, at);
     out.write('\r');
     out.write('\n');
-    System.arraycopy(line, at, line, isAtSpace ? 0 : 1, size - at);
-    size -= at;
+    System.arraycopy(line, at, line, isAtSpace ? 0 : 1, lineSize - at);
+    lineSize -= at;
     if (!isAtSpace) {
       line[0] = ' ';
-      size++;
+      lineSize++;
     }
   }
 
-  /** As much of the line as ends with no character of UTF-8 cut. */
+  /** The length of the longest prefix of the line that does not split a UTF-8 character. */
   private int wholeCharacters() {
-    int end = size - 1;
-    while (end > size - 4 && (line[end] & 0xc0) == 0x80) {
+    int end = lineSize - 1;
+    while (end > lineSize - 4 && (line[end] & 0xc0) == 0x80) {
       end--;
     }
     return end;

@@ -49,35 +49,36 @@ final class HeaderNameCache {
           "x-mailer",
           "x-priority");
 
-  /** By their hash; of two with the same place one is made anew, and that does no harm. */
+  /** The common names, indexed by hash. A collision only costs an allocation. */
   private static final String[] SLOTS = new String[256];
 
   static {
     for (String name : COMMON_NAMES) {
       byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
-      SLOTS[place(bytes, 0, bytes.length)] = name;
+      SLOTS[slotIndex(bytes, 0, bytes.length)] = name;
     }
   }
 
   private HeaderNameCache() {}
 
-  /** The name that these bytes are, in ASCII. */
+  /** Returns the lower-case field name for these ASCII bytes. */
   static String of(byte[] bytes, int from, int to) {
-    String usual = SLOTS[place(bytes, from, to)];
-    return usual != null && is(usual, bytes, from, to)
-        ? usual
+    String cached = SLOTS[slotIndex(bytes, from, to)];
+    return cached != null && matches(cached, bytes, from, to)
+        ? cached
         : new String(bytes, from, to - from, StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT);
   }
 
-  private static int place(byte[] bytes, int from, int to) {
+  private static int slotIndex(byte[] bytes, int from, int to) {
     if (from == to) {
       return 0;
     }
-    // These tell the usual ones apart, and the whole name is compared anyway.
+    // Length, first byte and last byte distinguish the common names; the caller compares the whole
+    // name anyway.
     return (59 * (to - from) + 58 * (bytes[from] | 0x20) + 23 * (bytes[to - 1] | 0x20)) & 0xff;
   }
 
-  private static boolean is(String name, byte[] bytes, int from, int to) {
+  private static boolean matches(String name, byte[] bytes, int from, int to) {
     if (name.length() != to - from) {
       return false;
     }

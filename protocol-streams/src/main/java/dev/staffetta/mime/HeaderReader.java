@@ -11,24 +11,24 @@ import java.util.Arrays;
  * (RFC 5322 4.5). Buffers the start of one line. Not thread-safe; one instance per header.
  */
 public final class HeaderReader {
-  /** What is told of a header. Every byte is told once, in order. */
+  /** Receives the header. Every byte is reported once, in order. */
   public interface Listener {
     /**
-     * A line begins that does not belong to the field before.
+     * Reports the start of a line that is not a continuation line.
      *
-     * @param name of the field that begins, lower-case; empty: the line is none
-     * @param bytes hold, from {@code from} up to {@code to}, the field up to its colon; of a line
-     *     that is none, as much as is known. Not to be kept.
+     * @param name the lower-case field name; empty if the line is not a field
+     * @param bytes from {@code from} up to {@code to}, the field up to its colon, or the bytes read
+     *     so far of a non-field line. Must not be retained.
      */
     void field(String name, byte[] bytes, int from, int to);
 
-    /** More bytes of the same, with all line ends. */
+    /** Reports more bytes of the current field, including line ends. */
     default void more(byte[] bytes, int from, int to) {}
 
-    /** The empty line that ends the header. */
+    /** Reports the empty line that ends the header. */
     default void end(byte[] bytes, int from, int to) {}
 
-    /** Bytes behind the header. */
+    /** Reports bytes after the header. */
     default void body(byte[] bytes, int from, int to) {}
   }
 
@@ -38,43 +38,42 @@ public final class HeaderReader {
     BODY
   }
 
-  /** No field's name is longer than a line (RFC 5322 2.1.1). */
+  /** A field name cannot be longer than a line (RFC 5322 2.1.1). */
   private static final int MAX_NAME_LENGTH = 1000;
 
   private final Listener listener;
-  private State place = State.LINE_START;
+  private State state = State.LINE_START;
 
-  /** Whether anything was told. */
-  private boolean isBegun;
+  /** Whether any line has been reported to the listener. */
+  private boolean hasReportedLine;
 
-  /** The beginning of the current line, until it is known what it is. */
-  private byte[] held = {};
+  /** The start of the current line, buffered until the line can be classified. */
+  private byte[] lineStart = {};
 
-  private int heldSize;
+  private int lineStartSize;
 
-  /** A reader that tells this listener. */
   public HeaderReader(Listener listener) {
     this.listener = listener;
   }
 
   /** Whether the header has ended. */
   public boolean isInBody() {
-    return place == State.BODY;
+    return state == State.BODY;
   }
 
-  /** The header ends here, though no empty line says so; to be called by the listener. */
+  /** Ends the header here without an empty line. To be called by the listener. */
   public void endHeader() {
-    place = State.BODY;
+    state = State.BODY;
   }
 
-  /** Takes the bytes from {@code from} up to {@code to} as the next chunk. */
+  /** Parses the bytes from {@code from} up to {@code to} as the next chunk. */
   public void offer(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to) {
       at =
-          switch (place) {
+          switch (state) {
             case LINE_START -> beginLine(bytes, at, to);
-            case INSIDE_LINE -> goOn(bytes, at, to);
+            case INSIDE_LINE -> continueLine(bytes, at, to);
             case BODY -> {
               listener.body(bytes, at, to);
               yield to;
@@ -83,65 +82,66 @@ public final class HeaderReader {
     }
   }
 
-  /** Nothing follows. */
+  /** Signals the end of input. */
   public void finish() {
-    if (heldSize > 0) {
-      int size = heldSize;
-      heldSize = 0;
-      tell("", held, 0, size);
+    if (lineStartSize > 0) {
+      int size = lineStartSize;
+      lineStartSize = 0;
+      reportField("", lineStart, 0, size);
     }
   }
 
   private int beginLine(byte[] bytes, int from, int to) {
-    if (heldSize == 0 && (bytes[from] == ' ' || bytes[from] == '\t')) {
-      place = State.INSIDE_LINE;
-      if (!isBegun) {
-        // There is no field that it could belong to.
-        tell("", bytes, from, from);
+    if (lineStartSize == 0 && (bytes[from] == ' ' || bytes[from] == '\t')) {
+      state = State.INSIDE_LINE;
+      if (!hasReportedLine) {
+        // A continuation line without a preceding field.
+        reportField("", bytes, from, from);
       }
       return from;
     }
-    int limit = Math.min(to, from + MAX_NAME_LENGTH - heldSize);
+    int limit = Math.min(to, from + MAX_NAME_LENGTH - lineStartSize);
     int at = OctetSearch.first(':', '\n', bytes, from, limit);
-    boolean isKnown = at < limit || at - from == MAX_NAME_LENGTH - heldSize;
+    boolean isKnown = at < limit || at - from == MAX_NAME_LENGTH - lineStartSize;
     int end = at < limit ? at + 1 : at;
-    if (heldSize == 0 && isKnown) {
-      tellLine(bytes, from, end);
+    if (lineStartSize == 0 && isKnown) {
+      reportLine(bytes, from, end);
       return end;
     }
-    if (held.length < heldSize + end - from) {
-      held = Arrays.copyOf(held, Math.min(MAX_NAME_LENGTH, 2 * (heldSize + end - from)));
+    if (lineStart.length < lineStartSize + end - from) {
+      lineStart =
+          Arrays.copyOf(lineStart, Math.min(MAX_NAME_LENGTH, 2 * (lineStartSize + end - from)));
     }
-    System.arraycopy(bytes, from, held, heldSize, end - from);
-    heldSize += end - from;
+    System.arraycopy(bytes, from, lineStart, lineStartSize, end - from);
+    lineStartSize += end - from;
     if (isKnown) {
-      int size = heldSize;
-      heldSize = 0;
-      tellLine(held, 0, size);
+      int size = lineStartSize;
+      lineStartSize = 0;
+      reportLine(lineStart, 0, size);
     }
     return end;
   }
 
-  /** Tells a line that is known up to its colon, its end, or the longest name. */
-  private void tellLine(byte[] bytes, int from, int to) {
+  /** Reports a line that has been read up to its colon, its end or the name length limit. */
+  private void reportLine(byte[] bytes, int from, int to) {
     byte last = bytes[to - 1];
     if (last != '\n') {
-      place = State.INSIDE_LINE;
-      tell(last == ':' ? name(bytes, from, to - 1) : "", bytes, from, to);
+      state = State.INSIDE_LINE;
+      reportField(last == ':' ? name(bytes, from, to - 1) : "", bytes, from, to);
     } else if (to - from == 1 || (to - from == 2 && bytes[from] == '\r')) {
-      place = State.BODY;
+      state = State.BODY;
       listener.end(bytes, from, to);
     } else {
-      tell("", bytes, from, to);
+      reportField("", bytes, from, to);
     }
   }
 
-  private void tell(String name, byte[] bytes, int from, int to) {
-    isBegun = true;
+  private void reportField(String name, byte[] bytes, int from, int to) {
+    hasReportedLine = true;
     listener.field(name, bytes, from, to);
   }
 
-  /** Empty if what stands before the colon cannot be a name (RFC 5322 3.6.8, ftext). */
+  /** Returns the field name before the colon; empty if it is invalid (RFC 5322 3.6.8, ftext). */
   private static String name(byte[] bytes, int from, int colon) {
     int end = colon;
     while (end > from && (bytes[end - 1] == ' ' || bytes[end - 1] == '\t')) {
@@ -155,11 +155,11 @@ public final class HeaderReader {
     return HeaderNameCache.of(bytes, from, end);
   }
 
-  private int goOn(byte[] bytes, int from, int to) {
+  private int continueLine(byte[] bytes, int from, int to) {
     int at = OctetSearch.first('\n', bytes, from, to);
     int end = at < to ? at + 1 : at;
     if (at < to) {
-      place = State.LINE_START;
+      state = State.LINE_START;
     }
     listener.more(bytes, from, end);
     return end;

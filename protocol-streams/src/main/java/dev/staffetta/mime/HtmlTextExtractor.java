@@ -55,9 +55,9 @@ public final class HtmlTextExtractor {
   private char quote;
 
   /** Consecutive dashes in a comment, or characters of the end tag of a hidden element. */
-  private int matched;
+  private int matchedChars;
 
-  /** The text that the next chunk of the document completes. */
+  /** Processes the next chunk of the document and returns the text extracted from it. */
   public String extract(String html) {
     for (int i = 0; i < html.length(); i++) {
       state = next(html.charAt(i));
@@ -65,7 +65,7 @@ public final class HtmlTextExtractor {
     return take();
   }
 
-  /** The text that was still held back; the document has ended. */
+  /** Ends the document and returns any text that is still buffered. */
   public String finish() {
     endReference(false);
     return take();
@@ -111,7 +111,7 @@ public final class HtmlTextExtractor {
       return State.TAG_OPEN;
     }
     if (c == '!' || c == '?' || isEndTag) {
-      matched = c == '!' ? 0 : -1;
+      matchedChars = c == '!' ? 0 : -1;
       return c == '>' ? State.TEXT : State.DECLARATION;
     }
     emit('<');
@@ -174,7 +174,7 @@ public final class HtmlTextExtractor {
     if (BLOCK_ELEMENTS.contains(name)) {
       emit(' ');
     }
-    matched = 0;
+    matchedChars = 0;
     return !isEndTag && HIDDEN_ELEMENTS.contains(name) ? State.HIDDEN_TEXT : State.TEXT;
   }
 
@@ -182,29 +182,30 @@ public final class HtmlTextExtractor {
     if (c == '>') {
       return State.TEXT;
     }
-    matched = c == '-' && matched >= 0 ? matched + 1 : -1;
-    return matched == 2 ? State.COMMENT : State.DECLARATION;
+    matchedChars = c == '-' && matchedChars >= 0 ? matchedChars + 1 : -1;
+    return matchedChars == 2 ? State.COMMENT : State.DECLARATION;
   }
 
   private State inComment(char c) {
-    if (c == '>' && matched >= 2) {
+    if (c == '>' && matchedChars >= 2) {
       return State.TEXT;
     }
-    matched = c == '-' ? Math.min(2, matched + 1) : 0;
+    matchedChars = c == '-' ? Math.min(2, matchedChars + 1) : 0;
     return State.COMMENT;
   }
 
   private State inHiddenText(char c) {
-    char expected = matched == 0 ? '<' : matched == 1 ? '/' : tag.charAt(matched - 2);
-    matched = Character.toLowerCase(c) == expected ? matched + 1 : c == '<' ? 1 : 0;
-    if (matched < tag.length() + 2) {
+    char expected =
+        matchedChars == 0 ? '<' : matchedChars == 1 ? '/' : tag.charAt(matchedChars - 2);
+    matchedChars = Character.toLowerCase(c) == expected ? matchedChars + 1 : c == '<' ? 1 : 0;
+    if (matchedChars < tag.length() + 2) {
       return State.HIDDEN_TEXT;
     }
     isEndTag = true;
     return State.TAG_NAME;
   }
 
-  /** Takes a character of text, which may be part of a character reference. */
+  /** Handles a text character, which may be part of a character reference. */
   private void decode(char c) {
     if (!reference.isEmpty()) {
       if (c == ';') {

@@ -2,7 +2,7 @@ package dev.staffetta.mime;
 
 import java.util.Arrays;
 
-/** 7bit, 8bit and binary: nothing to undo (RFC 2045 6.2). */
+/** The decoder for 7bit, 8bit and binary, which returns its input unchanged (RFC 2045 6.2). */
 final class IdentityDecoder implements TransferDecoder {
   @Override
   public byte[] decode(byte[] bytes, int from, int to) {

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The header fields that a summary is made of. */
+/** The header fields that are collected for a message summary. */
 enum KnownHeaderField {
   DATE("Date", true),
   SUBJECT("Subject", true),
@@ -35,27 +35,28 @@ enum KnownHeaderField {
   }
 
   private final String name;
-  private final boolean ofEnvelope;
+  private final boolean isInEnvelope;
 
-  KnownHeaderField(String name, boolean ofEnvelope) {
+  KnownHeaderField(String name, boolean isInEnvelope) {
     this.name = name;
-    this.ofEnvelope = ofEnvelope;
+    this.isInEnvelope = isInEnvelope;
   }
 
-  /** Whether it says something of a message, not of a body. */
+  /** Whether the field belongs to the envelope rather than to the MIME description of a body. */
   boolean isEnvelopeField() {
-    return ofEnvelope;
+    return isInEnvelope;
   }
 
   /**
-   * Several of them are one list (RFC 5322 4.5.3). Of other envelope fields the last one counts,
-   * which JMAP returns (RFC 8621 4.1.3) and DKIM signs (RFC 6376 5.4.2); of MIME fields the first.
+   * Whether repeated fields are joined into one list (RFC 5322 4.5.3). For other envelope fields
+   * the last occurrence wins, which is the one that JMAP returns (RFC 8621 4.1.3) and DKIM signs
+   * (RFC 6376 5.4.2); for MIME fields the first wins.
    */
   boolean isJoined() {
     return this == TO || this == CC || this == BCC;
   }
 
-  /** The field of this name in any case. */
+  /** Looks up a field by name, ignoring case. */
   static Optional<KnownHeaderField> named(String name) {
     return Optional.ofNullable(BY_NAME.get(name.toLowerCase(Locale.ROOT)));
   }

@@ -6,7 +6,7 @@ public final class LineEndScanner {
   private boolean hasBareCr;
   private boolean hasBareLf;
 
-  /** Takes the bytes from {@code from} up to {@code to} as the next chunk. */
+  /** Scans the bytes from {@code from} up to {@code to} as the next chunk. */
   public void offer(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to) {
@@ -23,7 +23,7 @@ public final class LineEndScanner {
     }
   }
 
-  /** A CR at the end so far counts. */
+  /** Whether a bare CR was found, counting a CR at the end of the input so far. */
   public boolean hasBareCr() {
     return hasBareCr || isAfterCr;
   }

@@ -6,13 +6,13 @@ import java.util.Optional;
 /**
  * The header fields of a message that IMAP calls its envelope (RFC 9051 7.5.2, ENVELOPE).
  *
- * <p>Texts are unfolded, otherwise octets as sent. A field that is missing is empty; one that is
- * there without a text is an empty text.
+ * <p>Values are unfolded but otherwise the octets as sent. A missing field is an empty Optional; a
+ * field without a value is an empty string.
  *
- * @param from as the field has it; likewise all lists: addresses and the marks of groups, in order;
- *     empty also when there are too many to keep all
- * @param sender empty when missing; {@link #effectiveSender} is what IMAP shows
- * @param replyTo empty when missing; {@link #effectiveReplyTo} is what IMAP shows
+ * @param from addresses and group markers in field order, as in all the lists; also empty if there
+ *     are too many to keep
+ * @param sender empty when missing; IMAP shows {@link #effectiveSender}
+ * @param replyTo empty when missing; IMAP shows {@link #effectiveReplyTo}
  */
 public record MessageEnvelope(
     Optional<String> date,
@@ -25,7 +25,7 @@ public record MessageEnvelope(
     List<HeaderAddress> bcc,
     Optional<String> inReplyTo,
     Optional<String> messageId) {
-  /** Of a header without any of these fields. */
+  /** The envelope of a header that has none of these fields. */
   static final MessageEnvelope EMPTY =
       new MessageEnvelope(
           Optional.empty(),
@@ -48,12 +48,12 @@ public record MessageEnvelope(
     bcc = List.copyOf(bcc);
   }
 
-  /** The sender, which is the author when there is no other (RFC 9051 7.5.2). */
+  /** The Sender addresses, defaulting to From (RFC 9051 7.5.2). */
   public List<HeaderAddress> effectiveSender() {
     return sender.isEmpty() ? from : sender;
   }
 
-  /** Whom to reply to, which is the author when nobody else is named (RFC 9051 7.5.2). */
+  /** The Reply-To addresses, defaulting to From (RFC 9051 7.5.2). */
   public List<HeaderAddress> effectiveReplyTo() {
     return replyTo.isEmpty() ? from : replyTo;
   }

@@ -15,10 +15,10 @@ import org.apache.pekko.util.ByteString;
  * <p>Used by one thread at a time, for one message.
  */
 public final class MessageParser {
-  /** Two hyphens, a boundary, two hyphens: no more of a line tells what it is. */
+  /** Enough of a line to classify it: two hyphens, a boundary and two more hyphens. */
   private static final int MAX_PREFIX_LENGTH = 2 + BodyPartBuilder.MAX_BOUNDARY_LENGTH + 2;
 
-  /** What a line turned out to be, to be carried out when it ends. */
+  /** The classification of a line, which takes effect when the line ends. */
   private enum LineKind {
     TEXT,
     END_OF_HEADER,
@@ -28,52 +28,54 @@ public final class MessageParser {
   private final MimeLimits limits;
   private final HeaderFieldCollector.Budgets budgets;
 
-  /** How deep the message is within others that are parsed already. */
+  /** The nesting depth of this message within the enclosing messages. */
   private final int depth;
 
-  /** From the message itself down to the part that the current line belongs to. */
-  private final List<BodyPartBuilder> open = new ArrayList<>();
+  /** The stack of open parts, from the message itself down to the part of the current line. */
+  private final List<BodyPartBuilder> openParts = new ArrayList<>();
 
   private int partCount;
 
-  /** How many open parts wait for their boundary. */
-  private int boundaries;
+  /** The number of open multiparts whose close delimiter has not been seen. */
+  private int openBoundaryCount;
 
   private boolean isOpaque;
   private MessageEnvelope envelope;
   private BodyPart root;
 
-  /** Of the first byte not yet taken. */
+  /** The message offset of the first byte not yet consumed. */
   private long offset;
 
-  private long newlines;
+  private long newlineCount;
   private byte lastByte;
 
-  /** Where the current line began. */
+  /** The message offset at which the current line starts. */
   private long lineStart;
 
-  /** Of the line before: its line end's size, 0 to 2, and whether it had any text. */
-  private int previousLineEnd;
+  /** The size of the previous line's line end, 0 to 2 bytes. */
+  private int previousLineEndSize;
 
   private boolean previousLineHasText;
 
-  /** The beginning of the current line, while it is not known what it is. */
+  /** The start of the current line, buffered until the line is classified. */
   private final byte[] prefix = new byte[MAX_PREFIX_LENGTH];
 
   private int prefixSize;
   private boolean isPrefixDone;
-  private LineKind line = LineKind.TEXT;
+  private LineKind lineKind = LineKind.TEXT;
 
-  /** What is being taken. */
+  /** The chunk being parsed; empty between calls. */
   private byte[] chunk = {};
 
   private int chunkFrom;
   private int chunkTo;
 
-  /** Of the last message within the message that is encoded; none is within it. */
-  private BodyPrefixBuffer encoded = new BodyPrefixBuffer(0);
+  /**
+   * The start of the latest transfer-encoded embedded message. Such messages do not nest in one
+   * parser.
+   */
+  private BodyPrefixBuffer encodedMessagePrefix = new BodyPrefixBuffer(0);
 
-  /** A parser for one message. */
   public MessageParser() {
     this(MimeLimits.DEFAULT);
   }
@@ -91,20 +93,20 @@ public final class MessageParser {
     push(0, ContentType.DEFAULT, true);
   }
 
-  /** The summary of a message that is whole in memory. */
+  /** Parses a message that is entirely in memory. */
   public static MessageSummary parse(ByteString message) {
     MessageParser parser = new MessageParser();
     parser.offer(message);
     return parser.finish();
   }
 
-  /** Takes the next chunk of the message. */
+  /** Parses the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
     offer(bytes, 0, bytes.length);
   }
 
-  /** Takes the bytes from {@code from} up to {@code to} as the next chunk. */
+  /** Parses the bytes from {@code from} up to {@code to} as the next chunk. */
   public void offer(byte[] bytes, int from, int to) {
     if (from == to) {
       return;
@@ -115,18 +117,20 @@ public final class MessageParser {
     int at = from;
     while (at < to) {
       if (nothingMoreToFind()) {
-        newlines += countNewlines(bytes, at, to);
+        newlineCount += countNewlines(bytes, at, to);
         at = to;
       } else if (isPrefixDone) {
-        at = takeRestOfLine(bytes, at, to, from);
-      } else if (prefixSize == 0 && bytes[at] != '-' && open.get(open.size() - 1).headerEnded()) {
+        at = readRestOfLine(bytes, at, to, from);
+      } else if (prefixSize == 0
+          && bytes[at] != '-'
+          && openParts.get(openParts.size() - 1).headerEnded()) {
         isPrefixDone = true;
       } else {
-        at = takePrefix(bytes, at, to, from);
+        at = readPrefix(bytes, at, to, from);
       }
     }
-    if (open.get(open.size() - 1).kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
-      encoded.take(bytes, from, to, offset);
+    if (openParts.get(openParts.size() - 1).kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
+      encodedMessagePrefix.take(bytes, from, to, offset);
     }
     offset += to - from;
     lastByte = bytes[to - 1];
@@ -135,31 +139,31 @@ public final class MessageParser {
     chunkTo = 0;
   }
 
-  /** The message has ended. To be called once; nothing may be offered afterwards. */
+  /** Ends the message and returns its summary. Call once; nothing may be offered afterwards. */
   public MessageSummary finish() {
     if (!nothingMoreToFind() && !isPrefixDone && prefixSize > 0) {
-      takeLine(prefixSize);
+      classifyLine(prefixSize);
     }
     boolean endsWithinLine = offset > 0 && lastByte != '\n';
-    BodyPartBuilder last = open.get(open.size() - 1);
-    if (endsWithinLine && line == LineKind.TEXT && !last.headerEnded()) {
+    BodyPartBuilder last = openParts.get(openParts.size() - 1);
+    if (endsWithinLine && lineKind == LineKind.TEXT && !last.headerEnded()) {
       last.fields().finish();
-      last.endHeaderLine(lineStart, newlines);
+      last.endHeaderLine(lineStart, newlineCount);
     }
-    endParts(0, offset, newlines, endsWithinLine);
+    endParts(0, offset, newlineCount, endsWithinLine);
     return new MessageSummary(offset, envelope, root);
   }
 
-  /** Whether only the number of lines is still of interest. */
+  /** Whether the structure is complete, so that only lines remain to be counted. */
   private boolean nothingMoreToFind() {
     if (isOpaque) {
       return true;
     }
-    // Within a line of header or prefix there is always something; else only boundaries matter.
-    if (!open.get(open.size() - 1).headerEnded() || line != LineKind.TEXT) {
+    // A header or a pending delimiter line must still be parsed; otherwise only boundaries matter.
+    if (!openParts.get(openParts.size() - 1).headerEnded() || lineKind != LineKind.TEXT) {
       return false;
     }
-    return boundaries == 0;
+    return openBoundaryCount == 0;
   }
 
   private static int countNewlines(byte[] bytes, int from, int to) {
@@ -170,16 +174,16 @@ public final class MessageParser {
     return count;
   }
 
-  /** Takes bytes of a line's beginning, until the line ends or nothing more can be learnt of it. */
-  private int takePrefix(byte[] bytes, int from, int to, int chunkStart) {
+  /** Buffers the start of a line until the line ends or the prefix is full. */
+  private int readPrefix(byte[] bytes, int from, int to, int chunkStart) {
     int at = from;
     while (at < to) {
       byte b = bytes[at++];
       if (b == '\n') {
         boolean crlf = prefixSize > 0 && prefix[prefixSize - 1] == '\r';
-        takeLine(crlf ? prefixSize - 1 : prefixSize);
-        BodyPartBuilder part = open.get(open.size() - 1);
-        if (!part.headerEnded() && line == LineKind.TEXT) {
+        classifyLine(crlf ? prefixSize - 1 : prefixSize);
+        BodyPartBuilder part = openParts.get(openParts.size() - 1);
+        if (!part.headerEnded() && lineKind == LineKind.TEXT) {
           part.fields().offer(prefix, crlf ? prefixSize - 1 : prefixSize, prefixSize);
           part.fields().offer(bytes, at - 1, at);
         }
@@ -188,7 +192,7 @@ public final class MessageParser {
       }
       prefix[prefixSize++] = b;
       if (prefixSize == MAX_PREFIX_LENGTH) {
-        takeLine(prefixSize);
+        classifyLine(prefixSize);
         isPrefixDone = true;
         return at;
       }
@@ -197,16 +201,16 @@ public final class MessageParser {
   }
 
   /**
-   * Takes bytes of a line whose beginning is known, and of all lines after it that begin with no
-   * hyphen, if only boundaries matter.
+   * Consumes the rest of a classified line and, in a body, all following lines that do not start
+   * with a hyphen.
    */
-  private int takeRestOfLine(byte[] bytes, int from, int to, int chunkStart) {
+  private int readRestOfLine(byte[] bytes, int from, int to, int chunkStart) {
     int at = from;
-    BodyPartBuilder part = open.get(open.size() - 1);
-    boolean isBody = part.headerEnded() && line == LineKind.TEXT;
+    BodyPartBuilder part = openParts.get(openParts.size() - 1);
+    boolean isBody = part.headerEnded() && lineKind == LineKind.TEXT;
     while (true) {
       int newline = OctetSearch.first('\n', bytes, at, to);
-      if (!part.headerEnded() && line == LineKind.TEXT) {
+      if (!part.headerEnded() && lineKind == LineKind.TEXT) {
         part.fields().offer(bytes, at, Math.min(newline + 1, to));
       }
       if (newline == to) {
@@ -225,14 +229,14 @@ public final class MessageParser {
     return at > chunkStart ? bytes[at - 1] : lastByte;
   }
 
-  /** Finds out what the line is, of which the first {@code size} bytes are in the prefix. */
-  private void takeLine(int size) {
-    BodyPartBuilder part = open.get(open.size() - 1);
-    if (size >= 2 && prefix[0] == '-' && prefix[1] == '-' && takeDelimiter(size)) {
-      line = LineKind.DELIMITER;
+  /** Classifies the line whose first {@code size} bytes are in the prefix. */
+  private void classifyLine(int size) {
+    BodyPartBuilder part = openParts.get(openParts.size() - 1);
+    if (size >= 2 && prefix[0] == '-' && prefix[1] == '-' && matchDelimiter(size)) {
+      lineKind = LineKind.DELIMITER;
     } else if (!part.headerEnded()) {
       if (size == 0) {
-        line = LineKind.END_OF_HEADER;
+        lineKind = LineKind.END_OF_HEADER;
       } else {
         part.fields().offer(prefix, 0, size);
       }
@@ -240,23 +244,23 @@ public final class MessageParser {
   }
 
   /**
-   * Whether the line is a delimiter of an open multipart, whose parts end then.
+   * Checks whether the line is a delimiter of an open multipart, and if so ends the parts inside
+   * it.
    *
-   * <p>A boundary need only be the beginning of the line's text (RFC 2046 5.1.1). Where those of
-   * nested multiparts begin alike, one that is all of the text is meant, else the longest, and of
-   * equal ones the innermost.
+   * <p>A boundary only needs to be a prefix of the line's text (RFC 2046 5.1.1). If several nested
+   * boundaries match, an exact match wins, then the longest, then the innermost.
    */
-  private boolean takeDelimiter(int size) {
+  private boolean matchDelimiter(int size) {
     MultipartDelimiterLine delimiter = new MultipartDelimiterLine(prefix, size);
     int found = -1;
     boolean isAllOfTheLine = false;
-    for (int i = open.size() - 1; i >= 0; i--) {
-      byte[] boundary = open.get(i).boundary();
+    for (int i = openParts.size() - 1; i >= 0; i--) {
+      byte[] boundary = openParts.get(i).boundary();
       if (boundary.length == 0 || !delimiter.has(boundary)) {
         continue;
       }
       boolean isAll = delimiter.isOnly(boundary);
-      boolean isLonger = found < 0 || boundary.length > open.get(found).boundary().length;
+      boolean isLonger = found < 0 || boundary.length > openParts.get(found).boundary().length;
       if (isAll == isAllOfTheLine ? isLonger : isAll) {
         found = i;
         isAllOfTheLine = isAll;
@@ -265,32 +269,33 @@ public final class MessageParser {
     if (found < 0) {
       return false;
     }
-    boolean isClosing = delimiter.isClosing(open.get(found).boundary());
+    boolean isClosing = delimiter.isClosing(openParts.get(found).boundary());
     // The line end before the delimiter belongs to it, and not to the part.
-    int lineEnd = previousLineEnd;
-    endParts(found + 1, lineStart - lineEnd, newlines - (lineEnd > 0 ? 1 : 0), previousLineHasText);
+    int lineEnd = previousLineEndSize;
+    endParts(
+        found + 1, lineStart - lineEnd, newlineCount - (lineEnd > 0 ? 1 : 0), previousLineHasText);
     if (isClosing) {
-      open.get(found).closeMultipart();
-      boundaries--;
+      openParts.get(found).closeMultipart();
+      openBoundaryCount--;
     }
     return true;
   }
 
-  /** The line's newline is at this index of the chunk. */
+  /** Ends the current line, whose newline is at index {@code newline} of the chunk. */
   private void endLine(byte[] bytes, int newline, int chunkStart) {
-    BodyPartBuilder part = open.get(open.size() - 1);
-    if (line == LineKind.TEXT && !part.headerEnded()) {
-      part.endHeaderLine(lineStart, newlines);
+    BodyPartBuilder part = openParts.get(openParts.size() - 1);
+    if (lineKind == LineKind.TEXT && !part.headerEnded()) {
+      part.endHeaderLine(lineStart, newlineCount);
     }
     long after = offset + (newline - chunkStart) + 1;
-    previousLineEnd = previousByte(bytes, newline, chunkStart) == '\r' ? 2 : 1;
-    previousLineHasText = after - lineStart > previousLineEnd;
-    newlines++;
+    previousLineEndSize = previousByte(bytes, newline, chunkStart) == '\r' ? 2 : 1;
+    previousLineHasText = after - lineStart > previousLineEndSize;
+    newlineCount++;
     lineStart = after;
     prefixSize = 0;
     isPrefixDone = false;
-    LineKind ended = line;
-    line = LineKind.TEXT;
+    LineKind ended = lineKind;
+    lineKind = LineKind.TEXT;
     if (ended == LineKind.END_OF_HEADER) {
       endHeader(part);
     } else if (ended == LineKind.DELIMITER && part.boundary().length > 0) {
@@ -299,97 +304,98 @@ public final class MessageParser {
   }
 
   private void endHeader(BodyPartBuilder part) {
-    endHeader(part, lineStart, open.size());
+    endHeader(part, lineStart, openParts.size());
     if (part.kind() == BodyPartBuilder.Kind.MESSAGE) {
       push(lineStart, ContentType.DEFAULT, true);
     } else if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
-      encoded = new BodyPrefixBuffer(part.bodyOffset());
+      encodedMessagePrefix = new BodyPrefixBuffer(part.bodyOffset());
     } else if (part.kind() == BodyPartBuilder.Kind.MULTIPART) {
-      boundaries++;
+      openBoundaryCount++;
     }
   }
 
-  private void endHeader(BodyPartBuilder part, long at, int around) {
+  private void endHeader(BodyPartBuilder part, long at, int enclosingParts) {
     boolean hasRoom = partCount + 1 < limits.parts();
-    part.endHeader(at, newlines, hasRoom && depth + around < limits.depth());
+    part.endHeader(at, newlineCount, hasRoom && depth + enclosingParts < limits.depth());
     if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
-      // Its body, which nobody opens.
+      // Count the opaque body of the encoded message, which is never pushed as an open part.
       partCount++;
     }
   }
 
-  /** Opens a part, whose header begins here. */
+  /** Opens a part whose header starts at {@code start}. */
   private void push(long start, ContentType defaultType, boolean isMessage) {
-    HeaderFieldCollector.Budgets own = open.isEmpty() ? budgets : budgets.within();
+    HeaderFieldCollector.Budgets partBudgets = openParts.isEmpty() ? budgets : budgets.within();
     BodyPartBuilder part =
         new BodyPartBuilder(
-            limits, start, defaultType, new HeaderFieldCollector(limits, own, isMessage));
-    open.add(part);
+            limits, start, defaultType, new HeaderFieldCollector(limits, partBudgets, isMessage));
+    openParts.add(part);
     partCount++;
     if (partCount == limits.parts()) {
-      // All the rest of the message is this part.
-      part.makeOpaque(newlines);
+      // The part limit is reached: the rest of the message becomes this one part.
+      part.makeOpaque(newlineCount);
       isOpaque = true;
     }
   }
 
   /**
-   * Reads the message that a part has in its body, encoded: all of it unless it is long, or in one
-   * that was encoded itself, since each byte is decoded once.
+   * Parses the transfer-encoded message in a part's body. Only its header is parsed if it is long
+   * or inside another encoded message, so that each byte is decoded once.
    */
-  private void lookInto(BodyPartBuilder part, long bodySize) {
-    byte[] start = encoded.upTo(bodySize);
+  private void parseEncodedMessage(BodyPartBuilder part, long bodySize) {
+    byte[] start = encodedMessagePrefix.upTo(bodySize);
     byte[] text = part.decode(start);
     if (depth > 0 || start.length < bodySize || partCount + 1 >= limits.parts()) {
       part.setEmbeddedHeader(text, new HeaderFieldCollector(limits, budgets.within(), true));
       return;
     }
     MessageParser inner =
-        new MessageParser(limits, budgets.within(), depth + open.size() + 1, partCount);
+        new MessageParser(limits, budgets.within(), depth + openParts.size() + 1, partCount);
     inner.offer(text, 0, text.length);
     MessageSummary message = inner.finish();
-    // Its body was counted already.
+    // The body of the encoded message was already counted in endHeader.
     partCount = inner.partCount - 1;
     part.setDecodedMessage(message.envelope(), message.body());
   }
 
   /** Ends all open parts but the outermost {@code remaining}. */
   private void endParts(int remaining, long lastEnd, long newlinesBefore, boolean endsWithinLine) {
-    if (remaining == open.size()) {
+    if (remaining == openParts.size()) {
       return;
     }
-    BodyPartBuilder innermost = open.get(open.size() - 1);
+    BodyPartBuilder innermost = openParts.get(openParts.size() - 1);
     if (innermost.headerEnded()) {
-      // Not for the message itself: its DKIM signature would cover an empty body only.
-      innermost.beginBodyAtText(open.size() > 1 && lastEnd <= innermost.bodyOffset());
+      // Not for the top-level message: its DKIM signature would cover only an empty body.
+      innermost.beginBodyAtText(openParts.size() > 1 && lastEnd <= innermost.bodyOffset());
     }
-    // The outermost one keeps its whole header, so what it contains begins behind that.
-    long end = Math.max(lastEnd, open.get(remaining).bodyOffset());
-    for (int i = open.size() - 1; i >= remaining; i--) {
-      BodyPartBuilder part = open.remove(i);
+    // The outermost part being ended keeps its whole header, so its content starts after that.
+    long end = Math.max(lastEnd, openParts.get(remaining).bodyOffset());
+    for (int i = openParts.size() - 1; i >= remaining; i--) {
+      BodyPartBuilder part = openParts.remove(i);
       boolean hasBody = part.headerEnded();
       if (!hasBody) {
-        // A delimiter ends a header too, just before its own line.
+        // A delimiter also ends a header, just before the delimiter line.
         endHeader(part, Math.max(end, lineStart), i);
         part.beginBodyAtText(true);
       } else if (part.boundary().length > 0) {
-        boundaries--;
+        openBoundaryCount--;
       }
       if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
         if (hasBody) {
-          // Without a body, this is still the start of an earlier part.
-          encoded.take(chunk, chunkFrom, chunkTo, offset);
+          // A part without a body must not append: the buffer still holds the start of an earlier
+          // part.
+          encodedMessagePrefix.take(chunk, chunkFrom, chunkTo, offset);
         }
-        lookInto(part, Math.max(0, end - part.bodyOffset()));
+        parseEncodedMessage(part, Math.max(0, end - part.bodyOffset()));
       }
       BodyPart ended = part.end(end, newlinesBefore, endsWithinLine, i > remaining);
       if (i == 0) {
         envelope = part.fields().envelope();
         root = ended;
-      } else if (open.get(i - 1).kind() == BodyPartBuilder.Kind.MESSAGE) {
-        open.get(i - 1).setEmbeddedMessage(part.fields().envelope(), ended);
+      } else if (openParts.get(i - 1).kind() == BodyPartBuilder.Kind.MESSAGE) {
+        openParts.get(i - 1).setEmbeddedMessage(part.fields().envelope(), ended);
       } else {
-        open.get(i - 1).add(ended);
+        openParts.get(i - 1).add(ended);
       }
     }
   }

@@ -8,34 +8,35 @@ import java.util.Objects;
  * of headers needs only their end offsets.
  */
 public final class MessageSummary {
-  private static final byte[] NOTHING = {};
+  private static final byte[] NO_BYTES = {};
 
   private final long size;
 
-  /** Where to read what is still null. */
-  private final byte[] stored;
+  /** The serialized summary, from which the envelope and body are decoded on demand. */
+  private final byte[] serialized;
 
-  /** Null until somebody asks. Any thread may be the first, and several: they read the same. */
+  /** Null until first requested. The race is benign: concurrent threads decode equal values. */
   private MessageEnvelope envelope;
 
-  /** As the envelope. */
+  /** Null until first requested, like the envelope. */
   private BodyPart body;
 
   /**
-   * @param size of the message, in bytes
-   * @param envelope of its header
-   * @param body the message as the outermost part: its header is the message's
+   * Creates a summary from parsed values.
+   *
+   * @param size the message size in bytes
+   * @param body the message as the outermost part, whose header is the message header
    */
   public MessageSummary(long size, MessageEnvelope envelope, BodyPart body) {
     this.size = size;
-    this.stored = NOTHING;
+    this.serialized = NO_BYTES;
     this.envelope = envelope;
     this.body = body;
   }
 
-  private MessageSummary(byte[] stored) {
-    this.size = MessageSummaryReader.size(stored);
-    this.stored = stored;
+  private MessageSummary(byte[] serialized) {
+    this.size = MessageSummaryReader.size(serialized);
+    this.serialized = serialized;
   }
 
   /** Size of the message, in bytes. */
@@ -43,35 +44,34 @@ public final class MessageSummary {
     return size;
   }
 
-  /** Of its header. */
   public MessageEnvelope envelope() {
-    MessageEnvelope known = envelope;
-    if (known == null) {
-      known = MessageSummaryReader.envelope(stored);
-      envelope = known;
+    MessageEnvelope cached = envelope;
+    if (cached == null) {
+      cached = MessageSummaryReader.envelope(serialized);
+      envelope = cached;
     }
-    return known;
+    return cached;
   }
 
-  /** The message as the outermost part: its header is the message's. */
+  /** The message as the outermost part, whose header is the message header. */
   public BodyPart body() {
-    BodyPart known = body;
-    if (known == null) {
-      known = MessageSummaryReader.body(stored);
-      body = known;
+    BodyPart cached = body;
+    if (cached == null) {
+      cached = MessageSummaryReader.body(serialized);
+      body = cached;
     }
-    return known;
+    return cached;
   }
 
   /** Size of the header in bytes, with the empty line that ends it. */
   public long headerSize() {
-    BodyPart known = body;
-    return known == null ? MessageSummaryReader.headerSize(stored) : known.headerSize();
+    BodyPart cached = body;
+    return cached == null ? MessageSummaryReader.headerSize(serialized) : cached.headerSize();
   }
 
   /**
-   * Of the same message with so many bytes of header more at its start, or, below 0, fewer: fields
-   * that tell nothing of its envelope and structure.
+   * Returns the summary for this message after {@code bytes} of header were prepended, or removed
+   * if negative. Those fields must not affect the envelope or structure.
    */
   public MessageSummary shifted(int bytes) {
     return bytes == 0
@@ -79,20 +79,20 @@ public final class MessageSummary {
         : new MessageSummary(size + bytes, envelope(), body().withLongerHeader(bytes));
   }
 
-  /** Its stored form; every later version reads it. */
+  /** Serializes the summary in a format that all later versions can read. */
   public byte[] toBytes() {
     return MessageSummaryWriter.write(this);
   }
 
   /**
-   * Reads what {@link #toBytes} wrote, now or in any version before.
+   * Reads a summary written by {@link #toBytes} in this or any earlier version.
    *
-   * @param stored not to be changed afterwards
-   * @throws IllegalArgumentException if it is nothing that {@link #toBytes} ever wrote; if only
-   *     something within it is not, who asks for that gets the exception
+   * @param serialized must not be modified afterwards
+   * @throws IllegalArgumentException if the bytes are not a summary; damage inside the envelope or
+   *     body is reported only when that is requested
    */
-  public static MessageSummary fromBytes(byte[] stored) {
-    return new MessageSummary(stored);
+  public static MessageSummary fromBytes(byte[] serialized) {
+    return new MessageSummary(serialized);
   }
 
   @Override

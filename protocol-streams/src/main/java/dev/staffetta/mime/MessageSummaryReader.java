@@ -19,17 +19,17 @@ import java.util.Optional;
  * objects, because a FETCH or SEARCH reads the summaries of a whole mailbox. Single use.
  */
 final class MessageSummaryReader {
-  /** Reads what lies in one field. */
+  /** Parses the content of one protobuf field. */
   private interface FieldParser<T> {
     T read() throws IOException;
   }
 
   /**
-   * A part as stored.
+   * A part as stored, in a flat pre-order list.
    *
-   * @param parts how many of those behind it are its own; below 0: it has none
-   * @param message the envelope of the one behind it, which is a message's
-   * @param decoded what that consists of where it is encoded
+   * @param parts the number of children, which follow it; negative if it is not a multipart
+   * @param message the envelope of the embedded message, whose body is the next part
+   * @param decoded the parts of a transfer-encoded embedded message
    */
   private record StoredPart(
       BodyPart part, int parts, Optional<MessageEnvelope> message, List<StoredPart> decoded) {}
@@ -40,12 +40,15 @@ final class MessageSummaryReader {
     in = CodedInputStream.newInstance(bytes);
   }
 
-  /** Of the message, in bytes; the first thing to read, since it looks whether this is one. */
+  /**
+   * Returns the message size in bytes. Call this first: it also checks that the bytes are a
+   * summary.
+   */
   static long size(byte[] bytes) {
     return read(bytes, MessageSummaryReader::messageSize);
   }
 
-  /** Of the message's header, in bytes. */
+  /** Returns the size of the message header in bytes. */
   static long headerSize(byte[] bytes) {
     return read(bytes, MessageSummaryReader::messageHeaderSize);
   }
@@ -58,14 +61,14 @@ final class MessageSummaryReader {
     return read(bytes, MessageSummaryReader::messageBody);
   }
 
-  /** What is wanted of a summary. */
+  /** Extracts one value from a stored summary. */
   private interface Projection<T> {
     T from(MessageSummaryReader reader) throws IOException;
   }
 
-  private static <T> T read(byte[] bytes, Projection<T> wanted) {
+  private static <T> T read(byte[] bytes, Projection<T> projection) {
     try {
-      return wanted.from(new MessageSummaryReader(bytes));
+      return projection.from(new MessageSummaryReader(bytes));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a message summary: " + e.getMessage(), e);
     } catch (IOException e) {
@@ -97,7 +100,7 @@ final class MessageSummaryReader {
     MessageEnvelope envelope = MessageEnvelope.EMPTY;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == StoredSummary.Summary.ENVELOPE_FIELD_NUMBER) {
-        envelope = inner(this::envelope);
+        envelope = readNested(this::envelope);
       } else {
         in.skipField(tag);
       }
@@ -109,7 +112,7 @@ final class MessageSummaryReader {
     List<StoredPart> parts = new ArrayList<>(1);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == StoredSummary.Summary.PARTS_FIELD_NUMBER) {
-        parts.add(inner(this::part));
+        parts.add(readNested(this::part));
       } else {
         in.skipField(tag);
       }
@@ -117,11 +120,11 @@ final class MessageSummaryReader {
     return tree(parts.iterator());
   }
 
-  /** That of the first part, which is the message. */
+  /** Returns the header size of the first part, which is the message itself. */
   private long messageHeaderSize() throws IOException {
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == StoredSummary.Summary.PARTS_FIELD_NUMBER) {
-        return inner(this::headerSizeOfPart);
+        return readNested(this::headerSizeOfPart);
       }
       in.skipField(tag);
     }
@@ -140,9 +143,9 @@ final class MessageSummaryReader {
     return size;
   }
 
-  private <T> T inner(FieldParser<T> reading) throws IOException {
+  private <T> T readNested(FieldParser<T> parser) throws IOException {
     int limit = in.pushLimit(in.readRawVarint32());
-    T read = reading.read();
+    T read = parser.read();
     in.popLimit(limit);
     return read;
   }
@@ -166,12 +169,12 @@ final class MessageSummaryReader {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case StoredSummary.Envelope.DATE_FIELD_NUMBER -> date = Optional.of(text());
         case StoredSummary.Envelope.SUBJECT_FIELD_NUMBER -> subject = Optional.of(text());
-        case StoredSummary.Envelope.FROM_FIELD_NUMBER -> from.add(inner(this::address));
-        case StoredSummary.Envelope.SENDER_FIELD_NUMBER -> sender.add(inner(this::address));
-        case StoredSummary.Envelope.REPLY_TO_FIELD_NUMBER -> replyTo.add(inner(this::address));
-        case StoredSummary.Envelope.TO_FIELD_NUMBER -> to.add(inner(this::address));
-        case StoredSummary.Envelope.CC_FIELD_NUMBER -> cc.add(inner(this::address));
-        case StoredSummary.Envelope.BCC_FIELD_NUMBER -> bcc.add(inner(this::address));
+        case StoredSummary.Envelope.FROM_FIELD_NUMBER -> from.add(readNested(this::address));
+        case StoredSummary.Envelope.SENDER_FIELD_NUMBER -> sender.add(readNested(this::address));
+        case StoredSummary.Envelope.REPLY_TO_FIELD_NUMBER -> replyTo.add(readNested(this::address));
+        case StoredSummary.Envelope.TO_FIELD_NUMBER -> to.add(readNested(this::address));
+        case StoredSummary.Envelope.CC_FIELD_NUMBER -> cc.add(readNested(this::address));
+        case StoredSummary.Envelope.BCC_FIELD_NUMBER -> bcc.add(readNested(this::address));
         case StoredSummary.Envelope.IN_REPLY_TO_FIELD_NUMBER -> inReplyTo = Optional.of(text());
         case StoredSummary.Envelope.MESSAGE_ID_FIELD_NUMBER -> messageId = Optional.of(text());
         default -> in.skipField(tag);
@@ -224,19 +227,20 @@ final class MessageSummaryReader {
         case StoredSummary.Part.LINES_FIELD_NUMBER -> lines = in.readUInt64();
         case StoredSummary.Part.TYPE_FIELD_NUMBER -> type = text();
         case StoredSummary.Part.SUBTYPE_FIELD_NUMBER -> subtype = text();
-        case StoredSummary.Part.PARAMETERS_FIELD_NUMBER -> parameters.add(inner(this::parameter));
+        case StoredSummary.Part.PARAMETERS_FIELD_NUMBER ->
+            parameters.add(readNested(this::parameter));
         case StoredSummary.Part.ID_FIELD_NUMBER -> id = Optional.of(text());
         case StoredSummary.Part.DESCRIPTION_FIELD_NUMBER -> description = Optional.of(text());
         case StoredSummary.Part.ENCODING_FIELD_NUMBER -> encoding = Optional.of(text());
         case StoredSummary.Part.MD5_FIELD_NUMBER -> md5 = Optional.of(text());
         case StoredSummary.Part.DISPOSITION_FIELD_NUMBER ->
-            disposition = Optional.of(inner(this::disposition));
+            disposition = Optional.of(readNested(this::disposition));
         case StoredSummary.Part.LANGUAGES_FIELD_NUMBER -> languages.add(text());
         case StoredSummary.Part.LOCATION_FIELD_NUMBER -> location = Optional.of(text());
         case StoredSummary.Part.PARTS_FIELD_NUMBER -> parts = in.readUInt32();
         case StoredSummary.Part.MESSAGE_FIELD_NUMBER ->
-            message = Optional.of(inner(this::envelope));
-        case StoredSummary.Part.DECODED_FIELD_NUMBER -> decoded.add(inner(this::part));
+            message = Optional.of(readNested(this::envelope));
+        case StoredSummary.Part.DECODED_FIELD_NUMBER -> decoded.add(readNested(this::part));
         default -> in.skipField(tag);
       }
     }
@@ -280,14 +284,14 @@ final class MessageSummaryReader {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case StoredSummary.Disposition.TYPE_FIELD_NUMBER -> type = text();
         case StoredSummary.Disposition.PARAMETERS_FIELD_NUMBER ->
-            parameters.add(inner(this::parameter));
+            parameters.add(readNested(this::parameter));
         default -> in.skipField(tag);
       }
     }
     return new ContentDisposition(type, parameters);
   }
 
-  /** The next part with all that it contains, which follows it. */
+  /** Rebuilds the next part and its descendants, which follow it in the list. */
   private static BodyPart tree(Iterator<StoredPart> parts) {
     if (!parts.hasNext()) {
       throw new IllegalArgumentException("not a message summary: parts are missing");

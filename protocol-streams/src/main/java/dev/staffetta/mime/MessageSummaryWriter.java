@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * reads the result.
  */
 final class MessageSummaryWriter {
-  /** Of the parser; stored so that a later one can tell what an earlier one did not know. */
+  /** The parser version, stored so that a later parser can tell what an older summary lacks. */
   private static final int VERSION = 1;
 
   private MessageSummaryWriter() {}
@@ -55,8 +55,11 @@ final class MessageSummaryWriter {
     return stored.build();
   }
 
-  /** Adds a part and all that it contains. Parts nest no deeper than {@link MimeLimits#depth}. */
-  private static void addParts(Consumer<StoredSummary.Part> all, BodyPart part) {
+  /**
+   * Adds a part and its descendants in pre-order. Parts nest no deeper than {@link
+   * MimeLimits#depth}.
+   */
+  private static void addParts(Consumer<StoredSummary.Part> sink, BodyPart part) {
     StoredSummary.Part.Builder stored =
         StoredSummary.Part.newBuilder()
             .setHeaderOffset(part.headerOffset())
@@ -76,14 +79,14 @@ final class MessageSummaryWriter {
     part.location().ifPresent(t -> stored.setLocation(octets(t)));
     Structure contained = part.contained();
     if (contained instanceof Parts multipart) {
-      all.accept(stored.setParts(multipart.parts().size()).build());
-      multipart.parts().forEach(p -> addParts(all, p));
+      sink.accept(stored.setParts(multipart.parts().size()).build());
+      multipart.parts().forEach(p -> addParts(sink, p));
     } else if (contained instanceof EmbeddedMessage message) {
       message.decoded().ifPresent(d -> addParts(stored::addDecoded, d));
-      all.accept(stored.setMessage(envelope(message.envelope())).build());
-      addParts(all, message.body());
+      sink.accept(stored.setMessage(envelope(message.envelope())).build());
+      addParts(sink, message.body());
     } else {
-      all.accept(stored.build());
+      sink.accept(stored.build());
     }
   }
 

@@ -13,14 +13,14 @@ import java.util.function.BiFunction;
 
 /** Decodes parameter values with charsets, languages and continuations (RFC 2231). */
 public final class MimeParameterDecoder {
-  /** What an encoded value cannot have as it is (RFC 2231 7, attribute-char). */
-  private static final String NOT_PLAIN = "*'%()<>@,;:\\\"/[]?=";
+  /** Characters that must be percent-encoded in an extended value (RFC 2231 7, attribute-char). */
+  private static final String MUST_ESCAPE = "*'%()<>@,;:\\\"/[]?=";
 
   private MimeParameterDecoder() {}
 
   /**
-   * The value of a parameter: of {@code name*} and {@code name*0}, {@code name*1} … put together
-   * and decoded if the field has them, else of {@code name} as it is.
+   * Returns the value of a parameter: {@code name*}, or {@code name*0}, {@code name*1} … joined,
+   * decoded if present; otherwise {@code name} unchanged.
    *
    * @param name lower-case, without an asterisk
    */
@@ -29,8 +29,8 @@ public final class MimeParameterDecoder {
     parameters.forEach(p -> values.putIfAbsent(p.name(), p.value()));
     String whole = values.get(name + "*");
     if (whole != null) {
-      Section piece = first(whole);
-      return Optional.of(Charsets.decode(percentDecoded(piece.text), piece.charset));
+      Section section = splitCharset(whole);
+      return Optional.of(Charsets.decode(percentDecoded(section.text), section.charset));
     }
     if (values.containsKey(name + "*0") || values.containsKey(name + "*0*")) {
       return Optional.of(joined(values, name));
@@ -39,29 +39,32 @@ public final class MimeParameterDecoder {
   }
 
   /**
-   * The same parameters, those in other charsets or in pieces decoded to UTF-8 and under their
-   * plain names, as IMAP4rev2's clients want them (RFC 9051 7.5.2).
+   * Returns the parameters with extended and continued values decoded to UTF-8 under their plain
+   * names, as IMAP4rev2 clients expect (RFC 9051 7.5.2).
    */
   public static List<MimeParameter> decoded(List<MimeParameter> parameters) {
-    return whole(
+    return mergeSections(
         parameters,
         (values, name) ->
             decoded(parameters, name).map(text -> new MimeParameter(name, octets(text))));
   }
 
   /**
-   * The same parameters, each that came in pieces in one, but still encoded: {@code name*0} and
-   * {@code name*1} as {@code name}, or as {@code name*} if one of them is encoded (RFC 2231 3 and
-   * 4.1). Clients of RFC 3501 decode such a one themselves.
+   * Returns the parameters with continuations joined but still encoded: {@code name*0} and {@code
+   * name*1} become {@code name}, or {@code name*} if a section is encoded (RFC 2231 3 and 4.1). RFC
+   * 3501 clients decode such values themselves.
    */
   public static List<MimeParameter> joined(List<MimeParameter> parameters) {
-    return whole(parameters, MimeParameterDecoder::together);
+    return mergeSections(parameters, MimeParameterDecoder::joinEncoded);
   }
 
-  /** Puts what is made of all parameters with an asterisk into the place of the first of each. */
-  private static List<MimeParameter> whole(
+  /**
+   * Merges the parameters with an asterisk that share a base name, at the position of the first
+   * one.
+   */
+  private static List<MimeParameter> mergeSections(
       List<MimeParameter> parameters,
-      BiFunction<Map<String, String>, String, Optional<MimeParameter>> made) {
+      BiFunction<Map<String, String>, String, Optional<MimeParameter>> merger) {
     if (parameters.stream().noneMatch(p -> p.name().indexOf('*') > 0)) {
       return parameters;
     }
@@ -70,58 +73,58 @@ public final class MimeParameterDecoder {
     Map<String, MimeParameter> whole = new LinkedHashMap<>();
     for (MimeParameter parameter : parameters) {
       int asterisk = parameter.name().indexOf('*');
-      MimeParameter one =
+      MimeParameter merged =
           asterisk > 0
-              ? made.apply(values, parameter.name().substring(0, asterisk)).orElse(parameter)
+              ? merger.apply(values, parameter.name().substring(0, asterisk)).orElse(parameter)
               : parameter;
       if (asterisk > 0) {
-        whole.put(one.name(), one);
+        whole.put(merged.name(), merged);
       } else {
-        whole.putIfAbsent(one.name(), one);
+        whole.putIfAbsent(merged.name(), merged);
       }
     }
     return List.copyOf(whole.values());
   }
 
-  /** The pieces of a value, still encoded if one of them is. */
-  private static Optional<MimeParameter> together(Map<String, String> values, String name) {
-    List<String> pieces = new ArrayList<>();
+  /** Joins the sections of a value; the result is encoded if any section is. */
+  private static Optional<MimeParameter> joinEncoded(Map<String, String> values, String name) {
+    List<String> sectionNames = new ArrayList<>();
     boolean isEncoded = false;
     String next = name + "*0";
     while (values.containsKey(next) || values.containsKey(next + "*")) {
       isEncoded |= values.containsKey(next + "*");
-      pieces.add(next);
-      next = name + "*" + pieces.size();
+      sectionNames.add(next);
+      next = name + "*" + sectionNames.size();
     }
-    if (pieces.isEmpty()) {
+    if (sectionNames.isEmpty()) {
       return Optional.empty();
     }
     StringBuilder text = new StringBuilder();
     if (isEncoded && !values.containsKey(name + "*0*")) {
-      // Neither charset nor language, whose places are at the start.
+      // An encoded value starts with a charset and a language; both are empty here.
       text.append("''");
     }
-    for (String piece : pieces) {
-      String encoded = values.get(piece + "*");
+    for (String section : sectionNames) {
+      String encoded = values.get(section + "*");
       if (encoded != null) {
         text.append(encoded);
       } else {
-        text.append(isEncoded ? percentEncoded(values.get(piece)) : values.get(piece));
+        text.append(isEncoded ? percentEncoded(values.get(section)) : values.get(section));
       }
     }
     return Optional.of(new MimeParameter(isEncoded ? name + "*" : name, text.toString()));
   }
 
-  /** One char an octet, as all text of a message is kept. */
+  /** Converts text to UTF-8 with one char per octet, the form in which message text is kept. */
   private static String octets(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  /** A value without its charset and language. */
+  /** An extended value split into its charset and its text; the language is dropped. */
   private record Section(String charset, String text) {}
 
   /** Splits {@code charset'language'text}; a text without quotes has no charset. */
-  private static Section first(String value) {
+  private static Section splitCharset(String value) {
     int charset = value.indexOf('\'');
     int language = charset < 0 ? -1 : value.indexOf('\'', charset + 1);
     return language < 0
@@ -136,9 +139,9 @@ public final class MimeParameterDecoder {
       String plain = values.get(name + "*" + i);
       String extended = values.get(name + "*" + i + "*");
       if (extended != null) {
-        Section piece = i == 0 ? first(extended) : new Section(charset, extended);
-        charset = piece.charset;
-        bytes.writeBytes(percentDecoded(piece.text));
+        Section section = i == 0 ? splitCharset(extended) : new Section(charset, extended);
+        charset = section.charset;
+        bytes.writeBytes(percentDecoded(section.text));
       } else if (plain != null) {
         bytes.writeBytes(plain.getBytes(StandardCharsets.ISO_8859_1));
       } else {
@@ -151,7 +154,7 @@ public final class MimeParameterDecoder {
     StringBuilder encoded = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c > ' ' && c < 0x7f && NOT_PLAIN.indexOf(c) < 0) {
+      if (c > ' ' && c < 0x7f && MUST_ESCAPE.indexOf(c) < 0) {
         encoded.append(c);
       } else {
         encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
@@ -171,7 +174,7 @@ public final class MimeParameterDecoder {
     return bytes.toByteArray();
   }
 
-  /** The value of two hexadecimal digits; -1 when they are none. */
+  /** The value of two hexadecimal digits; -1 if they are missing or invalid. */
   private static int octet(String text, int at) {
     if (at + 2 > text.length()) {
       return -1;

@@ -13,28 +13,28 @@ final class MultipartDelimiterLine {
   private final int size;
 
   /**
-   * A line without its line end.
+   * Wraps a line without its line end.
    *
-   * @param size how many bytes of {@code line} it has
+   * @param size the number of valid bytes in {@code line}
    */
   MultipartDelimiterLine(byte[] line, int size) {
     this.line = line;
     this.size = size;
   }
 
-  /** Whether this boundary stands behind the hyphens. */
+  /** Whether the boundary follows the leading hyphens. */
   boolean has(byte[] boundary) {
     int end = HYPHENS + boundary.length;
     return end <= size && Arrays.equals(line, HYPHENS, end, boundary, 0, boundary.length);
   }
 
-  /** Whether two more hyphens follow it: no part comes behind such a line. */
+  /** Whether two more hyphens follow the boundary, which makes this a close delimiter. */
   boolean isClosing(byte[] boundary) {
     int after = HYPHENS + boundary.length;
     return after + HYPHENS <= size && line[after] == '-' && line[after + 1] == '-';
   }
 
-  /** Whether nothing follows it but those hyphens and white space. */
+  /** Whether only closing hyphens and white space follow the boundary. */
   boolean isOnly(byte[] boundary) {
     int after = HYPHENS + boundary.length + (isClosing(boundary) ? HYPHENS : 0);
     for (int i = after; i < size; i++) {

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  */
 public final class OctetSearch {
 
-  private static final VarHandle EIGHT =
+  private static final VarHandle LONG_VIEW =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private static final long LOW_BITS = 0x0101010101010101L;
@@ -18,17 +18,23 @@ public final class OctetSearch {
 
   private OctetSearch() {}
 
-  /** Where an ASCII character is first from {@code from} on; {@code to}, if not before that. */
+  /**
+   * Returns the first index of an ASCII character in {@code [from, to)}, or {@code to} if it is
+   * absent.
+   */
   public static int first(char wanted, byte[] octets, int from, int to) {
     return first(wanted, wanted, octets, from, to);
   }
 
-  /** The same of either of two. */
+  /**
+   * Returns the first index of either ASCII character in {@code [from, to)}, or {@code to} if both
+   * are absent.
+   */
   public static int first(char one, char other, byte[] octets, int from, int to) {
     int at = from;
     for (; at <= to - Long.BYTES; at += Long.BYTES) {
-      long eight = (long) EIGHT.get(octets, at);
-      long found = zeros(eight ^ (one * LOW_BITS)) | zeros(eight ^ (other * LOW_BITS));
+      long word = (long) LONG_VIEW.get(octets, at);
+      long found = zeros(word ^ (one * LOW_BITS)) | zeros(word ^ (other * LOW_BITS));
       if (found != 0) {
         return at + Long.numberOfTrailingZeros(found) / Byte.SIZE;
       }
@@ -39,8 +45,8 @@ public final class OctetSearch {
     return at;
   }
 
-  /** The high bit of the first octet that is zero, and perhaps of some behind it. */
-  private static long zeros(long eight) {
-    return (eight - LOW_BITS) & ~eight & HIGH_BITS;
+  /** Sets the high bit of the first zero octet; later octets may be false positives. */
+  private static long zeros(long word) {
+    return (word - LOW_BITS) & ~word & HIGH_BITS;
   }
 }

@@ -16,15 +16,17 @@ final class PartHeaderRewriter implements HeaderReader.Listener {
   private final HeaderFolder folder = new HeaderFolder();
   private final ByteArrayOutputStream out;
 
-  private boolean isDropped;
-  private boolean hasVersion;
-  private boolean hasType;
+  private boolean isFieldDropped;
+  private boolean hasMimeVersion;
+  private boolean hasContentType;
 
   /**
-   * @param isOfMessage whether it has to say that it is MIME (RFC 2045 4)
-   * @param encoding to be named; empty: a part is meant that contains others
-   * @param dropsEncoding whether the one that it names is not true any more
-   * @param out where it is written
+   * Creates a rewriter for one header.
+   *
+   * @param isOfMessage whether this is a message header, which must declare MIME-Version (RFC 2045
+   *     4)
+   * @param encoding the transfer encoding to declare; empty for a container part
+   * @param dropsEncoding whether to remove the existing Content-Transfer-Encoding field
    */
   PartHeaderRewriter(
       boolean isOfMessage,
@@ -41,7 +43,7 @@ final class PartHeaderRewriter implements HeaderReader.Listener {
     reader.offer(bytes, from, to);
   }
 
-  /** It ended, maybe without an empty line. */
+  /** Ends the header, which may lack its empty line. */
   void finish() {
     reader.finish();
     folder.finish(out);
@@ -52,15 +54,15 @@ final class PartHeaderRewriter implements HeaderReader.Listener {
 
   @Override
   public void field(String name, byte[] bytes, int from, int to) {
-    hasVersion |= name.equals("mime-version");
-    hasType |= name.equals("content-type");
-    isDropped = dropsEncoding && name.equals("content-transfer-encoding");
+    hasMimeVersion |= name.equals("mime-version");
+    hasContentType |= name.equals("content-type");
+    isFieldDropped = dropsEncoding && name.equals("content-transfer-encoding");
     more(bytes, from, to);
   }
 
   @Override
   public void more(byte[] bytes, int from, int to) {
-    if (!isDropped) {
+    if (!isFieldDropped) {
       folder.write(bytes, from, to, out);
     }
   }
@@ -68,11 +70,11 @@ final class PartHeaderRewriter implements HeaderReader.Listener {
   @Override
   public void end(byte[] bytes, int from, int to) {
     StringBuilder fields = new StringBuilder();
-    if (isOfMessage && !hasVersion) {
+    if (isOfMessage && !hasMimeVersion) {
       fields.append("MIME-Version: 1.0\r\n");
     }
-    if (isOfMessage && !hasType && encoding.isPresent()) {
-      // RFC 1428 3: nobody knows what the octets stand for, but that they are not ASCII.
+    if (isOfMessage && !hasContentType && encoding.isPresent()) {
+      // RFC 1428 3: the content is not ASCII, but its charset is unknown.
       fields.append("Content-Type: text/plain; charset=unknown-8bit\r\n");
     }
     encoding.ifPresent(

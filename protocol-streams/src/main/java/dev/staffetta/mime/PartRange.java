@@ -9,12 +9,13 @@ import java.util.List;
  * A byte range of a message. All ranges, concatenated in order, make up the message.
  *
  * @param end the offset after its last byte
- * @param part whose header or body it is, or in whose body it lies
+ * @param part the part whose header or body this is, or whose body contains it
  * @param header index of the segment with that part's header
- * @param container index of the segment with the header of the part around; negative: there is none
- * @param depth 1: the message itself
- * @param isOfMessage whether the part is a message, so that its header is one
- * @param isSigned whether it is within a multipart/signed (RFC 1847 2.1), not one byte of which may
+ * @param container index of the segment with the parent part's header; negative if there is no
+ *     parent
+ * @param depth the nesting depth; 1 is the message itself
+ * @param isOfMessage whether the part is a message, so that its header is a message header
+ * @param isSigned whether the range is inside a multipart/signed (RFC 1847 2.1), which must not
  *     change
  */
 record PartRange(
@@ -29,13 +30,13 @@ record PartRange(
   enum Kind {
     /** A part's header, with the empty line that ends it. */
     HEADER,
-    /** The body of a part that contains nothing. */
+    /** The body of a leaf part. */
     BODY,
     /** Delimiters, preambles and epilogues of a multipart, and what is left at the end. */
     BETWEEN
   }
 
-  /** Those of a message. */
+  /** Splits a message into its ranges. */
   static List<PartRange> of(MessageSummary message) {
     List<PartRange> segments = new ArrayList<>();
     long end = append(segments, message.body(), 0, -1, 1, true, false);
@@ -47,17 +48,21 @@ record PartRange(
   }
 
   /**
-   * Whether parts of it may have gone unseen, since there are too many.
+   * Whether the parser's depth or part limit was reached, so that this range may contain unparsed
+   * parts.
    *
-   * @param all stretches of the message
+   * @param all all ranges of the message
    */
   boolean isBeyondLimits(List<PartRange> all) {
     return depth >= MimeLimits.DEFAULT.depth()
-        || all.stream().filter(stretch -> stretch.kind() == Kind.HEADER).count()
+        || all.stream().filter(range -> range.kind() == Kind.HEADER).count()
             >= MimeLimits.DEFAULT.parts();
   }
 
-  /** Appends those of a part; returns where it ends. Depth is within {@link MimeLimits}. */
+  /**
+   * Appends the ranges of a part and returns its end offset. Recursion is bounded by {@link
+   * MimeLimits}.
+   */
   private static long append(
       List<PartRange> segments,
       BodyPart part,

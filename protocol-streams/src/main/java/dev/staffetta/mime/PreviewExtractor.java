@@ -14,38 +14,38 @@ import org.jsoup.nodes.Element;
  * thread-safe; single use.
  */
 public final class PreviewExtractor {
-  /** Enough of plain text, even below a long quotation. */
-  private static final int PLAIN_IN_BYTES = 16 * 1024;
+  /** The bytes of plain text to read: enough even when a long quotation comes first. */
+  private static final int MAX_PLAIN_BYTES = 16 * 1024;
 
   /**
-   * HTML of newsletters begins with tens of kilobytes about its looks. Twice as much that is made
-   * to be hard to read takes four times as long.
+   * The bytes of HTML to read: newsletters start with tens of kilobytes of styling. Parse time for
+   * hostile HTML is quadratic in this limit.
    */
-  private static final int HTML_IN_BYTES = 64 * 1024;
+  private static final int MAX_HTML_BYTES = 64 * 1024;
 
   private static final int MAX_CANDIDATES = 4;
 
   private static final int COMBINING_GRAPHEME_JOINER = 0x34f;
 
-  private static final String QUOTATIONS = "blockquote, .gmail_quote";
+  private static final String QUOTATION_SELECTOR = "blockquote, .gmail_quote";
 
   private final BodyPart part;
   private final TextDecoder decoder;
   private final StringBuilder text = new StringBuilder();
 
-  /** Of a part that {@link #textOf} found. */
+  /** Creates an extractor for a part chosen by {@link #textOf}. */
   public PreviewExtractor(BodyPart part) {
     this.part = part;
     this.decoder = TextDecoder.of(part);
   }
 
   /**
-   * The part of a message that is read first: a text that is no attachment; where there is a
-   * choice, not the HTML. Empty: there is none, as in encrypted mail.
+   * Chooses the part to preview: text that is not an attachment, preferring plain text to an HTML
+   * alternative. Empty if there is none, as in encrypted mail.
    */
   public static Optional<BodyPart> textOf(BodyPart message) {
     List<BodyPart> texts = candidates(message);
-    // Without reading it, a text of two octets cannot be told from an empty line.
+    // A body of two octets may be just an empty line, so prefer a longer one.
     return texts.stream()
         .filter(text -> text.bodySize() > "\r\n".length())
         .findFirst()
@@ -76,24 +76,27 @@ public final class PreviewExtractor {
     return part.type().is("text", "html");
   }
 
-  /** How much of the part's body is wanted, from its start. */
+  /** The number of bytes to read from the start of the part's body. */
   public static long bytesNeeded(BodyPart part) {
-    return Math.min(part.bodySize(), isHtml(part) ? HTML_IN_BYTES : PLAIN_IN_BYTES);
+    return Math.min(part.bodySize(), isHtml(part) ? MAX_HTML_BYTES : MAX_PLAIN_BYTES);
   }
 
-  /** Takes the next bytes of the part's body. */
+  /** Decodes the next bytes of the part's body. */
   public void offer(byte[] bytes) {
     text.append(decoder.decode(bytes, 0, bytes.length));
   }
 
   /**
-   * All that is wanted was offered.
+   * Returns the preview, once the needed bytes have been offered.
    *
-   * @param maxCharacters of Unicode
+   * @param maxCharacters the limit in Unicode code points
    */
   public String finish(int maxCharacters) {
     if (bytesNeeded(part) == part.bodySize()) {
-      text.append(decoder.finish()); // Otherwise it is a character that was cut.
+      text.append(
+          decoder
+              .finish()); // A truncated body is not flushed, since it may end in the middle of a
+                          // character.
     }
     String shown = isHtml(part) ? ofHtml(text.toString()) : ofPlain(text.toString());
     return shown.codePointCount(0, shown.length()) <= maxCharacters
@@ -102,41 +105,42 @@ public final class PreviewExtractor {
   }
 
   private static String ofHtml(String html) {
-    // The parser shows a tag of which only this is there.
+    // Jsoup would show a truncated tag opening as text.
     Element body = Jsoup.parse(html.replaceFirst("</?$", "")).body();
-    String whole = words(body.text());
-    body.select(QUOTATIONS).remove();
-    String own = words(body.text());
-    return own.isEmpty() ? whole : own;
+    String whole = collapseSpace(body.text());
+    body.select(QUOTATION_SELECTOR).remove();
+    String unquoted = collapseSpace(body.text());
+    return unquoted.isEmpty() ? whole : unquoted;
   }
 
   private static String ofPlain(String plain) {
     Predicate<String> isQuoted = line -> line.startsWith(">");
-    String own = words(String.join(" ", plain.lines().filter(isQuoted.negate()).toList()));
-    return own.isEmpty() ? words(plain.replaceAll("(?m)^[> ]+", "")) : own;
+    String unquoted =
+        collapseSpace(String.join(" ", plain.lines().filter(isQuoted.negate()).toList()));
+    return unquoted.isEmpty() ? collapseSpace(plain.replaceAll("(?m)^[> ]+", "")) : unquoted;
   }
 
   /**
-   * With one space for whatever stands between words. Newsletters fill up their first line with
-   * blanks and characters that nobody sees; those within a word, or an emoji, belong to it.
+   * Collapses everything between words to one space. Newsletters pad their first line with blanks
+   * and invisible characters; invisible characters inside a word or emoji are kept.
    */
-  private static String words(String text) {
+  private static String collapseSpace(String text) {
     StringBuilder words = new StringBuilder();
-    StringBuilder unseen = new StringBuilder();
+    StringBuilder invisible = new StringBuilder();
     boolean isBlank = true;
     for (int c : text.codePoints().toArray()) {
       if (Character.isSpaceChar(c) || Character.isISOControl(c)) {
         isBlank = true;
       } else if (Character.getType(c) == Character.FORMAT || c == COMBINING_GRAPHEME_JOINER) {
-        unseen.appendCodePoint(c);
+        invisible.appendCodePoint(c);
       } else {
         if (!isBlank) {
-          words.append(unseen);
+          words.append(invisible);
         } else if (!words.isEmpty()) {
           words.append(' ');
         }
         words.appendCodePoint(c);
-        unseen.setLength(0);
+        invisible.setLength(0);
         isBlank = false;
       }
     }

@@ -2,47 +2,50 @@ package dev.staffetta.mime;
 
 import java.io.ByteArrayOutputStream;
 
-/** quoted-printable (RFC 2045 6.7). An equals sign that begins nothing known is text. */
+/**
+ * Decodes quoted-printable (RFC 2045 6.7). An equals sign that starts no valid sequence is kept as
+ * text.
+ */
 final class QuotedPrintableDecoder implements TransferDecoder {
   /**
-   * White space at the end of a line is dropped; so much of it is held back until that is known.
+   * Trailing white space is dropped; at most this much is buffered while waiting for the line end.
    */
   private static final int MAX_SPACE_LENGTH = 1000;
 
-  private static final int NONE = -1;
+  private static final int NOT_HEX = -1;
 
-  /** What comes before the next byte. */
+  /** The decoder state, named after the input that precedes the next byte. */
   private enum State {
     TEXT,
-    /** An equals sign. */
+    /** After an equals sign. */
     EQUALS,
-    /** An equals sign and white space. */
+    /** After an equals sign and white space. */
     SOFT_BREAK,
-    /** An equals sign and CR. */
+    /** After an equals sign and CR. */
     SOFT_BREAK_CR,
-    /** An equals sign and a hexadecimal digit. */
+    /** After an equals sign and one hexadecimal digit. */
     DIGIT
   }
 
   private State state = State.TEXT;
-  private byte digit;
-  private final ByteArrayOutputStream space = new ByteArrayOutputStream();
+  private byte firstHexDigit;
+  private final ByteArrayOutputStream pendingSpace = new ByteArrayOutputStream();
 
   @Override
   public byte[] decode(byte[] bytes, int from, int to) {
     ByteArrayOutputStream decoded = new ByteArrayOutputStream(to - from + 8);
     for (int i = from; i < to; i++) {
-      take(bytes[i], decoded);
+      decodeByte(bytes[i], decoded);
     }
     return decoded.toByteArray();
   }
 
-  private void take(byte b, ByteArrayOutputStream out) {
+  private void decodeByte(byte b, ByteArrayOutputStream out) {
     switch (state) {
       case TEXT -> text(b, out);
       case EQUALS -> {
-        if (hex(b) != NONE) {
-          digit = b;
+        if (hex(b) != NOT_HEX) {
+          firstHexDigit = b;
           state = State.DIGIT;
         } else if (b == ' ' || b == '\t') {
           state = State.SOFT_BREAK;
@@ -75,11 +78,11 @@ final class QuotedPrintableDecoder implements TransferDecoder {
       }
       case DIGIT -> {
         state = State.TEXT;
-        if (hex(b) != NONE) {
-          out.write(hex(digit) << 4 | hex(b));
+        if (hex(b) != NOT_HEX) {
+          out.write(hex(firstHexDigit) << 4 | hex(b));
         } else {
           out.write('=');
-          out.write(digit);
+          out.write(firstHexDigit);
           text(b, out);
         }
       }
@@ -88,14 +91,14 @@ final class QuotedPrintableDecoder implements TransferDecoder {
 
   private void text(byte b, ByteArrayOutputStream out) {
     if (b == ' ' || b == '\t') {
-      if (space.size() == MAX_SPACE_LENGTH) {
+      if (pendingSpace.size() == MAX_SPACE_LENGTH) {
         flushSpace(out);
       }
-      space.write(b);
+      pendingSpace.write(b);
       return;
     }
     if (b == '\r' || b == '\n') {
-      space.reset();
+      pendingSpace.reset();
     } else {
       flushSpace(out);
     }
@@ -107,9 +110,9 @@ final class QuotedPrintableDecoder implements TransferDecoder {
   }
 
   private void flushSpace(ByteArrayOutputStream out) {
-    if (space.size() > 0) {
-      out.writeBytes(space.toByteArray());
-      space.reset();
+    if (pendingSpace.size() > 0) {
+      out.writeBytes(pendingSpace.toByteArray());
+      pendingSpace.reset();
     }
   }
 
@@ -123,7 +126,7 @@ final class QuotedPrintableDecoder implements TransferDecoder {
     flushSpace(out);
     if (state == State.DIGIT) {
       out.write('=');
-      out.write(digit);
+      out.write(firstHexDigit);
     }
     state = State.TEXT;
     return out.toByteArray();

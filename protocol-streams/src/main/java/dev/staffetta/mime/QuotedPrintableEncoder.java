@@ -4,20 +4,20 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * quoted-printable (RFC 2045 6.7). CRLF stays a line end; CR and LF that stand alone are encoded.
- * No line begins with a hyphen, so that none can be taken for a delimiter.
+ * Encodes quoted-printable (RFC 2045 6.7). CRLF stays a line end; bare CR and LF are encoded. No
+ * line starts with a hyphen, so that none can be mistaken for a delimiter.
  */
 public final class QuotedPrintableEncoder implements TransferEncoder {
-  /** RFC 2045 6.7 (5): 76 with the equals sign that ends a line. */
-  private static final int MAX_TEXT = 75;
+  /** RFC 2045 6.7 (5): a line has at most 76 characters, including the soft-break equals sign. */
+  private static final int MAX_LINE_TEXT_LENGTH = 75;
 
   private static final byte[] SOFT_BREAK = {'=', '\r', '\n'};
   private static final String HEX = "0123456789ABCDEF";
 
   private int column;
 
-  /** Space or tab, of which it is not known whether it ends a line; 0: none. */
-  private byte space;
+  /** A space or tab that is buffered until it is known whether it ends a line; 0 if none. */
+  private byte pendingSpace;
 
   private boolean isAfterCr;
 
@@ -40,11 +40,11 @@ public final class QuotedPrintableEncoder implements TransferEncoder {
   @Override
   public void encode(byte[] bytes, int from, int to, ByteArrayOutputStream encoded) {
     for (int i = from; i < to; i++) {
-      take(bytes[i], encoded);
+      encodeByte(bytes[i], encoded);
     }
   }
 
-  private void take(byte b, ByteArrayOutputStream encoded) {
+  private void encodeByte(byte b, ByteArrayOutputStream encoded) {
     if (isAfterCr) {
       isAfterCr = false;
       if (b == '\n') {
@@ -63,7 +63,7 @@ public final class QuotedPrintableEncoder implements TransferEncoder {
     }
     writeSpace(encoded);
     if (b == ' ' || b == '\t') {
-      space = b;
+      pendingSpace = b;
     } else if (b > ' ' && b < 0x7f && b != '=') {
       writePlain(b, encoded);
     } else {
@@ -72,24 +72,24 @@ public final class QuotedPrintableEncoder implements TransferEncoder {
   }
 
   private void writeSpace(ByteArrayOutputStream encoded) {
-    if (space != 0) {
-      byte held = space;
-      space = 0;
+    if (pendingSpace != 0) {
+      byte held = pendingSpace;
+      pendingSpace = 0;
       writePlain(held, encoded);
     }
   }
 
   /** RFC 2045 6.7 (3): white space at the end of a line would be dropped. */
   private void writeSpaceAtEnd(ByteArrayOutputStream encoded) {
-    if (space != 0) {
-      byte held = space;
-      space = 0;
+    if (pendingSpace != 0) {
+      byte held = pendingSpace;
+      pendingSpace = 0;
       writeEncoded(held, encoded);
     }
   }
 
   private void writePlain(byte b, ByteArrayOutputStream encoded) {
-    boolean isAtStart = column == 0 || column + 1 > MAX_TEXT;
+    boolean isAtStart = column == 0 || column + 1 > MAX_LINE_TEXT_LENGTH;
     if (isAtStart && b == '-') {
       writeEncoded(b, encoded);
       return;
@@ -108,7 +108,7 @@ public final class QuotedPrintableEncoder implements TransferEncoder {
   }
 
   private void makeRoom(int size, ByteArrayOutputStream encoded) {
-    if (column + size > MAX_TEXT) {
+    if (column + size > MAX_LINE_TEXT_LENGTH) {
       encoded.writeBytes(SOFT_BREAK);
       column = 0;
     }

@@ -11,70 +11,70 @@ import org.apache.pekko.util.ByteString;
  * Encodes a message according to its {@link SevenBitEncodingPlan}, chunk by chunk. Not thread-safe.
  */
 public final class SevenBitEncoder {
-  private final SevenBitEncodingPlan form;
+  private final SevenBitEncodingPlan plan;
   private final List<PartRange> segments;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private int current;
+  private int segmentIndex;
   private long offset;
 
-  /** Of the current segment, where it changes. */
-  private Optional<PartHeaderRewriter> header = Optional.empty();
+  /** Rewrites the current segment if that is a header that changes. */
+  private Optional<PartHeaderRewriter> headerRewriter = Optional.empty();
 
   private Optional<TransferDecoder> decoder = Optional.empty();
   private Optional<TransferEncoder> encoder = Optional.empty();
 
-  SevenBitEncoder(SevenBitEncodingPlan form) {
-    this.form = form;
-    this.segments = form.segments();
-    enter();
+  SevenBitEncoder(SevenBitEncodingPlan plan) {
+    this.plan = plan;
+    this.segments = plan.segments();
+    beginSegment();
   }
 
-  /** What the next chunk of the message completes. */
+  /** Encodes the next chunk of the message and returns the output that is ready. */
   public ByteString offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
     int at = 0;
-    while (at < bytes.length && current < segments.size()) {
-      int to = (int) Math.min(bytes.length, at + (segments.get(current).end() - offset));
-      take(bytes, at, to);
+    while (at < bytes.length && segmentIndex < segments.size()) {
+      int to = (int) Math.min(bytes.length, at + (segments.get(segmentIndex).end() - offset));
+      encodeRange(bytes, at, to);
       offset += to - at;
       at = to;
-      leaveEnded();
+      advancePastEndedSegments();
     }
     out.write(bytes, at, bytes.length - at);
-    return written();
+    return drainOutput();
   }
 
-  /** What was held back; the message has ended. */
+  /** Ends the message and returns the remaining output. */
   public ByteString finish() {
-    leaveEnded();
-    return written();
+    advancePastEndedSegments();
+    return drainOutput();
   }
 
-  private ByteString written() {
+  private ByteString drainOutput() {
     ByteString written = ByteString.fromArrayUnsafe(out.toByteArray());
     out.reset();
     return written;
   }
 
-  private void leaveEnded() {
-    while (current < segments.size() && offset >= segments.get(current).end()) {
-      leave();
-      current++;
-      enter();
+  private void advancePastEndedSegments() {
+    while (segmentIndex < segments.size() && offset >= segments.get(segmentIndex).end()) {
+      endSegment();
+      segmentIndex++;
+      beginSegment();
     }
   }
 
-  private void enter() {
-    header = Optional.empty();
+  private void beginSegment() {
+    headerRewriter = Optional.empty();
     decoder = Optional.empty();
     encoder = Optional.empty();
-    if (current == segments.size() || form.change(current).isEmpty()) {
+    if (segmentIndex == segments.size() || plan.change(segmentIndex).isEmpty()) {
       return;
     }
-    Change change = form.change(current).get();
-    PartRange segment = segments.get(current);
+    Change change = plan.change(segmentIndex).get();
+    PartRange segment = segments.get(segmentIndex);
     if (segment.kind() == Kind.HEADER) {
-      header =
+      headerRewriter =
           Optional.of(
               new PartHeaderRewriter(
                   segment.isOfMessage() && change.isRecoded(),
@@ -92,15 +92,16 @@ public final class SevenBitEncoder {
     }
   }
 
-  private void take(byte[] bytes, int from, int to) {
-    if (header.isPresent()) {
-      header.get().take(bytes, from, to);
+  private void encodeRange(byte[] bytes, int from, int to) {
+    if (headerRewriter.isPresent()) {
+      headerRewriter.get().take(bytes, from, to);
     } else if (encoder.isPresent()) {
       byte[] octets = decoder.orElseThrow().decode(bytes, from, to);
       encoder.get().encode(octets, 0, octets.length, out);
-    } else if (segments.get(current).kind() == Kind.BETWEEN
-        && form.width() == SevenBitEncodingPlan.Width.SEVEN_BIT) {
-      // Text before, between and behind parts, which nobody shows (RFC 2046 5.1.1).
+    } else if (segments.get(segmentIndex).kind() == Kind.BETWEEN
+        && plan.width() == SevenBitEncodingPlan.Width.SEVEN_BIT) {
+      // Preambles and epilogues are not displayed (RFC 2046 5.1.1), so 8-bit octets can be
+      // replaced.
       for (int i = from; i < to; i++) {
         out.write(bytes[i] < 0 ? '?' : bytes[i]);
       }
@@ -109,12 +110,12 @@ public final class SevenBitEncoder {
     }
   }
 
-  private void leave() {
-    header.ifPresent(PartHeaderRewriter::finish);
+  private void endSegment() {
+    headerRewriter.ifPresent(PartHeaderRewriter::finish);
     if (encoder.isPresent()) {
       byte[] octets = decoder.orElseThrow().finish();
       encoder.get().encode(octets, 0, octets.length, out);
-      encoder.get().finish(out, form.isLastBody(current));
+      encoder.get().finish(out, plan.isLastBody(segmentIndex));
     }
   }
 }

@@ -13,45 +13,47 @@ import java.util.Set;
  */
 public final class SevenBitEncodingPlan {
   /**
-   * What becomes of a segment.
+   * The change to apply to a segment.
    *
-   * @param isRecoded whether something in its part is of another encoding now; else only the
-   *     header's lines are folded
+   * @param isRecoded whether content in its part gets a new encoding; otherwise the header lines
+   *     are only folded
    */
   record Change(Optional<String> encoding, boolean dropsEncoding, boolean isRecoded) {
     static final Change FOLDED = new Change(Optional.empty(), false, false);
   }
 
-  /** What may be in the message then. */
+  /** The octets allowed in the converted message. */
   enum Width {
     SEVEN_BIT,
-    /** All but NUL. */
+    /** Any octet except NUL. */
     EIGHT_BIT
   }
 
   private final List<PartRange> segments;
   private final List<Optional<Change>> changes;
   private final Width width;
-  private final Optional<String> obstacle;
+  private final Optional<String> failureReason;
 
   private SevenBitEncodingPlan(
       List<PartRange> segments,
       List<Optional<Change>> changes,
       Width width,
-      Optional<String> obstacle) {
+      Optional<String> failureReason) {
     this.segments = segments;
     this.changes = List.copyOf(changes);
     this.width = width;
-    this.obstacle = obstacle;
+    this.failureReason = failureReason;
   }
 
-  static SevenBitEncodingPlan impossible(String why) {
-    return new SevenBitEncodingPlan(List.of(), List.of(), Width.SEVEN_BIT, Optional.of(why));
+  static SevenBitEncodingPlan impossible(String reason) {
+    return new SevenBitEncodingPlan(List.of(), List.of(), Width.SEVEN_BIT, Optional.of(reason));
   }
 
   /**
-   * @param encodings of each segment, if it is to be encoded
-   * @param folded headers with lines that are too long
+   * Builds a plan from the decisions for each segment.
+   *
+   * @param encodings the new encoding of each segment, if it needs one
+   * @param folded the indexes of headers with overlong lines
    */
   static SevenBitEncodingPlan of(
       List<PartRange> segments,
@@ -70,7 +72,7 @@ public final class SevenBitEncodingPlan {
       changes.set(body.header(), change);
       for (int at = body.container(); at >= 0; at = segments.get(at).container()) {
         if (changes.get(at).isEmpty()) {
-          changes.set(at, Optional.of(around(segments.get(at).part(), width)));
+          changes.set(at, Optional.of(containerChange(segments.get(at).part(), width)));
         }
       }
     }
@@ -80,8 +82,11 @@ public final class SevenBitEncodingPlan {
     return new SevenBitEncodingPlan(segments, changes, width, Optional.empty());
   }
 
-  /** What contains only what is of fewer bits must not say that it is of more (RFC 2045 6.4). */
-  private static Change around(BodyPart part, Width width) {
+  /**
+   * The change for a container part, which must not declare a wider encoding than its content (RFC
+   * 2045 6.4).
+   */
+  private static Change containerChange(BodyPart part, Width width) {
     String encoding = part.encoding().orElse("7bit");
     boolean isBinary = encoding.equals("binary");
     return width == Width.SEVEN_BIT
@@ -89,9 +94,9 @@ public final class SevenBitEncodingPlan {
         : new Change(isBinary ? Optional.of("8bit") : Optional.empty(), isBinary, true);
   }
 
-  /** Why it cannot be done; empty: it can. */
+  /** Why the message cannot be converted; empty if it can. */
   public Optional<String> failureReason() {
-    return obstacle;
+    return failureReason;
   }
 
   /** Whether any part changes. */
@@ -99,7 +104,9 @@ public final class SevenBitEncodingPlan {
     return changes.stream().anyMatch(Optional::isPresent);
   }
 
-  /** Writes the message so; where there is an obstacle, as it is. */
+  /**
+   * Returns an encoder for this plan. If conversion is impossible, it copies the message unchanged.
+   */
   public SevenBitEncoder encoder() {
     return new SevenBitEncoder(this);
   }
@@ -116,7 +123,7 @@ public final class SevenBitEncodingPlan {
     return changes.get(segment);
   }
 
-  /** Whether the segment is a body that is encoded and not followed by anything. */
+  /** Whether the segment is a body that extends to the end of the message. */
   boolean isLastBody(int segment) {
     long size = segments.get(segments.size() - 1).end();
     return segments.get(segment).kind() == Kind.BODY && segments.get(segment).end() == size;

@@ -11,11 +11,11 @@ import java.util.Set;
  * extends to the end. Not thread-safe.
  */
 final class StructuredFieldScanner {
-  /** What ends the name of a parameter (RFC 2045 5.1, tspecials). */
-  private static final String NO_NAME = "()<>@,;:\\\"/[]?=";
+  /** Characters that end a parameter name (RFC 2045 5.1, tspecials). */
+  private static final String TSPECIALS = "()<>@,;:\\\"/[]?=";
 
-  /** Those that mail programs write, by which one is known where no semicolon stands before it. */
-  private static final Set<String> PARAMETERS =
+  /** Common parameter names, used to recognize a parameter whose preceding semicolon is missing. */
+  private static final Set<String> KNOWN_PARAMETERS =
       Set.of(
           "access-type",
           "boundary",
@@ -40,30 +40,29 @@ final class StructuredFieldScanner {
           "x-unix-mode");
 
   private final String text;
-  private int at;
+  private int position;
 
   StructuredFieldScanner(String text) {
     this.text = text;
   }
 
   boolean atEnd() {
-    return at >= text.length();
+    return position >= text.length();
   }
 
-  /** The next char, which stays; only when not {@link #atEnd}. */
+  /** Returns the next char without consuming it. Must not be called {@link #atEnd}. */
   char peek() {
-    return text.charAt(at);
+    return text.charAt(position);
   }
 
-  /** The next char. */
   char next() {
-    return text.charAt(at++);
+    return text.charAt(position++);
   }
 
-  /** Whether the next char is this one, which is taken then. */
+  /** Consumes the next char if it is the given one. */
   boolean take(char wanted) {
     if (!atEnd() && peek() == wanted) {
-      at++;
+      position++;
       return true;
     }
     return false;
@@ -77,7 +76,7 @@ final class StructuredFieldScanner {
   void skipSpaceAndComments() {
     while (!atEnd()) {
       if (isSpace(peek())) {
-        at++;
+        position++;
       } else if (peek() == '(') {
         comment();
       } else {
@@ -86,7 +85,7 @@ final class StructuredFieldScanner {
     }
   }
 
-  /** Takes a comment, whose parenthesis is next: its text without backslashes. */
+  /** Consumes the comment at the current position and returns its unescaped text. */
   String comment() {
     StringBuilder content = new StringBuilder();
     int depth = 0;
@@ -107,10 +106,12 @@ final class StructuredFieldScanner {
     return content.toString();
   }
 
-  /** Takes a quoted string, whose quote is next: its text without quotes and backslashes. */
+  /**
+   * Consumes the quoted string at the current position and returns its unquoted, unescaped text.
+   */
   String quotedString() {
     StringBuilder content = new StringBuilder();
-    at++;
+    position++;
     while (!atEnd()) {
       char c = next();
       if (c == '"') {
@@ -121,7 +122,10 @@ final class StructuredFieldScanner {
     return content.toString();
   }
 
-  /** Takes a domain-literal, whose bracket is next, with its brackets (RFC 5322 3.4.1). */
+  /**
+   * Consumes the domain-literal at the current position and returns it with its brackets (RFC 5322
+   * 3.4.1).
+   */
   String domainLiteral() {
     StringBuilder content = new StringBuilder();
     while (!atEnd()) {
@@ -136,10 +140,13 @@ final class StructuredFieldScanner {
     return content.toString();
   }
 
-  /** Takes an encoded word (RFC 2047 2) with no space in it, whatever specials; or nothing. */
+  /**
+   * Consumes an encoded word (RFC 2047 2), which may contain specials but no white space. Returns
+   * an empty string if there is none.
+   */
   String encodedWord() {
-    int start = at;
-    int end = EncodedWords.endOfWord(text, at);
+    int start = position;
+    int end = EncodedWords.endOfWord(text, position);
     if (end < 0) {
       return "";
     }
@@ -148,23 +155,23 @@ final class StructuredFieldScanner {
         return "";
       }
     }
-    at = end;
+    position = end;
     return text.substring(start, end);
   }
 
-  /** Takes what comes before white space and any of these chars. May be empty. */
-  String until(String ends) {
-    int start = at;
-    while (!atEnd() && !isSpace(peek()) && ends.indexOf(peek()) < 0) {
-      at++;
+  /** Consumes text up to white space or any of the given chars. The result may be empty. */
+  String until(String terminators) {
+    int start = position;
+    while (!atEnd() && !isSpace(peek()) && terminators.indexOf(peek()) < 0) {
+      position++;
     }
-    return text.substring(start, at);
+    return text.substring(start, position);
   }
 
-  /** Takes {@code ; name=value ...} to the end, and whatever else stands between. */
-  List<MimeParameter> parameters(int most) {
+  /** Parses {@code ; name=value ...} to the end of the value, skipping anything else. */
+  List<MimeParameter> parameters(int maxParameters) {
     List<MimeParameter> parameters = new ArrayList<>();
-    while (!atEnd() && parameters.size() < most) {
+    while (!atEnd() && parameters.size() < maxParameters) {
       skipSpaceAndComments();
       if (atEnd()) {
         break;
@@ -187,7 +194,7 @@ final class StructuredFieldScanner {
     return parameters;
   }
 
-  /** In names of files people write anything; elsewhere brackets are comments. */
+  /** Parentheses are literal in file names; in other values they are comments. */
   private static boolean isFileName(String parameter) {
     String name = withoutAsterisk(parameter);
     return name.equals("filename") || name.equals("name");
@@ -199,8 +206,8 @@ final class StructuredFieldScanner {
   }
 
   /**
-   * Takes a value. Many programs forget the quotes that RFC 2045 5.1 wants around spaces and
-   * specials: so one without them goes on to where the next parameter begins.
+   * Parses a parameter value. Many mail clients omit the quotes that RFC 2045 5.1 requires around
+   * spaces and specials, so an unquoted value extends to the next parameter.
    */
   private String parameterValue(boolean isFileName) {
     if (isFileName) {
@@ -218,7 +225,7 @@ final class StructuredFieldScanner {
 
   private void skipSpace() {
     while (!atEnd() && isSpace(peek())) {
-      at++;
+      position++;
     }
   }
 
@@ -246,18 +253,19 @@ final class StructuredFieldScanner {
     return value.toString().strip();
   }
 
-  /** Whether, after a semicolon that somebody forgot, the name of a parameter is next. */
+  /** Whether a known parameter name follows, although the semicolon before it is missing. */
   private boolean isKnownParameterNext() {
-    int end = endOfName(at);
-    return end > at
+    int end = endOfName(position);
+    return end > position
         && end < text.length()
         && text.charAt(end) == '='
-        && PARAMETERS.contains(withoutAsterisk(text.substring(at, end).toLowerCase(Locale.ROOT)));
+        && KNOWN_PARAMETERS.contains(
+            withoutAsterisk(text.substring(position, end).toLowerCase(Locale.ROOT)));
   }
 
-  /** Whether the semicolon that is next ends a value, and is no part of it. */
+  /** Whether the semicolon at the current position ends the value rather than being part of it. */
   private boolean isParameterAfterSemicolon() {
-    int start = afterSpace(at + 1);
+    int start = afterSpace(position + 1);
     int end = endOfName(start);
     int equals = afterSpace(end);
     return start == text.length()
@@ -278,7 +286,7 @@ final class StructuredFieldScanner {
     int to = from;
     while (to < text.length()
         && !isSpace(text.charAt(to))
-        && NO_NAME.indexOf(text.charAt(to)) < 0) {
+        && TSPECIALS.indexOf(text.charAt(to)) < 0) {
       to++;
     }
     return to;

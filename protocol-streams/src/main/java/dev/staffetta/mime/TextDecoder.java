@@ -18,34 +18,36 @@ public final class TextDecoder {
   /** More than any charset needs for one character. */
   private static final int MAX_PENDING_BYTES = 32;
 
-  private final TransferDecoder transfer;
-  private final CharsetDecoder charset;
-  private final boolean isGuessed;
+  private final TransferDecoder transferDecoder;
+  private final CharsetDecoder charsetDecoder;
+  private final boolean isCharsetGuessed;
 
-  /** Whether octets of ASCII are the same characters in the charset, whatever came before them. */
-  private final boolean isAsciiKept;
+  /** Whether ASCII octets always decode to themselves in this charset, whatever precedes them. */
+  private final boolean isAsciiCompatible;
 
-  /** The bytes of a character that the last chunk cut. */
-  private byte[] rest = {};
+  /** The bytes of a character that is split across chunks. */
+  private byte[] pendingBytes = {};
 
-  private boolean isAsSaid;
+  private boolean matchesDeclaration;
 
-  private TextDecoder(TransferDecoder transfer, Optional<Charset> known, boolean isAsSaid) {
-    this.transfer = transfer;
-    this.isAsSaid = isAsSaid;
-    this.isGuessed = known.isEmpty();
-    this.charset =
-        known
+  private TextDecoder(
+      TransferDecoder transferDecoder,
+      Optional<Charset> declaredCharset,
+      boolean matchesDeclaration) {
+    this.transferDecoder = transferDecoder;
+    this.matchesDeclaration = matchesDeclaration;
+    this.isCharsetGuessed = declaredCharset.isEmpty();
+    this.charsetDecoder =
+        declaredCharset
             .orElse(StandardCharsets.UTF_8)
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPORT)
             .onUnmappableCharacter(CodingErrorAction.REPORT);
-    this.isAsciiKept =
-        charset.charset().equals(StandardCharsets.UTF_8)
-            || charset.charset().equals(Charsets.WINDOWS_1252);
+    this.isAsciiCompatible =
+        charsetDecoder.charset().equals(StandardCharsets.UTF_8)
+            || charsetDecoder.charset().equals(Charsets.WINDOWS_1252);
   }
 
-  /** The decoder for a part's body. */
   public static TextDecoder of(BodyPart part) {
     Optional<String> charset = part.type().parameter("charset");
     return new TextDecoder(
@@ -55,31 +57,38 @@ public final class TextDecoder {
   }
 
   /**
-   * Whether the body was so far what the part says: in an encoding and a charset that are known.
+   * Whether the declared encoding and charset are known, and the body so far is valid in that
+   * charset.
    */
   public boolean matchesDeclaredEncoding() {
-    return isAsSaid;
+    return matchesDeclaration;
   }
 
-  /** The text that the bytes from {@code from} up to {@code to} complete. */
+  /**
+   * Decodes the bytes from {@code from} up to {@code to} and returns the characters they complete.
+   */
   public String decode(byte[] bytes, int from, int to) {
-    return text(transfer.decode(bytes, from, to), false);
+    return text(transferDecoder.decode(bytes, from, to), false);
   }
 
-  /** What was still held back; the body has ended. */
+  /** Ends the body and returns any text that is still buffered. */
   public String finish() {
-    return text(transfer.finish(), true);
+    return text(transferDecoder.finish(), true);
   }
 
   private String text(byte[] decoded, boolean isLast) {
-    if (isAsciiKept && rest.length == 0 && isAscii(decoded)) {
+    if (isAsciiCompatible && pendingBytes.length == 0 && isAscii(decoded)) {
       return new String(decoded, StandardCharsets.US_ASCII);
     }
-    ByteBuffer in = ByteBuffer.allocate(rest.length + decoded.length).put(rest).put(decoded).flip();
+    ByteBuffer in =
+        ByteBuffer.allocate(pendingBytes.length + decoded.length)
+            .put(pendingBytes)
+            .put(decoded)
+            .flip();
     StringBuilder text = new StringBuilder(in.remaining());
     CharBuffer out = CharBuffer.allocate(Math.max(64, in.remaining()));
     while (true) {
-      CoderResult result = charset.decode(in, out, isLast);
+      CoderResult result = charsetDecoder.decode(in, out, isLast);
       text.append(out.flip());
       out.clear();
       if (result.isUnderflow()) {
@@ -89,14 +98,14 @@ public final class TextDecoder {
         replace(in, result.length(), text);
       }
     }
-    // A decoder that leaves more than a character undone would hoard.
+    // Bound the buffer if the charset decoder leaves more than one character unconsumed.
     while (in.remaining() > MAX_PENDING_BYTES) {
       replace(in, 1, text);
     }
-    rest = new byte[in.remaining()];
-    in.get(rest);
+    pendingBytes = new byte[in.remaining()];
+    in.get(pendingBytes);
     if (isLast) {
-      charset.flush(out);
+      charsetDecoder.flush(out);
       text.append(out.flip());
     }
     return text.toString();
@@ -111,9 +120,9 @@ public final class TextDecoder {
   }
 
   private void replace(ByteBuffer in, int length, StringBuilder text) {
-    isAsSaid = false;
-    byte[] wrong = new byte[Math.min(length, in.remaining())];
-    in.get(wrong);
-    text.append(isGuessed ? new String(wrong, Charsets.WINDOWS_1252) : "\ufffd");
+    matchesDeclaration = false;
+    byte[] malformed = new byte[Math.min(length, in.remaining())];
+    in.get(malformed);
+    text.append(isCharsetGuessed ? new String(malformed, Charsets.WINDOWS_1252) : "\ufffd");
   }
 }

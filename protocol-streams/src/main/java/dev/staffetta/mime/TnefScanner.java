@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  * <p>Each step says how many bytes it wants to read or skip, and which step follows.
  */
 public final class TnefScanner {
-  /** Later files are ignored. */
+  /** The maximum number of files reported; later ones are ignored. */
   public static final int MAX_FILES = 500;
 
   private static final int MAX_TEXT_BYTES = 1024;
@@ -60,7 +60,7 @@ public final class TnefScanner {
       long offset,
       long size) {}
 
-  /** What is known of the file that is being read. */
+  /** The properties collected so far for the file being read. */
   private static final class PendingFile {
     private Optional<String> longName = Optional.empty();
     private Optional<String> title = Optional.empty();
@@ -74,14 +74,14 @@ public final class TnefScanner {
   private final List<Attachment> files = new ArrayList<>();
   private final ByteBuffer buffer =
       ByteBuffer.allocate(MAX_TEXT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-  private PendingFile file = new PendingFile();
+  private PendingFile currentFile = new PendingFile();
   private String charset = "windows-1252";
   private long position;
 
   /** Where the next step starts to read; the bytes before it are skipped. */
   private long readFrom;
 
-  private Consumer<ByteBuffer> step = this::readSignature;
+  private Consumer<ByteBuffer> nextStep = this::readSignature;
 
   /** Where the value of the current attribute ends. */
   private long attributeEnd;
@@ -99,7 +99,7 @@ public final class TnefScanner {
         || (type.is("application") && name.filter("winmail.dat"::equalsIgnoreCase).isPresent());
   }
 
-  /** Takes the next bytes of the stream. */
+  /** Scans the next bytes of the stream. */
   public TnefScanner offer(byte[] bytes) {
     long start = position;
     long end = start + bytes.length;
@@ -109,14 +109,14 @@ public final class TnefScanner {
       buffer.put(bytes, (int) (position - start), count);
       position += count;
       if (!buffer.hasRemaining()) {
-        step.accept(buffer.flip());
+        nextStep.accept(buffer.flip());
       }
     }
     position = end;
     return this;
   }
 
-  /** The files, in their order; the stream has ended. */
+  /** Ends the stream and returns its files in order. */
   public List<Attachment> finish() {
     endFile();
     return List.copyOf(files);
@@ -130,7 +130,7 @@ public final class TnefScanner {
     }
   }
 
-  /** The level, id and length of an attribute. */
+  /** Reads the level, id and length of an attribute. */
   private void readAttribute(ByteBuffer bytes) {
     int level = bytes.get();
     int id = bytes.getInt() & 0xFFFF;
@@ -146,12 +146,12 @@ public final class TnefScanner {
         nextAttribute();
       }
       case ATT_ATTACH_DATA -> {
-        file.offset = position;
-        file.size = length;
+        currentFile.offset = position;
+        currentFile.size = length;
         nextAttribute();
       }
       case ATT_ATTACH_TITLE ->
-          readText(STRING8, length, text -> file.title = text, this::nextAttribute);
+          readText(STRING8, length, text -> currentFile.title = text, this::nextAttribute);
       case ATT_OEM_CODEPAGE ->
           readNumber(
               position,
@@ -192,7 +192,7 @@ public final class TnefScanner {
         });
   }
 
-  /** A GUID, and a number or a string. */
+  /** Skips a property name: a GUID followed by a number or a string. */
   private void skipPropertyName(int id, int type) {
     readNumber(
         position + GUID_BYTES,
@@ -216,7 +216,7 @@ public final class TnefScanner {
     }
   }
 
-  /** In bytes, with padding; 0 if the type has no fixed size or is unknown. */
+  /** The padded size of a value in bytes; 0 if the type has no fixed size or is unknown. */
   private static int fixedSize(int type) {
     return switch (type) {
       case 0x01, 0x02, 0x03, 0x04, 0x0A, 0x0B -> Integer.BYTES;
@@ -240,11 +240,11 @@ public final class TnefScanner {
             readText(type, length, text -> setText(id, text), next);
             return;
           }
-          // An object is an attached message or an OLE document, behind the id of its interface.
+          // An object is an attached message or an OLE document, preceded by its interface id.
           int prefix = type == OBJECT ? GUID_BYTES : 0;
           if (id == ATTACH_DATA && length > prefix && position + length <= attributeEnd) {
-            file.offset = position + prefix;
-            file.size = length - prefix;
+            currentFile.offset = position + prefix;
+            currentFile.size = length - prefix;
           }
           next.run();
         });
@@ -252,15 +252,15 @@ public final class TnefScanner {
 
   private void setText(int id, Optional<String> text) {
     switch (id) {
-      case ATTACH_LONG_FILENAME -> file.longName = text;
-      case DISPLAY_NAME -> file.displayName = text;
-      case ATTACH_MIME_TAG -> file.type = text;
-      case ATTACH_CONTENT_ID -> file.contentId = text;
+      case ATTACH_LONG_FILENAME -> currentFile.longName = text;
+      case DISPLAY_NAME -> currentFile.displayName = text;
+      case ATTACH_MIME_TAG -> currentFile.type = text;
+      case ATTACH_CONTENT_ID -> currentFile.contentId = text;
       default -> {}
     }
   }
 
-  private void readText(int type, long length, Consumer<Optional<String>> use, Runnable next) {
+  private void readText(int type, long length, Consumer<Optional<String>> consumer, Runnable next) {
     readInAttribute(
         position,
         (int) Math.min(length, MAX_TEXT_BYTES),
@@ -272,7 +272,7 @@ public final class TnefScanner {
                   ? new String(octets, StandardCharsets.UTF_16LE)
                   : Charsets.decode(octets, charset);
           int end = text.indexOf('\0');
-          use.accept(
+          consumer.accept(
               Optional.of(end < 0 ? text : text.substring(0, end)).filter(all -> !all.isBlank()));
           next.run();
         });
@@ -283,7 +283,7 @@ public final class TnefScanner {
         offset, Integer.BYTES, bytes -> next.accept(Integer.toUnsignedLong(bytes.getInt())));
   }
 
-  /** A length that leads out of the attribute ends it. */
+  /** Schedules a read, or skips to the next attribute if the read would overrun the current one. */
   private void readInAttribute(long offset, int length, Consumer<ByteBuffer> next) {
     if (offset + length > attributeEnd) {
       nextAttribute();
@@ -295,7 +295,7 @@ public final class TnefScanner {
   private void readAt(long offset, int length, Consumer<ByteBuffer> next) {
     readFrom = offset;
     buffer.clear().limit(length);
-    step = next;
+    nextStep = next;
   }
 
   private void stop() {
@@ -303,16 +303,18 @@ public final class TnefScanner {
   }
 
   private void endFile() {
-    if (file.offset >= 0 && file.offset + file.size <= position && files.size() < MAX_FILES) {
+    if (currentFile.offset >= 0
+        && currentFile.offset + currentFile.size <= position
+        && files.size() < MAX_FILES) {
       files.add(
           new Attachment(
-              file.longName.or(() -> file.title).or(() -> file.displayName),
-              file.type,
-              file.contentId,
-              file.offset,
-              file.size));
+              currentFile.longName.or(() -> currentFile.title).or(() -> currentFile.displayName),
+              currentFile.type,
+              currentFile.contentId,
+              currentFile.offset,
+              currentFile.size));
     }
-    file = new PendingFile();
+    currentFile = new PendingFile();
   }
 
   private static long padded(long length) {

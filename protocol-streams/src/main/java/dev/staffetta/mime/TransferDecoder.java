@@ -8,7 +8,7 @@ import java.util.Set;
  * thread-safe; one instance per body.
  */
 public interface TransferDecoder {
-  /** The decoder of a body with this encoding, lower-case; an unknown one is left as it is. */
+  /** Returns the decoder for a lower-case encoding name. An unknown encoding is left undecoded. */
   static TransferDecoder of(Optional<String> encoding) {
     return switch (encoding.orElse("")) {
       case "base64" -> base64();
@@ -17,14 +17,14 @@ public interface TransferDecoder {
     };
   }
 
-  /** Whether it is known what such an encoding, lower-case, does; without one it is 7bit. */
+  /** Whether the lower-case encoding name is supported; an absent encoding means 7bit. */
   static boolean isKnown(Optional<String> encoding) {
     return isIdentity(encoding)
         || encoding.get().equals("base64")
         || encoding.get().equals("quoted-printable");
   }
 
-  /** Whether such an encoding leaves a body as it is (RFC 2045 6.2). */
+  /** Whether the encoding leaves a body unchanged (RFC 2045 6.2). */
   static boolean isIdentity(Optional<String> encoding) {
     return encoding.isEmpty() || Set.of("7bit", "8bit", "binary").contains(encoding.get());
   }
@@ -39,9 +39,9 @@ public interface TransferDecoder {
     return new QuotedPrintableDecoder();
   }
 
-  /** What the bytes from {@code from} up to {@code to} complete. */
+  /** Decodes the bytes from {@code from} up to {@code to} and returns the output that is ready. */
   byte[] decode(byte[] bytes, int from, int to);
 
-  /** What was still held back; the body has ended. */
+  /** Ends the body and returns any output that is still buffered. */
   byte[] finish();
 }

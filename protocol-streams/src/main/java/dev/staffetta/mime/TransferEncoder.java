@@ -7,13 +7,16 @@ import java.io.ByteArrayOutputStream;
  * instance per body.
  */
 interface TransferEncoder {
-  /** Encodes the bytes from {@code from} up to {@code to}, as far as they tell how. */
+  /**
+   * Encodes the bytes from {@code from} up to {@code to}; some may stay buffered until the next
+   * call.
+   */
   void encode(byte[] bytes, int from, int to, ByteArrayOutputStream encoded);
 
   /**
-   * Encodes what was held back; the body has ended.
+   * Ends the body and encodes the buffered bytes.
    *
-   * @param isLast whether nothing follows in the message, which has to end with a line end
+   * @param isLast whether the body ends the message, which must end with a line end
    */
   void finish(ByteArrayOutputStream encoded, boolean isLast);
 }
