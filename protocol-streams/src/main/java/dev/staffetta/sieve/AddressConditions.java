@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Tests of addresses, in the header and in the envelope (RFC 5228 5.1 and 5.4). */
+/** The {@code address} and {@code envelope} tests (RFC 5228 5.1 and 5.4). */
 final class AddressConditions {
-  /** So many are looked at in a field. */
+  /** The maximum number of addresses examined in one field. */
   private static final int MAX_ADDRESSES = 5000;
 
   /** Parsing an address costs about as much as comparing this many octets. */
-  private static final int EFFORT_PER_ADDRESS = 100;
+  private static final int COST_PER_ADDRESS = 100;
 
-  /** Fields that have addresses, beside all {@code Resent-} and {@code X-} ones. */
-  private static final Set<String> FIELDS =
+  /** Fields that contain addresses, in addition to all {@code Resent-} and {@code X-} fields. */
+  private static final Set<String> ADDRESS_FIELDS =
       Set.of(
           "from",
           "to",
@@ -49,54 +49,56 @@ final class AddressConditions {
   private AddressConditions() {}
 
   static SieveCondition address(SieveArguments arguments) throws SieveSyntaxException {
-    HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
+    HeaderFieldSelector selector = HeaderFieldSelector.of(arguments);
     // RFC 5703 4.2: any field of a part may hold addresses.
-    boolean isMime = choice.scope() != HeaderFieldSelector.Scope.MESSAGE;
+    boolean isMime = selector.scope() != HeaderFieldSelector.Scope.MESSAGE;
     AddressPart part = AddressPart.of(arguments);
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     List<SieveString> names = arguments.nextTexts("header names");
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     for (SieveString name : names) {
-      Optional<String> wrong = name.constant().filter(n -> !isMime && !hasAddresses(n));
-      if (wrong.isPresent()) {
+      Optional<String> invalidName = name.constant().filter(n -> !isMime && !hasAddresses(n));
+      if (invalidName.isPresent()) {
         throw arguments.syntaxError(
-            "applies only to address headers, not to '" + OctetStrings.text(wrong.get()) + "'");
+            "applies only to address headers, not to '"
+                + OctetStrings.text(invalidName.get())
+                + "'");
       }
     }
     return run -> {
       List<String> values = new ArrayList<>();
       List<String> fields =
           SieveString.expand(run, names).stream().filter(n -> isMime || hasAddresses(n)).toList();
-      for (String field : choice.values(fields, run)) {
+      for (String field : selector.values(fields, run)) {
         run.chargeOctets(field.length());
         if (field.isBlank()) {
-          // There is nothing, which can be asked for (RFC 5228 5.7).
+          // An empty field matches the empty key (RFC 5228 5.7).
           part.of("", "").ifPresent(values::add);
         }
         for (HeaderAddress address : AddressParser.parse(field, MAX_ADDRESSES)) {
-          run.chargeOctets(EFFORT_PER_ADDRESS);
+          run.chargeOctets(COST_PER_ADDRESS);
           if (!address.isGroupMark()) {
             part.of(address.mailbox().orElse(""), address.host().orElse("")).ifPresent(values::add);
           }
         }
       }
-      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+      return matcher.matchesAny(values, SieveString.expand(run, keys), run);
     };
   }
 
   static boolean hasAddresses(String field) {
     String name = field.toLowerCase(Locale.ROOT);
-    return FIELDS.contains(name) || name.startsWith("resent-") || name.startsWith("x-");
+    return ADDRESS_FIELDS.contains(name) || name.startsWith("resent-") || name.startsWith("x-");
   }
 
   static SieveCondition envelope(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.ENVELOPE, "envelope");
     AddressPart part = AddressPart.of(arguments);
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     List<SieveString> names = arguments.nextTexts("'from' or 'to'");
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     for (SieveString name : names) {
-      if (name.constant().filter(n -> !isPart(n)).isPresent()) {
+      if (name.constant().filter(n -> !isEnvelopePart(n)).isPresent()) {
         throw arguments.syntaxError("supports only the parts 'from' and 'to'");
       }
     }
@@ -104,7 +106,7 @@ final class AddressConditions {
       List<String> values = new ArrayList<>();
       for (String name : SieveString.expand(run, names)) {
         if (name.equalsIgnoreCase("from")) {
-          // The null reverse-path is an empty text, whichever part is asked for (RFC 5228 5.4).
+          // The null reverse-path is an empty string, whichever part is requested (RFC 5228 5.4).
           run.mail()
               .sender()
               .map(sender -> part(part, sender))
@@ -114,11 +116,11 @@ final class AddressConditions {
           part(part, run.mail().recipient()).ifPresent(values::add);
         }
       }
-      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+      return matcher.matchesAny(values, SieveString.expand(run, keys), run);
     };
   }
 
-  private static boolean isPart(String name) {
+  private static boolean isEnvelopePart(String name) {
     // Dovecot and Cyrus also have "auth", the authenticated user; here it matches nothing.
     return Stream.of("from", "to", "auth").anyMatch(name::equalsIgnoreCase);
   }

@@ -3,19 +3,19 @@ package dev.staffetta.sieve;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a test looks at of an address (RFC 5228 2.7.4, RFC 5233 4). */
+/** The part of an address that a test compares (RFC 5228 2.7.4, RFC 5233 4). */
 enum AddressPart {
   ALL,
   LOCALPART,
   DOMAIN,
-  /** What stands before the detail. */
+  /** The local part before the detail separator. */
   USER,
-  /** What the reader gave to somebody: {@code shop} in {@code alice+shop@example.com}. */
+  /** The subaddress: {@code shop} in {@code alice+shop@example.com}. */
   DETAIL;
 
   private static final char SEPARATOR = '+';
 
-  /** Takes the tag that says it. */
+  /** Consumes the address-part tag; the default is {@code :all}. */
   static AddressPart of(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(":user", SieveExtension.SUBADDRESS);
     arguments.requireExtension(":detail", SieveExtension.SUBADDRESS);
@@ -26,9 +26,11 @@ enum AddressPart {
   }
 
   /**
-   * That part of an address; empty: it has none, which is no empty text.
+   * Extracts this part of an address; empty if the part is absent, which differs from an empty
+   * string.
    *
-   * <p>Of what lacks a half, and so is no address, only the whole can be looked at.
+   * <p>If the local part or domain is missing, the address is invalid and only {@code :all} has a
+   * value.
    */
   Optional<String> of(String localPart, String domain) {
     if (localPart.isEmpty() || domain.isEmpty()) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** The test of a message's body (RFC 5173), and the command that extracts its text. */
+/** The {@code body} test (RFC 5173) and the {@code extracttext} command. */
 final class BodyCondition {
   private BodyCondition() {}
 
@@ -17,9 +17,9 @@ final class BodyCondition {
     if ((isRaw ? 1 : 0) + (isText ? 1 : 0) + (types.isEmpty() ? 0 : 1) > 1) {
       throw arguments.syntaxError("accepts only one of ':raw', ':text' and ':content'");
     }
-    // RFC 5173 6: wildcards of this test set no variables.
-    SieveMatcher matching = SieveMatcher.of(arguments).withoutCaptures();
-    List<SieveString> keys = matching.keys(arguments);
+    // RFC 5173 6: wildcards in this test do not set match variables.
+    SieveMatcher matcher = SieveMatcher.of(arguments).withoutCaptures();
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
       SieveMessageBody body = run.mail().body();
       List<String> values;
@@ -34,11 +34,11 @@ final class BodyCondition {
         }
         values = octets(parts(body, wanted), run);
       }
-      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+      return matcher.matchesAny(values, SieveString.expand(run, keys), run);
     };
   }
 
-  /** RFC 5703 7. */
+  /** Compiles {@code extracttext} (RFC 5703 7). */
   static SieveInstruction extractText(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.EXTRACTTEXT, "extracttext");
     arguments.requireExtension(SieveExtension.VARIABLES, "extracttext");
@@ -46,7 +46,7 @@ final class BodyCondition {
       throw arguments.syntaxError("must be inside a 'foreverypart'");
     }
     UnaryOperator<String> modifiers = SieveVariableCommands.modifiers(arguments);
-    long first =
+    long maxCharacters =
         Math.min(
             arguments.number(":first").orElse(Long.MAX_VALUE), SieveLimits.MAX_VARIABLE_OCTETS);
     String name = SieveVariableCommands.name(arguments);
@@ -55,7 +55,7 @@ final class BodyCondition {
           run.part()
               .text()
               .codePoints()
-              .limit(first)
+              .limit(maxCharacters)
               .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
               .toString();
       run.chargeOctets(text.length());
@@ -80,8 +80,8 @@ final class BodyCondition {
   }
 
   /**
-   * RFC 5173 5.2: an empty text means all types, one without a slash all of its subtypes. What has
-   * a slash at an end, or two, means none.
+   * RFC 5173 5.2: an empty string matches all types, and a type without a slash matches all its
+   * subtypes. A leading, trailing or second slash matches nothing.
    */
   private static boolean isOfType(String type, String wanted) {
     String name = wanted.toLowerCase(Locale.ROOT);

@@ -6,18 +6,21 @@ import java.util.Optional;
 final class CaseFoldedText {
   private final String text;
 
-  /** Where in the text each octet was before; empty: where it is. */
-  private final Optional<int[]> origins;
+  /** The original offset of each octet of the folded text; empty if folding moved no octet. */
+  private final Optional<int[]> originalOffsets;
 
   /**
-   * @param origins not to be changed any more; one more than there are octets
+   * Wraps folded text.
+   *
+   * @param originalOffsets one entry per octet plus one for the end; must not be modified
+   *     afterwards
    */
-  CaseFoldedText(String text, Optional<int[]> origins) {
+  CaseFoldedText(String text, Optional<int[]> originalOffsets) {
     this.text = text;
-    this.origins = origins;
+    this.originalOffsets = originalOffsets;
   }
 
-  /** A text of which every octet is still in its place. */
+  /** Wraps text whose octets kept their offsets during folding. */
   static CaseFoldedText same(String text) {
     return new CaseFoldedText(text, Optional.empty());
   }
@@ -26,15 +29,15 @@ final class CaseFoldedText {
     return text;
   }
 
-  /** Where an octet, or the end, was in the text before. */
+  /** Maps an offset in the folded text, or its end, to the offset in the original text. */
   int origin(int at) {
-    return origins.map(places -> places[at]).orElse(at);
+    return originalOffsets.map(offsets -> offsets[at]).orElse(at);
   }
 
-  /** Where the character behind this one begins: for most comparators, every octet is one. */
+  /** Returns the offset of the next character. For most comparators each octet is a character. */
   int afterCharacter(int at) {
     int next = at + 1;
-    while (origins.isPresent() && next < text.length() && origin(next) == origin(at)) {
+    while (originalOffsets.isPresent() && next < text.length() && origin(next) == origin(at)) {
       next++;
     }
     return next;

@@ -6,21 +6,21 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * What it costs RE2/J to compile an expression that ignores case. It folds each character of a
- * range in turn, and never returns from U+1C80 to U+1C88, which the JDK knows and its own tables do
+ * The cost for RE2/J of compiling a case-insensitive expression. RE2/J folds each character of a
+ * range in turn, and loops forever on U+1C80 to U+1C88, which the JDK knows but its own tables do
  * not.
  *
- * <p>Errs on the safe side: any hyphen after the first {@code [} counts as a range. RE2/J folds a
- * class before it notices that it is not closed.
+ * <p>The estimate is conservative: any hyphen after the first {@code [} counts as a range, because
+ * RE2/J folds a class before it notices that the class is not closed.
  *
- * @param rangeWidth how many characters are folded for all ranges
- * @param isEndless whether compiling would never end
+ * @param rangeWidth the total number of characters folded for all ranges
+ * @param isEndless whether compilation would never terminate
  */
 record CaseFolding(int rangeWidth, boolean isEndless) {
-  private static final int FIRST_ENDLESS = 0x1c80;
-  private static final int LAST_ENDLESS = 0x1c88;
+  private static final int FIRST_LOOPING_CODE_POINT = 0x1c80;
+  private static final int LAST_LOOPING_CODE_POINT = 0x1c88;
 
-  /** RE2/J folds nothing above this. */
+  /** The highest code point that RE2/J folds. */
   private static final int LAST_FOLDED = 0x1044f;
 
   private static final Pattern CHARACTER =
@@ -42,7 +42,7 @@ record CaseFolding(int rangeWidth, boolean isEndless) {
       int low = codePoint(isRange ? characters.get(i - 1) : character);
       int high = codePoint(isRange ? characters.get(i + 1) : character);
       width = IntMath.saturatedAdd(width, Math.max(0, Math.min(high, LAST_FOLDED) - low));
-      isEndless |= low <= LAST_ENDLESS && high >= FIRST_ENDLESS;
+      isEndless |= low <= LAST_LOOPING_CODE_POINT && high >= FIRST_LOOPING_CODE_POINT;
     }
     return new CaseFolding(width, isEndless);
   }

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 
 /** A compiled Sieve script (RFC 5228). Immutable and thread-safe. */
 public final class CompiledSieveScript {
-  /** What {@code require} knows, by the names that are advertised. */
+  /** The advertised names of the extensions that {@code require} accepts. */
   public static final List<String> EXTENSIONS = SieveExtension.capabilities();
 
-  private final Set<String> words;
+  private final Set<String> usedNames;
   private final Set<ScriptReference> includes;
   private final SieveBlock block;
   private final List<String> warnings;
@@ -22,7 +22,7 @@ public final class CompiledSieveScript {
       SieveBlock block,
       List<String> newExtensions,
       List<String> warnings) {
-    this.words =
+    this.usedNames =
         commands.stream().flatMap(SieveCommand::words).collect(Collectors.toUnmodifiableSet());
     this.includes = includes;
     this.block = block;
@@ -31,10 +31,10 @@ public final class CompiledSieveScript {
   }
 
   /**
-   * Reads a script and checks all that can be known before a mail comes.
+   * Compiles a script, checking everything that does not depend on a message.
    *
-   * @param text lines may end with CRLF or LF; a byte order mark before it is passed over
-   * @throws InvalidScriptException with the first fault
+   * @param text lines may end with CRLF or LF; a leading byte order mark is ignored
+   * @throws InvalidScriptException for the first error
    */
   public static CompiledSieveScript compile(String text) throws InvalidScriptException {
     String unmarked = text.startsWith("\ufeff") ? text.substring(1) : text;
@@ -42,18 +42,18 @@ public final class CompiledSieveScript {
     try {
       return compile(octets, new SieveCompileContext());
     } catch (SieveSyntaxException e) {
-      throw inPlace(e, octets);
+      throw withPosition(e, octets);
     }
   }
 
-  private static InvalidScriptException inPlace(SieveSyntaxException fault, String octets) {
-    String before = octets.substring(0, fault.at());
+  private static InvalidScriptException withPosition(SieveSyntaxException error, String octets) {
+    String before = octets.substring(0, error.at());
     int line = (int) before.chars().filter(c -> c == '\n').count() + 1;
     int column = OctetStrings.text(before.substring(before.lastIndexOf('\n') + 1)).length() + 1;
-    return new InvalidScriptException(line, column, fault.getMessage());
+    return new InvalidScriptException(line, column, error.getMessage());
   }
 
-  private static CompiledSieveScript compile(String octets, SieveCompileContext dialect)
+  private static CompiledSieveScript compile(String octets, SieveCompileContext context)
       throws SieveSyntaxException {
     if (octets.length() > SieveLimits.MAX_SCRIPT_SIZE) {
       throw new SieveSyntaxException(
@@ -67,30 +67,33 @@ public final class CompiledSieveScript {
     List<SieveCommand> commands = SieveParser.parse(octets);
     int first = 0;
     while (first < commands.size() && commands.get(first).name().equals("require")) {
-      dialect.require(commands.get(first++));
+      context.require(commands.get(first++));
     }
-    SieveBlock block = SieveBlock.of(commands.subList(first, commands.size()), dialect);
+    SieveBlock block = SieveBlock.of(commands.subList(first, commands.size()), context);
     return new CompiledSieveScript(
         commands,
-        dialect.includes(),
+        context.includes(),
         block,
-        dialect.newExtensions(),
-        dialect.warnings().stream()
-            .map(odd -> inPlace(odd, octets).messageWithPosition())
+        context.newExtensions(),
+        context.warnings().stream()
+            .map(warning -> withPosition(warning, octets).messageWithPosition())
             .toList());
   }
 
-  /** What its writer hardly wants, each a line with its place (RFC 5804 1.3, WARNINGS). */
+  /** Likely mistakes in the script, each with its position (RFC 5804 1.3, WARNINGS). */
   public List<String> warnings() {
     return warnings;
   }
 
-  /** The extensions for which a node of release 0.2.0 would not run the script. */
+  /** The extensions in use that a node of release 0.2.0 does not support. */
   public List<String> newExtensions() {
     return newExtensions;
   }
 
-  /** Runs the script by itself, with nothing to include. See {@link SieveProgram#run}. */
+  /**
+   * Runs the script on its own, with no scripts available to {@code include}. See {@link
+   * SieveProgram#run}.
+   */
   public SieveResult run(SieveMessage mail) {
     ScriptReference name = new ScriptReference(ScriptReference.Location.PERSONAL, "");
     return new SieveProgram(
@@ -100,7 +103,7 @@ public final class CompiledSieveScript {
 
   /** Whether the script has a command, test or tag of this name. */
   boolean uses(String word) {
-    return words.contains(word);
+    return usedNames.contains(word);
   }
 
   Set<ScriptReference> includes() {

@@ -9,7 +9,10 @@ import java.util.Optional;
 final class ControlCommands {
   private ControlCommands() {}
 
-  /** RFC 6609 3.2. The script need not exist until the command runs (RFC 6609 3.1). */
+  /**
+   * Compiles {@code include} (RFC 6609 3.2). The script need not exist until the command runs (RFC
+   * 6609 3.1).
+   */
   static SieveInstruction include(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.INCLUDE, "include");
     boolean isGlobal =
@@ -28,13 +31,13 @@ final class ControlCommands {
     return run -> run.include(script, isOnce, isOptional);
   }
 
-  /** RFC 6609 3.3. */
+  /** Compiles {@code return} (RFC 6609 3.3). */
   static SieveInstruction leaveScript(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.INCLUDE, "return");
     return SieveExecution::leaveScript;
   }
 
-  /** RFC 6609 3.4.1. */
+  /** Compiles {@code global} (RFC 6609 3.4.1). */
   static SieveInstruction global(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.INCLUDE, "global");
     arguments.requireExtension(SieveExtension.VARIABLES, "global");
@@ -50,7 +53,7 @@ final class ControlCommands {
     return run -> {};
   }
 
-  /** RFC 5703 3.2. */
+  /** Compiles {@code break} (RFC 5703 3.2). */
   static SieveInstruction leaveLoop(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.FOREVERYPART, "break");
     Optional<String> name = arguments.constant(":name");
@@ -64,14 +67,18 @@ final class ControlCommands {
     return run -> run.leaveLoops(count);
   }
 
-  /** RFC 5463 4: the extensions can be used from here on, if the server has all of them. */
+  /**
+   * Compiles {@code ihave} (RFC 5463 4), which enables the extensions from here on if all of them
+   * are supported.
+   */
   static SieveCondition ihave(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.IHAVE, "ihave");
     List<Optional<SieveExtension>> wanted = new ArrayList<>();
     for (SieveString written : arguments.nextTexts("extension names")) {
       String name = arguments.constant(written, "extensions");
       if (!SieveExtension.isBuiltIn(name)) {
-        // These two change how the whole script is read, so they must be required.
+        // "variables" and "encoded-character" change how the whole script is parsed, so only
+        // require can enable them.
         wanted.add(
             SieveExtension.named(name)
                 .filter(
@@ -90,7 +97,7 @@ final class ControlCommands {
     return run -> hasAll;
   }
 
-  /** RFC 5463 5. */
+  /** Compiles {@code error} (RFC 5463 5). */
   static SieveInstruction error(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.IHAVE, "error");
     SieveString message = arguments.nextText("a message");

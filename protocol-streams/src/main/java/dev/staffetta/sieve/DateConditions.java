@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tests of dates in the header, and of today's (RFC 5260 4 and 5). */
+/** The {@code date} and {@code currentdate} tests (RFC 5260 4 and 5). */
 final class DateConditions {
   private static final Pattern ZONE = Pattern.compile("([+-])([01]\\d)([0-5]\\d)");
 
@@ -20,57 +20,60 @@ final class DateConditions {
 
   static SieveCondition date(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.DATE, "date");
-    HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
+    HeaderFieldSelector selector = HeaderFieldSelector.of(arguments);
     Optional<SieveString> zone = zone(arguments);
     boolean isOriginal = arguments.flag(":originalzone");
     if (isOriginal && zone.isPresent()) {
       throw arguments.syntaxError("accepts only one of ':zone' and ':originalzone'");
     }
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     SieveString field = arguments.nextText("a header name");
     SieveString part = part(arguments);
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
       Optional<OffsetDateTime> date =
-          choice.values(List.of(field.expand(run)), run).stream()
+          selector.values(List.of(field.expand(run)), run).stream()
               .findFirst()
               .flatMap(value -> DateFieldParser.zoned(withoutTrace(value)));
       if (date.isPresent() && !isOriginal) {
-        date = Optional.of(in(date.get(), zone, run));
+        date = Optional.of(inZone(date.get(), zone, run));
       }
-      return matches(date, part, matching, keys, run);
+      return matches(date, part, matcher, keys, run);
     };
   }
 
-  /** What a Received field has before its date ends with a semicolon (RFC 5322 3.6.7). */
+  /** In a Received field, the date follows the last semicolon (RFC 5322 3.6.7). */
   private static String withoutTrace(String value) {
     return value.substring(value.lastIndexOf(';') + 1);
   }
 
-  /** The mail's arrival is taken for now, so that the same mail has the same answer again. */
+  /**
+   * Uses the message's arrival time as the current date, so that running the script again gives the
+   * same result.
+   */
   static SieveCondition currentDate(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.DATE, "currentdate");
     Optional<SieveString> zone = zone(arguments);
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     SieveString part = part(arguments);
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
-      OffsetDateTime now = in(run.mail().arrival().toOffsetDateTime(), zone, run);
-      return matches(Optional.of(now), part, matching, keys, run);
+      OffsetDateTime now = inZone(run.mail().arrival().toOffsetDateTime(), zone, run);
+      return matches(Optional.of(now), part, matcher, keys, run);
     };
   }
 
   private static boolean matches(
       Optional<OffsetDateTime> date,
       SieveString part,
-      SieveMatcher matching,
+      SieveMatcher matcher,
       List<SieveString> keys,
       SieveExecution run)
       throws SieveRuntimeException {
     Optional<DatePart> wanted = DatePart.named(part.expand(run));
     List<String> values =
         date.isPresent() && wanted.isPresent() ? List.of(wanted.get().of(date.get())) : List.of();
-    return matching.matchesAny(values, SieveString.expand(run, keys), run);
+    return matcher.matchesAny(values, SieveString.expand(run, keys), run);
   }
 
   private static SieveString part(SieveArguments arguments) throws SieveSyntaxException {
@@ -84,14 +87,14 @@ final class DateConditions {
 
   private static Optional<SieveString> zone(SieveArguments arguments) throws SieveSyntaxException {
     Optional<SieveString> zone = arguments.text(":zone");
-    if (zone.flatMap(SieveString::constant).filter(z -> offset(z).isEmpty()).isPresent()) {
+    if (zone.flatMap(SieveString::constant).filter(z -> parseZone(z).isEmpty()).isPresent()) {
       throw arguments.syntaxError("requires a time zone such as \"+0100\"");
     }
     return zone;
   }
 
-  /** An offset, or beyond RFC 5260 a name such as Europe/Rome, which people write as well. */
-  private static Optional<ZoneId> offset(String zone) {
+  /** Parses a zone offset or, as an extension to RFC 5260, a zone name such as Europe/Rome. */
+  private static Optional<ZoneId> parseZone(String zone) {
     if (ZONE_NAMES.contains(zone)) {
       return Optional.of(ZoneId.of(zone));
     }
@@ -107,15 +110,15 @@ final class DateConditions {
         ZoneOffset.ofTotalSeconds(60 * (parts.group(1).equals("-") ? -minutes : minutes)));
   }
 
-  /** A date in the zone named, else in the server's. */
-  private static OffsetDateTime in(
+  /** Converts a date to the given zone, or to the server's zone by default. */
+  private static OffsetDateTime inZone(
       OffsetDateTime date, Optional<SieveString> zone, SieveExecution run)
       throws SieveRuntimeException {
     if (zone.isEmpty()) {
       return date.atZoneSameInstant(run.mail().arrival().getZone()).toOffsetDateTime();
     }
     return date.atZoneSameInstant(
-            offset(zone.get().expand(run))
+            parseZone(zone.get().expand(run))
                 .orElseThrow(
                     () -> new SieveRuntimeException("the time zone is not of the form +0100")))
         .toOffsetDateTime();

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a test looks at of a date (RFC 5260 4.2), by the RFC's names. */
+/** The part of a date that a test compares, named as in RFC 5260 4.2. */
 enum DatePart {
   YEAR("uuuu"),
   MONTH("MM"),
@@ -21,7 +21,7 @@ enum DatePart {
   ISO8601("uuuu-MM-dd'T'HH:mm:ssXXX"),
   STD11("EEE, dd MMM uuuu HH:mm:ss xx"),
   ZONE("xx"),
-  /** From 0, which is Sunday. */
+  /** The day of the week; 0 is Sunday. */
   WEEKDAY("");
 
   private static final long JULIAN_DAY_OF_1970 = 40587;
@@ -32,12 +32,12 @@ enum DatePart {
     this.format = DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH);
   }
 
-  /** The part of that name, in any case. */
+  /** Looks up a date part by name, ignoring case. */
   static Optional<DatePart> named(String name) {
     return Arrays.stream(values()).filter(part -> part.name().equalsIgnoreCase(name)).findFirst();
   }
 
-  /** That part of a date, in the date's zone. */
+  /** Formats this part of a date, in the date's own zone. */
   String of(OffsetDateTime date) {
     return switch (this) {
       case JULIAN -> Long.toString(date.toLocalDate().toEpochDay() + JULIAN_DAY_OF_1970);

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The test whether an earlier message had the same ID (RFC 7352). */
+/** The {@code duplicate} test: whether an earlier message had the same ID (RFC 7352). */
 final class DuplicateCondition {
   private static final Duration DEFAULT_LIFETIME = Duration.ofDays(7);
 
-  /** RFC 7352 3.3: a longer one counts as this. */
+  /** RFC 7352 3.3: a longer lifetime is reduced to this maximum. */
   private static final Duration MAX_LIFETIME = Duration.ofDays(30);
 
   private DuplicateCondition() {}

@@ -13,19 +13,19 @@ import java.util.stream.IntStream;
 /** The commands that add and delete header fields (RFC 5293). */
 final class EditHeaderCommands {
   /**
-   * Fields that record what this server found, or that stop mail loops; changes to them are ignored
-   * (RFC 5293 6).
+   * Fields that record this server's checks or prevent mail loops; changes to them are ignored (RFC
+   * 5293 6).
    */
-  private static final Set<String> PROTECTED =
+  private static final Set<String> PROTECTED_FIELDS =
       Set.of("received", "auto-submitted", "return-path", "delivered-to", "authentication-results");
 
   private static final String PROTECTED_PREFIX = "x-staffetta-";
 
-  private static final Pattern NAME = Pattern.compile("[!-9;-~]{1,900}");
+  private static final Pattern FIELD_NAME = Pattern.compile("[!-9;-~]{1,900}");
 
   private EditHeaderCommands() {}
 
-  /** RFC 5293 4. */
+  /** Compiles {@code addheader} (RFC 5293 4). */
   static SieveInstruction add(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.EDITHEADER, "addheader");
     boolean isLast = arguments.flag(":last");
@@ -41,7 +41,7 @@ final class EditHeaderCommands {
     };
   }
 
-  /** RFC 5293 5. */
+  /** Compiles {@code deleteheader} (RFC 5293 5). */
   static SieveInstruction delete(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.EDITHEADER, "deleteheader");
     HeaderFieldSelector selector = HeaderFieldSelector.ofIndex(arguments);
@@ -77,7 +77,7 @@ final class EditHeaderCommands {
 
   private static SieveString name(SieveArguments arguments) throws SieveSyntaxException {
     SieveString name = arguments.nextText("a header name");
-    if (name.constant().filter(text -> !NAME.matcher(text).matches()).isPresent()) {
+    if (name.constant().filter(text -> !FIELD_NAME.matcher(text).matches()).isPresent()) {
       throw arguments.syntaxError("requires a valid header name");
     }
     name.constant()
@@ -89,7 +89,7 @@ final class EditHeaderCommands {
   private static String expandName(SieveString name, SieveExecution run)
       throws SieveRuntimeException {
     String text = name.expand(run);
-    if (!NAME.matcher(text).matches()) {
+    if (!FIELD_NAME.matcher(text).matches()) {
       throw new SieveRuntimeException(
           "'" + OctetStrings.text(text) + "' is not a valid header name");
     }
@@ -98,10 +98,12 @@ final class EditHeaderCommands {
 
   private static boolean isProtected(String name) {
     String lowerCase = name.toLowerCase(Locale.ROOT);
-    return PROTECTED.contains(lowerCase) || lowerCase.startsWith(PROTECTED_PREFIX);
+    return PROTECTED_FIELDS.contains(lowerCase) || lowerCase.startsWith(PROTECTED_PREFIX);
   }
 
-  /** One line, in which the words from the first to the last non-ASCII one are encoded. */
+  /**
+   * Flattens the value to one line and encodes the words from the first non-ASCII word to the last.
+   */
   private static String encode(String name, String value) {
     String line = value.replaceAll("\\r?\\n[ \\t]?|\\p{Cntrl}", " ").strip();
     CharMatcher nonAscii = CharMatcher.ascii().negate();

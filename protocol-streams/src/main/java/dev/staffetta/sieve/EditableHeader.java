@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** A message's header as scripts see and change it during one execution. Not thread-safe. */
 final class EditableHeader {
-  private static final int EFFORT_PER_FIELD = 20;
+  private static final int COST_PER_FIELD = 20;
 
   /** Where a field comes from. */
   private enum Origin {
@@ -26,14 +26,14 @@ final class EditableHeader {
     APPENDED
   }
 
-  /** A field, with its number in the message if it comes from there. */
-  private record Entry(Field field, Origin origin, int number) {}
+  /** A field with its origin and, if it is from the message, its index there. */
+  private record Entry(Field field, Origin origin, int fieldIndex) {}
 
   private final List<Entry> entries = new ArrayList<>();
-  private final SortedSet<Integer> deleted = new TreeSet<>();
+  private final SortedSet<Integer> deletedIndexes = new TreeSet<>();
 
-  /** The number of the field before which new ones go. */
-  private final int top;
+  /** The index of the message field before which prepended fields are inserted. */
+  private final int prependIndex;
 
   private List<Field> fields;
   private HeaderEdits edits = HeaderEdits.NONE;
@@ -45,7 +45,7 @@ final class EditableHeader {
       entries.add(new Entry(header.get(i), Origin.MESSAGE, i));
     }
     this.fields = entries.stream().map(Entry::field).toList();
-    this.top = endOfServerFields(header);
+    this.prependIndex = endOfServerFields(header);
   }
 
   List<Field> fields() {
@@ -80,7 +80,7 @@ final class EditableHeader {
       if (!positions.contains(i)) {
         entries.add(entry);
       } else if (entry.origin() == Origin.MESSAGE) {
-        deleted.add(entry.number());
+        deletedIndexes.add(entry.fieldIndex());
       }
     }
     update();
@@ -88,16 +88,20 @@ final class EditableHeader {
 
   /** The cost of a change, in compared octets. */
   int changeCost() {
-    return addedOctets + EFFORT_PER_FIELD * (entries.size() + deleted.size());
+    return addedOctets + COST_PER_FIELD * (entries.size() + deletedIndexes.size());
   }
 
   private void update() {
     fields = entries.stream().map(Entry::field).toList();
     SortedMap<Integer, String> inserted =
         new TreeMap<>(
-            Map.of(top, format(Origin.PREPENDED), Integer.MAX_VALUE, format(Origin.APPENDED)));
+            Map.of(
+                prependIndex,
+                format(Origin.PREPENDED),
+                Integer.MAX_VALUE,
+                format(Origin.APPENDED)));
     inserted.values().removeIf(String::isEmpty);
-    edits = new HeaderEdits(inserted, deleted);
+    edits = new HeaderEdits(inserted, deletedIndexes);
   }
 
   private String format(Origin origin) {

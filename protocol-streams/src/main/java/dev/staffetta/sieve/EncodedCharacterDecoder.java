@@ -4,11 +4,14 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decodes characters and octets that a string gives by number (RFC 5228 2.4.2.4). */
+/** Decodes the hex and unicode escape sequences in a script string (RFC 5228 2.4.2.4). */
 final class EncodedCharacterDecoder {
   private static final String BLANK = "[ \\t\\r\\n]";
 
-  /** What is not of this form stays as it is. Possessive, so that any text takes linear time. */
+  /**
+   * Text that does not match is left unchanged. The quantifiers are possessive, so that matching
+   * takes linear time.
+   */
   private static final Pattern SEQUENCE =
       Pattern.compile(
           "\\$\\{(?:hex:(?<hex>"
@@ -25,37 +28,37 @@ final class EncodedCharacterDecoder {
   }
 
   /**
-   * The text with those characters in place of their numbers.
+   * Replaces the escape sequences in a string.
    *
-   * @param at where the text stands
+   * @param offset the offset of the string in the script, for error messages
    */
-  static String decode(String text, int at) throws SieveSyntaxException {
-    Matcher found = SEQUENCE.matcher(text);
+  static String decode(String text, int offset) throws SieveSyntaxException {
+    Matcher matcher = SEQUENCE.matcher(text);
     StringBuilder decoded = new StringBuilder();
     int rest = 0;
-    while (found.find()) {
-      decoded.append(text, rest, found.start());
-      rest = found.end();
-      if (found.group("hex") != null) {
-        for (String octet : found.group("hex").strip().split(BLANK + "+", -1)) {
+    while (matcher.find()) {
+      decoded.append(text, rest, matcher.start());
+      rest = matcher.end();
+      if (matcher.group("hex") != null) {
+        for (String octet : matcher.group("hex").strip().split(BLANK + "+", -1)) {
           decoded.append((char) Integer.parseInt(octet, 16));
         }
       } else {
-        for (String number : found.group("unicode").strip().split(BLANK + "+", -1)) {
-          decoded.append(character(number, at));
+        for (String number : matcher.group("unicode").strip().split(BLANK + "+", -1)) {
+          decoded.append(character(number, offset));
         }
       }
     }
     return decoded.append(text, rest, text.length()).toString();
   }
 
-  private static String character(String number, int at) throws SieveSyntaxException {
+  private static String character(String number, int offset) throws SieveSyntaxException {
     String digits = number.replaceFirst("^0+(?=.)", "");
     int character = digits.length() > 6 ? Integer.MAX_VALUE : Integer.parseInt(digits, 16);
     if (!Character.isValidCodePoint(character)
         || (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE)) {
       throw new SieveSyntaxException(
-          at, "invalid Unicode code point " + number.toUpperCase(Locale.ROOT));
+          offset, "invalid Unicode code point " + number.toUpperCase(Locale.ROOT));
     }
     return OctetStrings.of(Character.toString(character));
   }

@@ -14,42 +14,42 @@ final class EnvironmentConditions {
       Objects.requireNonNullElse(
           EnvironmentConditions.class.getPackage().getImplementationVersion(), "development");
 
-  /** A lookup may go through all folders. */
-  private static final int EFFORT_PER_MAILBOX_LOOKUP = 10_000;
+  /** The cost charged for a mailbox lookup, which may scan all folders. */
+  private static final int COST_PER_MAILBOX_LOOKUP = 10_000;
 
   private EnvironmentConditions() {}
 
-  /** RFC 5183 4. An item that is not known matches nothing. */
+  /** Compiles {@code environment} (RFC 5183 4). An unknown item matches nothing. */
   static SieveCondition environment(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.ENVIRONMENT, "environment");
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     SieveString name = arguments.nextText("an item name");
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
       String item = Unicode.toLowerCase(OctetStrings.text(name.expand(run)));
       Optional<String> value =
           switch (item) {
             case "name" -> Optional.of("Staffetta");
-            // RFC 5183 4.1: at final delivery, while the mail is being taken.
+            // RFC 5183 4.1: scripts run in the delivery agent, during final delivery.
             case "location" -> Optional.of("MDA");
             case "phase" -> Optional.of("during");
             case "version" -> Optional.of(VERSION);
             default -> run.mail().environment(item);
           };
       return value.isPresent()
-          && matching.matchesAny(
+          && matcher.matchesAny(
               List.of(OctetStrings.of(value.get())), SieveString.expand(run, keys), run);
     };
   }
 
-  /** RFC 5490 3.1: all of them must be there. */
+  /** Compiles {@code mailboxexists} (RFC 5490 3.1): all named mailboxes must exist. */
   static SieveCondition mailboxExists(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.MAILBOX, "mailboxexists");
     List<SieveString> names = arguments.nextTexts("mailbox names");
     return run -> allExist(names, run.mail()::hasMailbox, run);
   }
 
-  /** RFC 9042 6: all of them must exist. */
+  /** Compiles {@code mailboxidexists} (RFC 9042 6): all ids must exist. */
   static SieveCondition mailboxIdExists(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.MAILBOXID, "mailboxidexists");
     List<SieveString> ids = arguments.nextTexts("mailbox ids");
@@ -59,11 +59,14 @@ final class EnvironmentConditions {
   private static boolean allExist(
       List<SieveString> names, Predicate<String> exists, SieveExecution run)
       throws SieveRuntimeException {
-    run.chargeOctets(EFFORT_PER_MAILBOX_LOOKUP * names.size());
+    run.chargeOctets(COST_PER_MAILBOX_LOOKUP * names.size());
     return SieveString.expand(run, names).stream().map(OctetStrings::text).allMatch(exists);
   }
 
-  /** RFC 8579 3: for each use there must be one, or the one named must be for all. */
+  /**
+   * Compiles {@code specialuse_exists} (RFC 8579 3): each use must have a mailbox, or the named
+   * mailbox must have all the uses.
+   */
   static SieveCondition specialUseExists(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.SPECIAL_USE, "specialuse_exists");
     Optional<SieveString> mailbox =
@@ -75,7 +78,7 @@ final class EnvironmentConditions {
               ? Optional.of(OctetStrings.text(mailbox.get().expand(run)))
               : Optional.empty();
       for (String attribute : SieveString.expand(run, uses)) {
-        run.chargeOctets(EFFORT_PER_MAILBOX_LOOKUP);
+        run.chargeOctets(COST_PER_MAILBOX_LOOKUP);
         Optional<SpecialUse> use = use(attribute);
         if (use.isEmpty() || !run.mail().hasMailbox(name, use.get())) {
           return false;
@@ -85,7 +88,7 @@ final class EnvironmentConditions {
     };
   }
 
-  /** The use with that attribute, in any case; empty: mailboxes here are for no such thing. */
+  /** Looks up a special use by attribute, ignoring case; empty if it is not supported. */
   static Optional<SpecialUse> use(String attribute) {
     return Arrays.stream(SpecialUse.values())
         .filter(use -> use.attribute().equalsIgnoreCase(attribute))

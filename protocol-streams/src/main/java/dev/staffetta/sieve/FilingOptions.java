@@ -17,7 +17,7 @@ record FilingOptions(
 
   /** The {@code :fcc} of a command, which files a copy of the message that it sends (RFC 8580). */
   interface FileCopy {
-    /** Empty if the command has none. */
+    /** Where to file the copy; empty if the command has no {@code :fcc}. */
     Optional<FileInto> target(SieveExecution run) throws SieveRuntimeException;
   }
 
@@ -36,11 +36,11 @@ record FilingOptions(
     if (mailbox.isEmpty()) {
       return run -> Optional.empty();
     }
-    FilingOptions given = of(arguments);
-    // The flags that the script has set are those of the incoming message.
+    FilingOptions parsed = of(arguments);
+    // Default to no flags: those set by the script apply to the incoming message, not to the copy.
     FilingOptions options =
         new FilingOptions(
-            given.create, given.use, given.id, Optional.of(given.flags.orElse(List.of())));
+            parsed.create, parsed.use, parsed.id, Optional.of(parsed.flags.orElse(List.of())));
     return run -> Optional.of(options.target(mailbox.get(), run));
   }
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tests of a header's fields as texts (RFC 5228 5.5 and 5.7). */
+/** The {@code exists} and {@code header} tests (RFC 5228 5.5 and 5.7). */
 final class HeaderConditions {
   private HeaderConditions() {}
 
@@ -40,7 +40,7 @@ final class HeaderConditions {
     return OctetStrings.of(EncodedWords.decode(value).strip());
   }
 
-  /** What cannot be a field's name is no error, and matches none (RFC 5228 2.4.2.2). */
+  /** An invalid field name is not an error; it matches nothing (RFC 5228 2.4.2.2). */
   private static List<SieveString> names(SieveArguments arguments) throws SieveSyntaxException {
     List<SieveString> names = arguments.nextTexts("header names");
     for (SieveString name : names) {
@@ -52,19 +52,19 @@ final class HeaderConditions {
   }
 
   static SieveCondition header(SieveArguments arguments) throws SieveSyntaxException {
-    HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
-    Optional<MimeOption> option = MimeOption.of(arguments, choice.scope());
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    HeaderFieldSelector selector = HeaderFieldSelector.of(arguments);
+    Optional<MimeOption> option = MimeOption.of(arguments, selector.scope());
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     List<SieveString> names = names(arguments);
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
       List<String> values = new ArrayList<>();
-      for (SieveMessage.Field field : choice.fields(SieveString.expand(run, names), run)) {
+      for (SieveMessage.Field field : selector.fields(SieveString.expand(run, names), run)) {
         run.chargeOctets(field.value().length());
         values.addAll(
             option.isPresent() ? option.get().values(field, run) : List.of(decode(field.value())));
       }
-      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+      return matcher.matchesAny(values, SieveString.expand(run, keys), run);
     };
   }
 }

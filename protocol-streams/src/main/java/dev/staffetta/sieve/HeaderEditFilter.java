@@ -10,43 +10,43 @@ import org.apache.pekko.util.ByteString;
 /** Applies {@link HeaderEdits} to a streamed message. Not thread-safe; one instance per message. */
 public final class HeaderEditFilter {
   private final HeaderEdits edits;
-  private final NavigableMap<Integer, String> pending;
+  private final NavigableMap<Integer, String> pendingInsertions;
   private final HeaderReader reader = new HeaderReader(new Listener());
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private int fields;
+  private int fieldIndex;
   private boolean isDeleting;
   private boolean isAtLineStart = true;
 
   public HeaderEditFilter(HeaderEdits edits) {
     this.edits = edits;
-    this.pending = new TreeMap<>(edits.inserted());
+    this.pendingInsertions = new TreeMap<>(edits.inserted());
   }
 
-  /** The output for the next chunk. */
+  /** Filters the next chunk and returns the output. */
   public ByteString filter(ByteString chunk) {
     if (reader.isInBody()) {
       return chunk;
     }
     reader.offer(chunk.toArrayUnsafe(), 0, chunk.size());
-    return take();
+    return drainOutput();
   }
 
-  /** The rest of the output, at the end of the message. */
+  /** Ends the message and returns the remaining output. */
   public ByteString finish() {
     reader.finish();
     insertUpTo(Integer.MAX_VALUE);
-    return take();
+    return drainOutput();
   }
 
-  private ByteString take() {
+  private ByteString drainOutput() {
     ByteString taken = ByteString.fromArrayUnsafe(out.toByteArray());
     out.reset();
     return taken;
   }
 
   private void insertUpTo(int field) {
-    while (!pending.isEmpty() && pending.firstKey() <= field) {
-      String text = (isAtLineStart ? "" : "\r\n") + pending.pollFirstEntry().getValue();
+    while (!pendingInsertions.isEmpty() && pendingInsertions.firstKey() <= field) {
+      String text = (isAtLineStart ? "" : "\r\n") + pendingInsertions.pollFirstEntry().getValue();
       out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
       isAtLineStart = true;
     }
@@ -57,9 +57,9 @@ public final class HeaderEditFilter {
     public void field(String name, byte[] bytes, int from, int to) {
       isDeleting = false;
       if (!name.isEmpty()) {
-        insertUpTo(fields);
-        isDeleting = edits.deleted().contains(fields);
-        fields++;
+        insertUpTo(fieldIndex);
+        isDeleting = edits.deleted().contains(fieldIndex);
+        fieldIndex++;
       }
       more(bytes, from, to);
     }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which header fields a test looks at: all of some names or one of them (RFC 5260 6), in the
- * message's header or in those of MIME parts (RFC 5703 4).
+ * Selects the header fields that a test examines: all fields with the given names or one by index
+ * (RFC 5260 6), in the message header or in MIME part headers (RFC 5703 4).
  *
- * @param index from 1; empty: all
- * @param isLast whether the index counts from the last
+ * @param index 1-based; empty selects all
+ * @param isLast whether the index counts from the end
  */
 record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
   static final HeaderFieldSelector ALL =
@@ -22,7 +22,7 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
     PART,
     PART_AND_DESCENDANTS;
 
-    /** Takes {@code :mime} and {@code :anychild}. */
+    /** Consumes the {@code :mime} and {@code :anychild} tags. */
     static Scope of(SieveArguments arguments) throws SieveSyntaxException {
       boolean isMime = arguments.flag(":mime", SieveExtension.MIME);
       boolean isAnyChild = arguments.flag(":anychild", SieveExtension.MIME);
@@ -43,7 +43,7 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
     }
   }
 
-  /** Takes the tags of a test. */
+  /** Consumes the index and scope tags of a test. */
   static HeaderFieldSelector of(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(":index", SieveExtension.INDEX);
     arguments.requireExtension(":last", SieveExtension.INDEX);
@@ -51,7 +51,7 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
     return new HeaderFieldSelector(indexed.index, indexed.isLast, Scope.of(arguments));
   }
 
-  /** Takes {@code :index} and {@code :last}. */
+  /** Consumes the {@code :index} and {@code :last} tags. */
   static HeaderFieldSelector ofIndex(SieveArguments arguments) throws SieveSyntaxException {
     Optional<Long> index = arguments.number(":index");
     boolean isLast = arguments.flag(":last");
@@ -91,7 +91,7 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
     return select(found);
   }
 
-  /** Applies the index. */
+  /** Returns the element chosen by the index, or all elements if there is no index. */
   <T> List<T> select(List<T> all) {
     if (index.isEmpty()) {
       return all;

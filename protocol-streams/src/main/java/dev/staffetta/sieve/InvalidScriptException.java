@@ -16,17 +16,17 @@ public final class InvalidScriptException extends Exception {
     this.column = column;
   }
 
-  /** From 1. */
+  /** The 1-based line of the error. */
   public int line() {
     return line;
   }
 
-  /** In characters, from 1. */
+  /** The 1-based column of the error, in characters. */
   public int column() {
     return column;
   }
 
-  /** {@code line 3, column 12: …}: the way editors of scripts look for it. */
+  /** The message in the form that script editors parse: {@code line 3, column 12: …}. */
   public String messageWithPosition() {
     return "line " + line + ", column " + column + ": " + getMessage();
   }

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a notification uses of a {@code mailto} URI (RFC 6068, RFC 5436 2). */
+/** The parts of a {@code mailto} URI that a notification uses (RFC 6068, RFC 5436 2). */
 record MailtoUri(List<MailAddress> recipients, Optional<String> subject, Optional<String> body) {
   private static final String SCHEME = "mailto:";
 
@@ -23,7 +23,10 @@ record MailtoUri(List<MailAddress> recipients, Optional<String> subject, Optiona
     recipients = List.copyOf(recipients);
   }
 
-  /** Empty if it is not a valid mailto URI. Other header fields than these are ignored. */
+  /**
+   * Parses a mailto URI; empty if it is invalid. Fields other than to, cc, subject and body are
+   * ignored.
+   */
   static Optional<MailtoUri> parse(String uri) {
     if (!uri.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return Optional.empty();

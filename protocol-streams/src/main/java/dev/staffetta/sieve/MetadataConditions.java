@@ -10,8 +10,8 @@ import java.util.Optional;
  * 4.2).
  */
 final class MetadataConditions {
-  /** A lookup may go through all folders. */
-  private static final int EFFORT_PER_LOOKUP = 10_000;
+  /** The cost charged for an annotation lookup, which may scan all folders. */
+  private static final int COST_PER_LOOKUP = 10_000;
 
   private MetadataConditions() {}
 
@@ -32,7 +32,10 @@ final class MetadataConditions {
     };
   }
 
-  /** {@code metadataexists} or {@code servermetadataexists}: all of them must exist. */
+  /**
+   * Compiles {@code metadataexists} or {@code servermetadataexists}: all named annotations must
+   * exist.
+   */
   static SieveCondition exists(String test, SieveArguments arguments) throws SieveSyntaxException {
     Optional<SieveString> mailbox = mailbox(requireExtension(test, arguments), arguments);
     List<SieveString> names = arguments.nextTexts("annotation names");
@@ -48,7 +51,10 @@ final class MetadataConditions {
     };
   }
 
-  /** Returns whether the test is about the server. */
+  /**
+   * Checks that the test's extension is enabled, and returns whether the test is about server
+   * metadata.
+   */
   private static boolean requireExtension(String test, SieveArguments arguments)
       throws SieveSyntaxException {
     boolean isOfServer = test.startsWith("server");
@@ -75,7 +81,7 @@ final class MetadataConditions {
 
   private static Optional<String> lookUp(Optional<String> mailbox, String name, SieveExecution run)
       throws SieveRuntimeException {
-    run.chargeOctets(EFFORT_PER_LOOKUP + name.length());
+    run.chargeOctets(COST_PER_LOOKUP + name.length());
     return entry(name)
         .flatMap(entry -> run.mail().annotation(mailbox, entry))
         .map(value -> value.decodeString(StandardCharsets.ISO_8859_1));

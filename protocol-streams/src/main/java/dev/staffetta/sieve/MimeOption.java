@@ -7,15 +7,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The piece of a MIME field that a header test compares (RFC 5703 4.1).
+ * The component of a MIME field that a header test compares (RFC 5703 4.1).
  *
  * @param tag such as {@code :subtype}
  * @param parameters the names after {@code :param}
  */
 record MimeOption(String tag, List<SieveString> parameters) {
-  private static final int EFFORT_PER_OCTET = 10;
+  private static final int COST_PER_OCTET = 10;
 
-  /** Takes the option, if there is one. */
+  /** Consumes the MIME option tag, if there is one. */
   static Optional<MimeOption> of(SieveArguments arguments, HeaderFieldSelector.Scope scope)
       throws SieveSyntaxException {
     if (scope == HeaderFieldSelector.Scope.MESSAGE) {
@@ -31,7 +31,7 @@ record MimeOption(String tag, List<SieveString> parameters) {
 
   /** The values to compare, as octets. */
   List<String> values(SieveMessage.Field field, SieveExecution run) throws SieveRuntimeException {
-    run.chargeOctets(EFFORT_PER_OCTET * field.value().length());
+    run.chargeOctets(COST_PER_OCTET * field.value().length());
     MimeFieldValue value = MimeFieldValue.parse(field.value());
     if (tag.equals(":param")) {
       List<String> values = new ArrayList<>();

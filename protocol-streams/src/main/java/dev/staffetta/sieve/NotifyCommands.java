@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Notifications by mail (RFC 5435, RFC 5436), also in the syntax of the draft before them. */
+/**
+ * Compiles notifications by mail (RFC 5435, RFC 5436), including the syntax of the earlier notify
+ * draft.
+ */
 final class NotifyCommands {
   private static final int NORMAL_IMPORTANCE = 2;
-  private static final int EFFORT_PER_URI_OCTET = 10;
+  private static final int COST_PER_URI_OCTET = 10;
 
   /** The placeholders of the draft that stand for a header field. */
   private static final Map<String, String> PLACEHOLDERS =
@@ -32,7 +35,7 @@ final class NotifyCommands {
 
   private NotifyCommands() {}
 
-  /** RFC 5435 3. */
+  /** Compiles {@code notify} (RFC 5435 3). */
   static SieveInstruction notification(SieveArguments arguments) throws SieveSyntaxException {
     if (arguments.context().has(SieveExtension.NOTIFY)
         && !arguments.context().has(SieveExtension.ENOTIFY)) {
@@ -93,7 +96,7 @@ final class NotifyCommands {
     return run -> run.decisions().cancelNotifications();
   }
 
-  /** RFC 5435 4. */
+  /** Compiles {@code valid_notify_method} (RFC 5435 4). */
   static SieveCondition isValidMethod(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.ENOTIFY, "valid_notify_method");
     List<SieveString> uris = arguments.nextTexts("URIs");
@@ -107,7 +110,7 @@ final class NotifyCommands {
     };
   }
 
-  /** RFC 5435 5. */
+  /** Compiles {@code notify_method_capability} (RFC 5435 5). */
   static SieveCondition capability(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.ENOTIFY, "notify_method_capability");
     SieveMatcher matcher = SieveMatcher.of(arguments);
@@ -123,7 +126,10 @@ final class NotifyCommands {
     };
   }
 
-  /** Its recipients are the options, and its message is the body. */
+  /**
+   * Compiles the draft's {@code notify}, where {@code :options} lists the recipients and {@code
+   * :message} is the body.
+   */
   private static SieveInstruction draftNotification(SieveArguments arguments)
       throws SieveSyntaxException {
     boolean isByMail = arguments.constant(":method").orElse("mailto").equalsIgnoreCase("mailto");
@@ -139,9 +145,10 @@ final class NotifyCommands {
             .orElse(NORMAL_IMPORTANCE);
     Optional<SieveString> message = arguments.text(":message");
     return run -> {
-      String body = fillIn(SieveString.text(run, message).orElse("$from$: $subject$"), run);
+      String body =
+          expandPlaceholders(SieveString.text(run, message).orElse("$from$: $subject$"), run);
       for (String option : SieveString.expand(run, isByMail ? options : List.of())) {
-        run.chargeOctets(EFFORT_PER_URI_OCTET * (option.length() + 1));
+        run.chargeOctets(COST_PER_URI_OCTET * (option.length() + 1));
         Optional<MailAddress> recipient = SieveActionCommands.address(option);
         if (recipient.isPresent()) {
           run.decisions()
@@ -158,7 +165,8 @@ final class NotifyCommands {
     };
   }
 
-  private static String fillIn(String message, SieveExecution run) throws SieveRuntimeException {
+  private static String expandPlaceholders(String message, SieveExecution run)
+      throws SieveRuntimeException {
     Map<String, String> values = new HashMap<>();
     values.put("$env-from$", run.mail().sender().map(MailAddress::toString).orElse(""));
     for (Map.Entry<String, String> placeholder : PLACEHOLDERS.entrySet()) {
@@ -173,13 +181,13 @@ final class NotifyCommands {
         PLACEHOLDER
             .matcher(Ascii.truncate(message, MAX_DRAFT_TEXT, ""))
             .replaceAll(found -> Matcher.quoteReplacement(values.getOrDefault(found.group(), "")));
-    run.chargeOctets(text.length() + EFFORT_PER_URI_OCTET * MAX_DRAFT_TEXT);
+    run.chargeOctets(text.length() + COST_PER_URI_OCTET * MAX_DRAFT_TEXT);
     return text;
   }
 
   private static Optional<MailtoUri> parse(String octets, SieveExecution run)
       throws SieveRuntimeException {
-    run.chargeOctets(EFFORT_PER_URI_OCTET * octets.length());
+    run.chargeOctets(COST_PER_URI_OCTET * octets.length());
     return MailtoUri.parse(OctetStrings.text(octets));
   }
 

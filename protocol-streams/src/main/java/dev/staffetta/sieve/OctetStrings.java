@@ -10,23 +10,23 @@ final class OctetStrings {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  /** What is no UTF-8 becomes a replacement character. */
+  /** Decodes octets as UTF-8; invalid sequences become replacement characters. */
   static String text(String octets) {
     return new String(octets.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
-  /** Whether an octet goes on with the character before it. */
+  /** Whether an octet is a UTF-8 continuation byte. */
   static boolean isContinuation(char octet) {
     return (octet & 0xc0) == 0x80;
   }
 
-  /** The first octets, no more than {@code most}, without half a character at the end. */
-  static String truncate(String octets, int most) {
-    if (octets.length() <= most) {
+  /** Truncates to the given number of octets without splitting a character. */
+  static String truncate(String octets, int maxOctets) {
+    if (octets.length() <= maxOctets) {
       return octets;
     }
-    int end = most;
-    while (end > 0 && end > most - 4 && isContinuation(octets.charAt(end))) {
+    int end = maxOctets;
+    while (end > 0 && end > maxOctets - 4 && isContinuation(octets.charAt(end))) {
       end--;
     }
     return octets.substring(0, end);

@@ -16,8 +16,8 @@ final class RegexLiterals {
   /** A longer literal would make the search slow on repetitive text. */
   private static final int MAX_LENGTH = 12;
 
-  /** One element that is not a literal: brackets, or an escape with a letter. */
-  private static final Pattern CLASS =
+  /** Matches one non-literal element: a bracket expression, or a backslash followed by a letter. */
+  private static final Pattern CHARACTER_CLASS =
       Pattern.compile(
           "\\[\\^?+\\]?+(?:\\[:\\^?[a-z]++:\\]|\\\\.|[^\\]])*+\\]|\\\\(?:[xpP]\\{[^}]*+\\}|x..|[a-zA-Z])",
           Pattern.DOTALL);
@@ -62,7 +62,7 @@ final class RegexLiterals {
       if (skip("(?:") || skip("(")) {
         group = alternatives();
         skip(")");
-      } else if (!skip(CLASS)) {
+      } else if (!skip(CHARACTER_CLASS)) {
         boolean isEscaped = skip("\\");
         char c = input.charAt(position++);
         literal =

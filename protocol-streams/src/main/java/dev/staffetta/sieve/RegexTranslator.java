@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Translates a POSIX extended regular expression, with the GNU extensions that Dovecot's scripts
- * use, into RE2's syntax. Measures it on the way, so that one that would exhaust memory or stack is
- * refused before it is compiled. One instance per expression.
+ * use, into RE2's syntax. Also measures the expression, so that one that would exhaust memory or
+ * stack is refused before it is compiled. One instance per expression.
  */
 final class RegexTranslator {
   static final int MAX_SIZE = 100_000;
@@ -24,13 +24,16 @@ final class RegexTranslator {
   /** Each state of a match may hold the positions of all groups. */
   private static final long MAX_SIZE_TIMES_GROUPS = 5_000_000;
 
-  /** RE2/J parses a literal in quadratic time: a character counts once more for each such run. */
+  /**
+   * RE2/J parses a literal in quadratic time, so a character costs one more unit for every this
+   * many literal characters before it.
+   */
   private static final int LITERAL_RUN = 500;
 
-  private static final Pattern COUNTS =
+  private static final Pattern REPETITION_COUNTS =
       Pattern.compile("\\{(?=[,\\d])(\\d{0,9}+)(,?+)(\\d{0,9}+)\\}");
 
-  /** Escapes that RE2 reads as their authors mean them. */
+  /** Escapes that have the intended meaning in RE2 and are copied unchanged. */
   private static final Pattern KNOWN_ESCAPE =
       Pattern.compile("\\\\(?:[dDsSwWbBnrtAz]|x\\p{XDigit}{2}|[xpP]\\{\\^?\\w{1,40}\\})");
 
@@ -45,7 +48,7 @@ final class RegexTranslator {
    */
   record Translation(String text, int size) {}
 
-  /** A position in the output, with the totals up to there. */
+  /** A position in the output, with the size and branch totals up to that position. */
   private record Mark(int offset, long size, long branches) {}
 
   private final String input;
@@ -53,15 +56,15 @@ final class RegexTranslator {
   private final StringBuilder out = new StringBuilder();
   private final Deque<Mark> openGroups = new ArrayDeque<>();
   private int position;
-  private long size = 1;
-  private long branches;
-  private int groups;
-  private int literalRun;
+  private long programSize = 1;
+  private long branchCount;
+  private int groupCount;
+  private int literalRunLength;
 
-  /** The start of what a repetition would apply to, and how many it has already. */
-  private Mark atom = new Mark(0, 1, 0);
+  /** The start of the atom that a repetition operator would apply to. */
+  private Mark atomStart = new Mark(0, 1, 0);
 
-  private int repetitions;
+  private int atomRepetitions;
 
   private RegexTranslator(String input, boolean hasEscapesInBrackets) {
     this.input = input;
@@ -80,19 +83,19 @@ final class RegexTranslator {
   private Translation translate() {
     while (position < input.length()) {
       next();
-      if (size > MAX_SIZE
-          || branches > MAX_BRANCHES
-          || size * groups > MAX_SIZE_TIMES_GROUPS
-          || openGroups.size() + repetitions > MAX_DEPTH) {
+      if (programSize > MAX_SIZE
+          || branchCount > MAX_BRANCHES
+          || programSize * groupCount > MAX_SIZE_TIMES_GROUPS
+          || openGroups.size() + atomRepetitions > MAX_DEPTH) {
         throw tooLarge();
       }
     }
-    return new Translation(out.toString(), (int) size);
+    return new Translation(out.toString(), (int) programSize);
   }
 
   private void next() {
     char c = input.charAt(position);
-    Optional<MatchResult> counts = c == '{' ? take(COUNTS) : Optional.empty();
+    Optional<MatchResult> counts = c == '{' ? take(REPETITION_COUNTS) : Optional.empty();
     if (counts.isPresent()) {
       repeat(counts.get());
     } else if (c == '*' || c == '+' || c == '?') {
@@ -101,12 +104,12 @@ final class RegexTranslator {
     } else if (c == ')' && !openGroups.isEmpty()) {
       position++;
       out.append(c);
-      atom = openGroups.pop();
-      repetitions = 0;
+      atomStart = openGroups.pop();
+      atomRepetitions = 0;
     } else {
-      atom = new Mark(out.length(), size, branches);
-      repetitions = 0;
-      size += 1 + literalRun++ / LITERAL_RUN;
+      atomStart = new Mark(out.length(), programSize, branchCount);
+      atomRepetitions = 0;
+      programSize += 1 + literalRunLength++ / LITERAL_RUN;
       atom(c);
     }
   }
@@ -117,11 +120,12 @@ final class RegexTranslator {
       case '[' -> brackets();
       case '(' -> openGroup();
       case '|', '^', '$' -> {
-        branches++;
-        literalRun = 0;
+        branchCount++;
+        literalRunLength = 0;
         copyCharacter();
       }
-      // Literals here. The hyphen is escaped so that CaseFolding does not take it for a range.
+      // These characters are literals in this position. The hyphen is escaped so that CaseFolding
+      // does not mistake it for a range.
       case ')', '{', '-' -> {
         out.append('\\');
         copyCharacter();
@@ -131,10 +135,10 @@ final class RegexTranslator {
   }
 
   private void openGroup() {
-    openGroups.push(atom);
-    groups++;
-    size += 2;
-    branches += 2;
+    openGroups.push(atomStart);
+    groupCount++;
+    programSize += 2;
+    branchCount += 2;
     copyCharacter();
     if (input.startsWith("?", position)) {
       copyCharacter();
@@ -146,7 +150,7 @@ final class RegexTranslator {
     if (known.isPresent()) {
       String escape = known.get().group();
       out.append(escape);
-      branches += "bBAz".indexOf(escape.charAt(1)) < 0 ? 0 : 1;
+      branchCount += "bBAz".indexOf(escape.charAt(1)) < 0 ? 0 : 1;
       return;
     }
     if (++position == input.length()) {
@@ -168,11 +172,11 @@ final class RegexTranslator {
 
   private void assertion(String text) {
     out.append(text);
-    branches++;
+    branchCount++;
   }
 
   private void brackets() {
-    literalRun = 0;
+    literalRunLength = 0;
     if (take(BSD_WORD_BOUNDARY).isPresent()) {
       assertion("\\b");
       return;
@@ -181,11 +185,11 @@ final class RegexTranslator {
     if (input.startsWith("^", position)) {
       copyCharacter();
     }
-    // A bracket in first place is a member.
+    // A closing bracket in first position is a member of the class.
     for (boolean isFirst = true; position < input.length(); isFirst = false) {
       char c = input.charAt(position);
       Optional<MatchResult> named = c == '[' ? take(NAMED_CLASS) : Optional.empty();
-      size++;
+      programSize++;
       if (named.isPresent()) {
         out.append(named.get().group());
         continue;
@@ -217,14 +221,16 @@ final class RegexTranslator {
   }
 
   private void repeat(String operator, int copies, int optionalCopies) {
-    if (repetitions > 0) {
-      // POSIX repeats a repetition, and has no lazy one; RE2 needs a group for that.
-      out.insert(atom.offset(), "(?:").append(')');
+    if (atomRepetitions > 0) {
+      // POSIX has no lazy quantifiers, so a second operator repeats the repetition; RE2 needs a
+      // group for that.
+      out.insert(atomStart.offset(), "(?:").append(')');
     }
     out.append(operator);
-    repetitions++;
-    size = atom.size() + (size - atom.size()) * copies + optionalCopies;
-    branches = atom.branches() + (branches - atom.branches()) * copies + optionalCopies;
+    atomRepetitions++;
+    programSize = atomStart.size() + (programSize - atomStart.size()) * copies + optionalCopies;
+    branchCount =
+        atomStart.branches() + (branchCount - atomStart.branches()) * copies + optionalCopies;
   }
 
   private void copyCharacter() {

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /** The location and name of a script (RFC 6609 3.2). */
 public record ScriptReference(Location location, String name) {
-  /** Whose script it is. */
+  /** Where a script is stored. */
   public enum Location {
-    /** The account's. */
+    /** Among the account's own scripts. */
     PERSONAL,
-    /** The operator's. */
+    /** Among the global scripts that the operator provides. */
     GLOBAL
   }
 

@@ -10,9 +10,9 @@ import java.util.Optional;
 /** An action to take on a message. No two actions of one result have the same destination. */
 public sealed interface SieveAction {
   /**
-   * Into the INBOX (RFC 5228 4.3).
+   * Stores the message in INBOX (RFC 5228 4.3).
    *
-   * @param isFiled whether the script named INBOX with {@code fileinto}, which also holds for spam
+   * @param isFiled whether the script named INBOX with {@code fileinto}, which applies even to spam
    */
   record Keep(FlagSet flags, boolean isFiled) implements SieveAction {
     public Keep(FlagSet flags) {
@@ -21,12 +21,12 @@ public sealed interface SieveAction {
   }
 
   /**
-   * Into a mailbox (RFC 5228 4.1).
+   * Stores the message in a mailbox (RFC 5228 4.1).
    *
-   * @param mailbox as the script has it
-   * @param mailboxId the mailbox with this id is meant, if there is one (RFC 9042 4)
-   * @param use the mailbox for that is meant, if there is one (RFC 8579 4)
-   * @param create whether the mailbox is to be made if it does not exist (RFC 5490 3.2)
+   * @param mailbox the name as written in the script
+   * @param mailboxId selects the mailbox with this id, if one exists (RFC 9042 4)
+   * @param use selects the mailbox with this special use, if one exists (RFC 8579 4)
+   * @param create whether to create the mailbox if it does not exist (RFC 5490 3.2)
    */
   record FileInto(
       String mailbox,
@@ -36,16 +36,17 @@ public sealed interface SieveAction {
       FlagSet flags)
       implements SieveAction {}
 
-  /** On to somebody else (RFC 5228 4.2). */
+  /** Forwards the message to another address (RFC 5228 4.2). */
   record Redirect(MailAddress address) implements SieveAction {}
 
   /**
-   * A notification by mail (RFC 5435, RFC 5436). Its sender decides whether the message gets one.
+   * A notification by mail (RFC 5435, RFC 5436). The component that sends it decides whether the
+   * message qualifies.
    *
-   * @param from empty: the account
+   * @param from empty means the account
    * @param importance 1 (high) to 3 (low)
-   * @param subject empty: that of the message
-   * @param fileCopy where a copy of it is filed (RFC 8580)
+   * @param subject empty means the subject of the message
+   * @param fileCopy where to file a copy of the notification (RFC 8580)
    */
   record Notify(
       MailAddress recipient,
@@ -56,20 +57,22 @@ public sealed interface SieveAction {
       Optional<FileInto> fileCopy)
       implements SieveAction {}
 
-  /** Back, with a reason for its sender (RFC 5429 2); the only action then. */
+  /**
+   * Refuses the message with a reason for its sender (RFC 5429 2). Excludes other delivery actions.
+   */
   record Reject(String reason) implements SieveAction {}
 
   /**
-   * An answer that the reader is away (RFC 5230). Whether this mail gets one is for who sends it to
-   * judge (RFC 5230 4.5 to 4.7).
+   * A vacation auto-reply (RFC 5230). The component that sends it decides whether the message
+   * qualifies (RFC 5230 4.5 to 4.7).
    *
-   * @param handle names the answer: a sender gets none that has had one with the same lately
-   * @param interval how long ago that must be; zero: every mail is answered
-   * @param subject one line; empty: one made of the mail's
-   * @param from empty: the account
-   * @param addresses that are the reader's, too
+   * @param handle identifies the auto-reply; a sender gets at most one per handle and interval
+   * @param interval the minimum time between replies to a sender; zero replies to every message
+   * @param subject one line; empty means derived from the message's subject
+   * @param from empty means the account
+   * @param addresses additional addresses of the user
    * @param isMime whether the reason is a MIME part with its header
-   * @param fileCopy where a copy of it is filed (RFC 8580)
+   * @param fileCopy where to file a copy of the reply (RFC 8580)
    */
   record Vacation(
       String handle,
@@ -85,7 +88,7 @@ public sealed interface SieveAction {
       addresses = List.copyOf(addresses);
     }
 
-    /** One of which no copy is filed. */
+    /** Creates an auto-reply without {@code :fcc}. */
     public Vacation(
         String handle,
         Duration interval,
@@ -98,9 +101,9 @@ public sealed interface SieveAction {
     }
 
     /**
-     * Who answers.
+     * The From address of an auto-reply or notification.
      *
-     * @param name one line; empty: there is none
+     * @param name the display name, on one line; may be empty
      */
     public record Author(String name, MailAddress address) {}
   }

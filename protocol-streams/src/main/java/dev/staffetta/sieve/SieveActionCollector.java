@@ -19,14 +19,14 @@ import java.util.Map;
  * of the first and the arguments of the last (RFC 5228 2.10.3). Not thread-safe.
  */
 final class SieveActionCollector {
-  /** By what must not be there twice. */
+  /** The actions keyed by destination, so that each destination occurs once. */
   private final Map<Object, SieveAction> actions = new LinkedHashMap<>();
 
-  private final Map<SieveAction, HeaderEdits> edits = new HashMap<>();
+  private final Map<SieveAction, HeaderEdits> editsByAction = new HashMap<>();
   private final Map<MailAddress, Notify> notifications = new LinkedHashMap<>();
   private final EditableHeader header;
   private boolean isKeepCancelled;
-  private int redirects;
+  private int redirectCount;
 
   SieveActionCollector(EditableHeader header) {
     this.header = header;
@@ -40,24 +40,28 @@ final class SieveActionCollector {
   }
 
   /**
-   * @param isCopy whether the mail stays as well (RFC 3894)
+   * Records a {@code fileinto}.
+   *
+   * @param isCopy whether the implicit keep stays in effect (RFC 3894)
    */
-  void fileInto(FileInto place, boolean isCopy) throws SieveRuntimeException {
+  void fileInto(FileInto target, boolean isCopy) throws SieveRuntimeException {
     isKeepCancelled |= !isCopy;
-    String mailbox = FolderTree.canonical(place.mailbox());
-    if (mailbox.equals("INBOX") && place.use().isEmpty() && place.mailboxId().isEmpty()) {
-      add(Keep.class, new Keep(place.flags(), true));
+    String mailbox = FolderTree.canonical(target.mailbox());
+    if (mailbox.equals("INBOX") && target.use().isEmpty() && target.mailboxId().isEmpty()) {
+      add(Keep.class, new Keep(target.flags(), true));
     } else {
-      add(List.of(mailbox, place.mailboxId(), place.use()), place);
+      add(List.of(mailbox, target.mailboxId(), target.use()), target);
     }
   }
 
   /**
-   * @param isCopy whether the mail stays as well (RFC 3894)
+   * Records a {@code redirect}.
+   *
+   * @param isCopy whether the implicit keep stays in effect (RFC 3894)
    */
   void redirect(Redirect redirect, boolean isCopy) throws SieveRuntimeException {
     isKeepCancelled |= !isCopy;
-    if (!actions.containsKey(redirect.address()) && ++redirects > SieveLimits.MAX_REDIRECTS) {
+    if (!actions.containsKey(redirect.address()) && ++redirectCount > SieveLimits.MAX_REDIRECTS) {
       throw new SieveRuntimeException(
           "the script redirects the message to more than "
               + SieveLimits.MAX_REDIRECTS
@@ -80,7 +84,7 @@ final class SieveActionCollector {
 
   void vacation(Vacation vacation) throws SieveRuntimeException {
     if (actions.containsKey(Vacation.class)) {
-      // RFC 5230 4.7.
+      // RFC 5230 4.7: vacation may run only once per message.
       throw new SieveRuntimeException("the script runs vacation twice");
     }
     add(Vacation.class, vacation);
@@ -100,27 +104,27 @@ final class SieveActionCollector {
   }
 
   private void add(Object destination, SieveAction action) throws SieveRuntimeException {
-    edits.remove(actions.get(destination));
-    edits.put(action, header.edits());
+    editsByAction.remove(actions.get(destination));
+    editsByAction.put(action, header.edits());
     actions.put(destination, action);
     if (actions.size() > SieveLimits.MAX_ACTIONS) {
       throw new SieveRuntimeException(
           "the script performs more than " + SieveLimits.MAX_ACTIONS + " actions on one message");
     }
     if (actions.containsKey(Reject.class) && actions.size() > 1) {
-      // RFC 5429 2.4: its sender would believe that nobody has it.
+      // RFC 5429 2.4: the sender would wrongly believe that the message was not delivered.
       throw new SieveRuntimeException("the script combines reject with an incompatible action");
     }
   }
 
   /**
-   * All actions at the end of the script, in order, each with its header changes.
+   * Returns all actions at the end of the script, in order, each with its header changes.
    *
-   * @param flags of the implicit keep, if there is one
+   * @param flags the flags for the implicit keep, if it applies
    */
   Map<SieveAction, HeaderEdits> all(FlagSet flags) {
     Map<SieveAction, HeaderEdits> all = new LinkedHashMap<>();
-    actions.values().forEach(action -> all.put(action, edits.get(action)));
+    actions.values().forEach(action -> all.put(action, editsByAction.get(action)));
     notifications.values().forEach(action -> all.put(action, HeaderEdits.NONE));
     if (!isKeepCancelled && !actions.containsKey(Keep.class)) {
       all.put(new Keep(flags), header.edits());

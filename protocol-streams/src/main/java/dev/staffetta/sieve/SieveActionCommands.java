@@ -17,7 +17,7 @@ final class SieveActionCommands {
 
   private SieveActionCommands() {}
 
-  /** The meaning of a command; empty: there is none of that name. */
+  /** Compiles the named command; empty if the name is unknown. */
   static Optional<SieveInstruction> of(String name, SieveArguments arguments)
       throws SieveSyntaxException {
     return switch (name) {
@@ -78,7 +78,9 @@ final class SieveActionCommands {
     };
   }
 
-  /** An address, or a name and an address in angles (RFC 5228 2.4.2.3), and nothing like it. */
+  /**
+   * Strictly parses a bare address, or a name with an address in angle brackets (RFC 5228 2.4.2.3).
+   */
   static Optional<MailAddress> address(String text) {
     String written = TRAILING_COMMENT.matcher(text).replaceFirst("");
     List<HeaderAddress> addresses = AddressParser.parse(written, 2);
