@@ -14,9 +14,9 @@ import java.util.Optional;
  * The dependencies shared by all SMTP sessions of a listener.
  *
  * @param hostName this server's name in greetings and trace fields
- * @param signatures of the mail of those who submit it
- * @param directory asked for the first local domain, and for the aliases of those who submit mail
- * @param examiner of mail from other servers; empty: it is taken as it is
+ * @param directory looks up the first local domain and the aliases of submitting users
+ * @param signatures signs submitted mail
+ * @param examiner checks inbound mail; if empty, mail is accepted unchecked
  */
 public record SmtpService(
     SmtpRole role,
@@ -29,7 +29,7 @@ public record SmtpService(
     DkimSigningService signatures,
     Optional<InboundChecker> examiner,
     SendAs sendAs) {
-  /** One whose users send only as themselves. */
+  /** Creates a service whose users may send only from their own addresses. */
   public SmtpService(
       SmtpRole role,
       String hostName,

@@ -12,25 +12,27 @@ import java.util.Locale;
  * only its subject alternative names.
  */
 public final class CertificateNameVerifier {
-  /** GeneralName (RFC 5280 4.2.1.6). */
+  /** The GeneralName tag of a dNSName (RFC 5280 4.2.1.6). */
   private static final int DNS_NAME = 2;
 
   private static final int IP_ADDRESS = 7;
 
   private CertificateNameVerifier() {}
 
-  /** Throws unless it is. */
-  public static void check(X509Certificate certificate, List<String> wanted)
+  /** Throws unless the certificate matches one of the expected names. */
+  public static void check(X509Certificate certificate, List<String> expected)
       throws CertificateException {
-    List<String> presented = presented(certificate);
-    boolean isGood =
-        presented.stream().anyMatch(name -> wanted.stream().anyMatch(w -> matches(name, w)));
-    if (!isGood) {
-      throw new CertificateException("the certificate is for " + presented + ", not for " + wanted);
+    List<String> presented = subjectAltNames(certificate);
+    boolean isMatch =
+        presented.stream().anyMatch(name -> expected.stream().anyMatch(w -> matches(name, w)));
+    if (!isMatch) {
+      throw new CertificateException(
+          "the certificate is for " + presented + ", not for " + expected);
     }
   }
 
-  private static List<String> presented(X509Certificate certificate) throws CertificateException {
+  private static List<String> subjectAltNames(X509Certificate certificate)
+      throws CertificateException {
     List<String> names = new ArrayList<>();
     Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
     if (alternatives != null) {
@@ -45,26 +47,30 @@ public final class CertificateNameVerifier {
   }
 
   /**
-   * Whether a name in a certificate is a name that is wanted. A wildcard on either side stands for
+   * Whether a name in a certificate matches an expected name. A wildcard on either side stands for
    * one label, the leftmost.
    */
-  static boolean matches(String presented, String wanted) {
-    String its = normal(presented);
-    String name = normal(wanted);
-    return its.equals(name)
-        || (its.startsWith("*.") && !name.startsWith("*.") && isOneLabelBelow(name, its))
-        || (name.startsWith("*.") && !its.startsWith("*.") && isOneLabelBelow(its, name));
+  static boolean matches(String presented, String expected) {
+    String certificateName = normalize(presented);
+    String name = normalize(expected);
+    return certificateName.equals(name)
+        || (certificateName.startsWith("*.")
+            && !name.startsWith("*.")
+            && isOneLabelBelow(name, certificateName))
+        || (name.startsWith("*.")
+            && !certificateName.startsWith("*.")
+            && isOneLabelBelow(certificateName, name));
   }
 
   private static boolean isOneLabelBelow(String name, String wildcard) {
     int dot = name.indexOf('.');
-    // *.com would be for everyone.
+    // A wildcard directly below a top-level domain, such as *.com, is too broad to match.
     return dot > 0
         && name.substring(dot).equals(wildcard.substring(1))
         && wildcard.indexOf('.', 2) > 0;
   }
 
-  private static String normal(String name) {
+  private static String normalize(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
   }

@@ -14,27 +14,26 @@ import org.apache.pekko.util.ByteString;
 /**
  * The result of scanning a message for content that not every server accepts.
  *
- * @param isHeaderAscii whether its header is of ASCII only (RFC 5322 2.2); else it is
+ * @param isHeaderAscii whether the header is pure ASCII (RFC 5322 2.2) rather than
  *     internationalized (RFC 6532)
- * @param isBodyAscii whether the rest is
  * @param hasNulInBody whether the content of a part has a NUL, which could not be encoded on
  *     receipt
- * @param obstacle why what is not cannot be encoded so that it is
+ * @param obstacle why 8-bit content cannot be converted to 7 bits
  */
 record ContentScanResult(
     boolean isHeaderAscii, boolean isBodyAscii, boolean hasNulInBody, Optional<String> obstacle) {
-  /** Of one that every server can take, or that was not looked at. */
+  /** The result for a message that every server accepts, or that was not scanned. */
   static final ContentScanResult ASCII = new ContentScanResult(true, true, false, Optional.empty());
 
-  /** A message so far. */
+  /** The state of the scan after the chunks read so far. */
   private record Progress(
       boolean isInBody,
       int newlines,
       boolean isHeaderAscii,
       boolean isBodyAscii,
-      BinaryPartScanner parts) {
+      BinaryPartScanner binaryScanner) {
     Progress after(ByteString chunk) {
-      parts.offer(chunk);
+      binaryScanner.offer(chunk);
       boolean inBody = isInBody;
       int lineEnds = newlines;
       boolean header = isHeaderAscii;
@@ -52,16 +51,16 @@ record ContentScanResult(
           lineEnds = 0;
         }
       }
-      return new Progress(inBody, lineEnds, header, body, parts);
+      return new Progress(inBody, lineEnds, header, body, binaryScanner);
     }
 
     ContentScanResult result() {
       return new ContentScanResult(
-          isHeaderAscii, isBodyAscii, parts.hasNulInContent(), Optional.empty());
+          isHeaderAscii, isBodyAscii, binaryScanner.hasNulInContent(), Optional.empty());
     }
   }
 
-  /** Reads a message. */
+  /** Scans a message. */
   static CompletionStage<ContentScanResult> of(
       Source<ByteString, NotUsed> bytes, MessageSummary summary, Materializer materializer) {
     BinaryPartScanner parts = new BinaryPartScanner(summary, BinaryPolicy.STORED);

@@ -9,23 +9,23 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * What a server offers in its answer to EHLO (RFC 5321 4.1.1.1).
+ * The extensions that a server offers in its reply to EHLO (RFC 5321 4.1.1.1).
  *
  * @param parameters by keyword, both upper-case
  */
 record EhloExtensions(Map<String, List<String>> parameters) {
-  /** Of a server that knows HELO only. */
+  /** No extensions, for a server that supports only HELO. */
   static final EhloExtensions NONE = new EhloExtensions(Map.of());
 
   EhloExtensions {
     parameters = Map.copyOf(parameters);
   }
 
-  /** Of the lines after the first. A keyword twice: all its parameters. */
+  /** Parses the lines after the first. The parameters of a repeated keyword are merged. */
   static EhloExtensions of(ServerReply reply) {
     Map<String, List<String>> parameters = new HashMap<>();
     for (String line : reply.lines().subList(1, reply.lines().size())) {
-      // AUTH=LOGIN PLAIN is how some wrote it before RFC 2554.
+      // Some servers use the form AUTH=LOGIN PLAIN, which predates RFC 2554.
       String[] words =
           line.replaceFirst("=", " ").strip().toUpperCase(Locale.ROOT).split("\\s+", -1);
       parameters.merge(
@@ -72,7 +72,7 @@ record EhloExtensions(Map<String, List<String>> parameters) {
     return has("SIZE");
   }
 
-  /** The largest message it takes, in octets; empty: it names none (RFC 1870 4, 0 included). */
+  /** The maximum message size in octets; empty if the server announces none, or 0 (RFC 1870 4). */
   OptionalLong maxSize() {
     return parameters.getOrDefault("SIZE", List.of()).stream()
         .filter(text -> text.matches("[0-9]{1,18}"))
@@ -81,7 +81,7 @@ record EhloExtensions(Map<String, List<String>> parameters) {
         .findFirst();
   }
 
-  /** Whether a password can be given in this way (RFC 4954). */
+  /** Whether the server offers this SASL mechanism (RFC 4954). */
   boolean hasAuthMechanism(String mechanism) {
     return parameters.getOrDefault("AUTH", List.of()).contains(mechanism);
   }

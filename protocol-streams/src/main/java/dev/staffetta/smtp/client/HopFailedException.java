@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class HopFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** How far it came. */
+  /** The stage of connection setup that failed. */
   public enum Stage {
     CONNECT,
     GREETING,
@@ -23,7 +23,7 @@ public final class HopFailedException extends Exception {
   private final transient RemoteReply reply;
   private final transient Optional<TlsProblem> problem;
 
-  /** At a stage, with what was said or happened. */
+  /** Creates a failure at a stage, with the server's reply or a description of the error. */
   public HopFailedException(Stage stage, RemoteReply reply) {
     this(stage, reply, Optional.empty());
   }
@@ -35,12 +35,12 @@ public final class HopFailedException extends Exception {
     this.problem = problem;
   }
 
-  /** The same, where it is known what was wrong with TLS. */
-  HopFailedException with(TlsProblem found) {
-    return new HopFailedException(stage, reply, Optional.of(found));
+  /** Returns a copy that records the TLS problem. */
+  HopFailedException with(TlsProblem tlsProblem) {
+    return new HopFailedException(stage, reply, Optional.of(tlsProblem));
   }
 
-  /** What was wrong with TLS; empty: it was something else. */
+  /** The TLS problem; empty if the failure had another cause. */
   public Optional<TlsProblem> problem() {
     return problem;
   }

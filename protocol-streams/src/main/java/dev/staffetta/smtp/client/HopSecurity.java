@@ -6,15 +6,16 @@ import java.util.Optional;
 /**
  * The TLS requirements for a connection to a hop.
  *
- * @param names the host may have in its certificate: {@code mail.example.net}, {@code
+ * @param names the names acceptable in the certificate: {@code mail.example.net}, {@code
  *     *.example.net}; used by {@link Check#NAMES} and, for TLSA records of a trust anchor, by
  *     {@link Check#DANE}, where the first is the TLSA base domain
  * @param tlsa DNSSEC-validated records (RFC 7672 3)
- * @param policy that asks for it; empty: the session is not counted for reports
+ * @param policy the policy behind these requirements; if empty, the session is not counted in TLS
+ *     reports
  */
 public record HopSecurity(
     Mode mode, Check check, List<String> names, List<Tlsa> tlsa, Optional<TlsPolicy> policy) {
-  /** TLS where it is offered, with whatever certificate; plain text otherwise (RFC 7435). */
+  /** TLS with any certificate if it is offered, else plain text (RFC 7435). */
   public static final HopSecurity OPPORTUNISTIC =
       new HopSecurity(Mode.OPPORTUNISTIC, Check.NONE, List.of(), List.of());
 
@@ -22,19 +23,19 @@ public record HopSecurity(
   public static final HopSecurity PLAIN =
       new HopSecurity(Mode.PLAIN, Check.NONE, List.of(), List.of());
 
-  /** Of a session that is not counted for reports. */
+  /** Creates requirements for a session that is not counted in TLS reports. */
   public HopSecurity(Mode mode, Check check, List<String> names, List<Tlsa> tlsa) {
     this(mode, check, names, tlsa, Optional.empty());
   }
 
-  /** The same, counted under a policy. */
-  public HopSecurity reportedUnder(TlsPolicy by) {
-    return new HopSecurity(mode, check, names, tlsa, Optional.of(by));
+  /** Returns a copy whose sessions are counted in TLS reports under the given policy. */
+  public HopSecurity reportedUnder(TlsPolicy tlsPolicy) {
+    return new HopSecurity(mode, check, names, tlsa, Optional.of(tlsPolicy));
   }
 
   /**
-   * The name that the handshake asks for, where that is not the host's: the TLSA base domain (RFC
-   * 7672 8.1), whether any of its records can be used or not.
+   * The SNI name, if it is not the host name: the TLSA base domain (RFC 7672 8.1), whether or not
+   * any of its records is usable.
    */
   Optional<String> serverName() {
     return check == Check.DANE || check == Check.NONE
@@ -47,29 +48,34 @@ public record HopSecurity(
     tlsa = List.copyOf(tlsa);
   }
 
-  /** When there is TLS. */
+  /** Whether and when TLS is used. */
   public enum Mode {
     PLAIN,
-    /** STARTTLS if offered; if it then fails, the hop may be tried again {@link #PLAIN}. */
+    /** STARTTLS if offered; if it then fails, the hop may be retried with {@link #PLAIN}. */
     OPPORTUNISTIC,
     /** STARTTLS, or nothing is sent. */
     REQUIRED,
-    /** From the first byte on (RFC 8314 3.3). */
+    /** TLS from the first byte (RFC 8314 3.3). */
     IMPLICIT
   }
 
-  /** What a certificate must be. */
+  /** How the server's certificate is verified. */
   public enum Check {
     NONE,
-    /** Signed by an authority that is trusted, for one of the names (RFC 8461 4.2, RFC 6125). */
+    /**
+     * The certificate must be issued by a trusted CA for one of the names (RFC 8461 4.2, RFC 6125).
+     */
     NAMES,
-    /** As {@link #NAMES}, but what is wrong is only noted (RFC 8461 5, testing). */
+    /** Like {@link #NAMES}, but a failure is only recorded (RFC 8461 5, testing mode). */
     NAMES_NOTED,
-    /** What a TLSA record says (RFC 7672). */
+    /** The certificate must match a TLSA record (RFC 7672). */
     DANE
   }
 
-  /** A TLSA record (RFC 6698 2.1). Usages 2 (DANE-TA) and 3 (DANE-EE) count (RFC 7672 3.1). */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  /**
+   * A TLSA record (RFC 6698 2.1). Only usages 2 (DANE-TA) and 3 (DANE-EE) are usable (RFC 7672
+   * 3.1).
+   */
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   public record Tlsa(int usage, int selector, int matchingType, byte[] data) {}
 }

@@ -12,36 +12,36 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** The TLS of one connection to a hop, from the client's side. */
+/** The client-side TLS state of one connection to a hop. */
 final class HopTls {
   private final NextHop hop;
-  private final HopTrustManager trust;
+  private final HopTrustManager trustManager;
   private volatile Optional<SSLEngine> engine = Optional.empty();
 
-  HopTls(NextHop hop, X509TrustManager authorities) {
+  HopTls(NextHop hop, X509TrustManager caTrustManager) {
     this.hop = hop;
-    this.trust = new HopTrustManager(hop.security(), authorities);
+    this.trustManager = new HopTrustManager(hop.security(), caTrustManager);
   }
 
-  /** An engine for the handshake, TLS 1.2 and 1.3. */
+  /** Creates the engine for the handshake, with TLS 1.2 and 1.3. */
   SSLEngine engine() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {trust}, null);
-      SSLEngine made = context.createSSLEngine(hop.host(), hop.address().getPort());
-      made.setUseClientMode(true);
-      made.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-      SSLParameters parameters = made.getSSLParameters();
+      context.init(null, new TrustManager[] {trustManager}, null);
+      SSLEngine newEngine = context.createSSLEngine(hop.host(), hop.address().getPort());
+      newEngine.setUseClientMode(true);
+      newEngine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+      SSLParameters parameters = newEngine.getSSLParameters();
       parameters.setServerNames(serverName().<List<SNIServerName>>map(List::of).orElse(List.of()));
-      made.setSSLParameters(parameters);
-      engine = Optional.of(made);
-      return made;
+      newEngine.setSSLParameters(parameters);
+      engine = Optional.of(newEngine);
+      return newEngine;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("TLS is not available in this JDK", e);
     }
   }
 
-  /** SNI (RFC 6066 3): a name, and no address. */
+  /** The SNI name; empty for an IP address, which SNI does not allow (RFC 6066 3). */
   private Optional<SNIHostName> serverName() {
     String host = hop.security().serverName().orElse(hop.host());
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
@@ -53,20 +53,20 @@ final class HopTls {
     }
   }
 
-  /** Why it failed: in our words if it was the certificate, else in those of TLS. */
-  String failure(String why) {
-    return trust
+  /** Describes a TLS failure: why the certificate was rejected if it was, else the TLS error. */
+  String failure(String tlsError) {
+    return trustManager
         .refusal()
         .map(refusal -> "the certificate was rejected: " + refusal)
-        .orElse("TLS failed: " + why);
+        .orElse("TLS failed: " + tlsError);
   }
 
-  /** What was wrong with the certificate; empty: nothing, or there was none. */
+  /** The problem with the certificate; empty if it was valid or none was presented. */
   Optional<TlsProblem> problem() {
-    return trust.problem();
+    return trustManager.problem();
   }
 
-  /** Protocol and cipher suite, once the handshake is done; empty: there was none. */
+  /** The protocol and cipher suite; empty unless a handshake has completed. */
   Optional<String> established() {
     return engine
         .map(SSLEngine::getSession)

@@ -21,24 +21,21 @@ final class HopTrustManager extends X509ExtendedTrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(HopTrustManager.class);
 
   private final HopSecurity security;
-  private final X509TrustManager authorities;
-  private volatile Optional<String> refusal = Optional.empty();
+  private final X509TrustManager caTrustManager;
+  private volatile Optional<String> rejectionReason = Optional.empty();
   private volatile Optional<TlsProblem> problem = Optional.empty();
 
-  /**
-   * @param authorities for {@link HopSecurity.Check#NAMES}
-   */
-  HopTrustManager(HopSecurity security, X509TrustManager authorities) {
+  HopTrustManager(HopSecurity security, X509TrustManager caTrustManager) {
     this.security = security;
-    this.authorities = authorities;
+    this.caTrustManager = caTrustManager;
   }
 
-  /** Why the certificate was not good enough; empty: it was, or none came. */
+  /** Why the certificate was rejected; empty if it was accepted or none was presented. */
   Optional<String> refusal() {
-    return refusal;
+    return rejectionReason;
   }
 
-  /** What was wrong with the certificate, whether it was refused for that or not. */
+  /** The problem with the certificate, whether or not it led to rejection. */
   Optional<TlsProblem> problem() {
     return problem;
   }
@@ -48,18 +45,18 @@ final class HopTrustManager extends X509ExtendedTrustManager {
       switch (security.check()) {
         case NONE -> {}
         case NAMES -> checkNames(chain, keyExchange);
-        case NAMES_NOTED -> noteNames(chain, keyExchange);
+        case NAMES_NOTED -> checkNamesWithoutEnforcing(chain, keyExchange);
         case DANE -> checkTlsa(chain);
       }
     } catch (CertificateException e) {
-      refusal = Optional.of(String.valueOf(e.getMessage()));
+      rejectionReason = Optional.of(String.valueOf(e.getMessage()));
       throw e;
     }
   }
 
   private void checkNames(X509Certificate[] chain, String keyExchange) throws CertificateException {
     try {
-      authorities.checkServerTrusted(chain, keyExchange);
+      caTrustManager.checkServerTrusted(chain, keyExchange);
     } catch (CertificateException e) {
       problem = Optional.of(isExpiry(e) ? CERTIFICATE_EXPIRED : CERTIFICATE_NOT_TRUSTED);
       throw e;
@@ -81,7 +78,7 @@ final class HopTrustManager extends X509ExtendedTrustManager {
     }
   }
 
-  private void noteNames(X509Certificate[] chain, String keyExchange) {
+  private void checkNamesWithoutEnforcing(X509Certificate[] chain, String keyExchange) {
     try {
       checkNames(chain, keyExchange);
     } catch (CertificateException e) {
@@ -121,22 +118,22 @@ final class HopTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine)
       throws CertificateException {
-    throw noClient();
+    throw clientAuthUnsupported();
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange, Socket socket)
       throws CertificateException {
-    throw noClient();
+    throw clientAuthUnsupported();
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
       throws CertificateException {
-    throw noClient();
+    throw clientAuthUnsupported();
   }
 
-  private static CertificateException noClient() {
+  private static CertificateException clientAuthUnsupported() {
     return new CertificateException("this trust manager does not verify client certificates");
   }
 

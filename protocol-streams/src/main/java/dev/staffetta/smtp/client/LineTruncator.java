@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 
 /** Truncates untrusted text to the length of one line before it is stored. */
 public final class LineTruncator {
-  /** RFC 5322 2.1.1, without the line's end. */
+  /** The maximum line length, without CRLF (RFC 5322 2.1.1). */
   public static final int MAX_OCTETS = 998;
 
   private LineTruncator() {}
 
-  /** Its beginning, if it is longer than a line; of characters that are whole. */
+  /** Truncates the text to {@link #MAX_OCTETS} octets of UTF-8, at a character boundary. */
   public static String truncate(String text) {
     if (text.length() * 3L <= MAX_OCTETS) {
       return text;

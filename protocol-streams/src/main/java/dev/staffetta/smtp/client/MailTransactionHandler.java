@@ -20,68 +20,68 @@ import java.util.List;
 record MailTransactionHandler(SmtpClientTransaction transaction) implements SmtpClientInputHandler {
   private static final int MAX_PIPELINED_OCTETS = 8 * 1024;
 
-  /** Starts a message, once it is known that nothing is against it. */
-  static void begin(SmtpClientStepBuilder turn, OutboundMessage mail) {
-    EhloExtensions offered = turn.state().offered();
+  /** Starts sending a message, after checking it against the server's limits. */
+  static void begin(SmtpClientStepBuilder step, OutboundMessage mail) {
+    EhloExtensions offered = step.state().offered();
     if (mail.isProbe() || !ServerLimitChecker.needsScan(mail, offered)) {
-      admit(turn, mail, ContentScanResult.ASCII);
+      checkLimitsAndBegin(step, mail, ContentScanResult.ASCII);
       return;
     }
-    turn.expect(new MailTransactionHandler(SmtpClientTransaction.of(mail)));
-    turn.ask(
+    step.expect(new MailTransactionHandler(SmtpClientTransaction.of(mail)));
+    step.ask(
         new SmtpClientEffect.Scan(mail, !offered.hasEightBit()),
         (t, scanned) -> {
           if (t.state().reading() instanceof MailTransactionHandler) {
-            admit(t, scanned.mail(), scanned.content());
+            checkLimitsAndBegin(t, scanned.mail(), scanned.content());
           }
         },
         (t, refusal) -> t.state().reading().unreadable(t, refusal.getMessage()));
   }
 
-  private static void admit(
-      SmtpClientStepBuilder turn, OutboundMessage mail, ContentScanResult content) {
-    SmtpClientTransaction transaction = ServerLimitChecker.check(turn.state(), mail, content);
+  private static void checkLimitsAndBegin(
+      SmtpClientStepBuilder step, OutboundMessage mail, ContentScanResult content) {
+    SmtpClientTransaction transaction = ServerLimitChecker.check(step.state(), mail, content);
     if (transaction.isDecided()) {
-      turn.finished(transaction);
+      step.finished(transaction);
     } else {
-      begin(turn, transaction);
+      begin(step, transaction);
     }
   }
 
-  private static void begin(SmtpClientStepBuilder turn, SmtpClientTransaction transaction) {
-    if (!turn.state().needsReset()) {
-      mail(turn, transaction, new StringBuilder(), new ArrayList<>());
+  private static void begin(SmtpClientStepBuilder step, SmtpClientTransaction transaction) {
+    if (!step.state().needsReset()) {
+      sendMailFrom(step, transaction, new StringBuilder(), new ArrayList<>());
       return;
     }
     StringBuilder text = new StringBuilder(SmtpCommandWriter.RSET);
-    List<PendingReply> due = new ArrayList<>(List.of(PendingReply.of(Verb.RSET)));
-    if (turn.state().offered().hasPipelining()) {
-      mail(turn, transaction, text, due);
+    List<PendingReply> pending = new ArrayList<>(List.of(PendingReply.of(Verb.RSET)));
+    if (step.state().offered().hasPipelining()) {
+      sendMailFrom(step, transaction, text, pending);
     } else {
-      say(turn, transaction, text, due);
+      sendCommands(step, transaction, text, pending);
     }
   }
 
-  private static void mail(
-      SmtpClientStepBuilder turn,
+  private static void sendMailFrom(
+      SmtpClientStepBuilder step,
       SmtpClientTransaction transaction,
       StringBuilder text,
-      List<PendingReply> due) {
-    text.append(SmtpCommandWriter.mail(transaction.mail(), turn.state().offered()));
-    due.add(PendingReply.of(Verb.MAIL));
-    if (turn.state().offered().hasPipelining()) {
-      recipients(turn, transaction, text, due);
+      List<PendingReply> pending) {
+    text.append(SmtpCommandWriter.mail(transaction.mail(), step.state().offered()));
+    pending.add(PendingReply.of(Verb.MAIL));
+    if (step.state().offered().hasPipelining()) {
+      sendRecipients(step, transaction, text, pending);
     } else {
-      say(turn, transaction, text, due);
+      sendCommands(step, transaction, text, pending);
     }
   }
 
-  private static void recipients(
-      SmtpClientStepBuilder turn,
+  private static void sendRecipients(
+      SmtpClientStepBuilder step,
       SmtpClientTransaction transaction,
       StringBuilder text,
-      List<PendingReply> due) {
-    EhloExtensions offered = turn.state().offered();
+      List<PendingReply> pending) {
+    EhloExtensions offered = step.state().offered();
     boolean isPipelined = offered.hasPipelining();
     int next = transaction.named();
     boolean isFull = false;
@@ -92,13 +92,14 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
                 transaction.recipient(next),
                 transaction.mail().options().of(transaction.recipient(next)),
                 offered));
-        due.add(new PendingReply(Verb.RCPT, next));
+        pending.add(new PendingReply(Verb.RCPT, next));
         isFull = !isPipelined || text.length() >= MAX_PIPELINED_OCTETS;
       }
       next++;
     }
-    if (due.isEmpty()) {
-      content(turn, transaction.withRcptSent(next)); // Only such were left that are decided.
+    if (pending.isEmpty()) {
+      sendContent(
+          step, transaction.withRcptSent(next)); // All remaining recipients already have outcomes.
       return;
     }
     if (isPipelined
@@ -107,222 +108,228 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
         && !offered.hasChunking()
         && !transaction.mail().isProbe()) {
       text.append(SmtpCommandWriter.DATA);
-      due.add(PendingReply.of(Verb.DATA));
+      pending.add(PendingReply.of(Verb.DATA));
     }
-    say(turn, transaction.withRcptSent(next), text, due);
+    sendCommands(step, transaction.withRcptSent(next), text, pending);
   }
 
-  private static void say(
-      SmtpClientStepBuilder turn,
+  private static void sendCommands(
+      SmtpClientStepBuilder step,
       SmtpClientTransaction transaction,
       StringBuilder text,
-      List<PendingReply> due) {
-    turn.sendCommands(text.toString());
-    turn.state(turn.state().needingReset(true));
-    turn.expect(new MailTransactionHandler(transaction.withPending(due)));
+      List<PendingReply> pending) {
+    step.sendCommands(text.toString());
+    step.state(step.state().needingReset(true));
+    step.expect(new MailTransactionHandler(transaction.withPending(pending)));
   }
 
   @Override
-  public void on(SmtpClientStepBuilder turn, ServerReply reply) {
+  public void on(SmtpClientStepBuilder step, ServerReply reply) {
     if (transaction.due().isEmpty()) {
-      SmtpClientInputHandler.super.on(turn, reply);
+      SmtpClientInputHandler.super.on(step, reply);
       return;
     }
-    PendingReply due = transaction.due().get(0);
+    PendingReply pending = transaction.due().get(0);
     if (reply.code() == ServerReply.CLOSING) {
       close(
-          turn,
+          step,
           transaction.decideRest(
               Result.TEMPORARY, reply.remote(), transaction.scopeOfLoss(), false));
-    } else if (reply.isIntermediate() != (due.verb() == Verb.DATA && reply.code() < 400)) {
-      outOfSync(turn, "the server replied " + reply.code() + " to " + name(due));
+    } else if (reply.isIntermediate() != (pending.verb() == Verb.DATA && reply.code() < 400)) {
+      outOfSync(step, "the server replied " + reply.code() + " to " + name(pending));
     } else {
-      answered(turn, due, transaction.afterReply(), reply);
+      onExpectedReply(step, pending, transaction.afterReply(), reply);
     }
   }
 
-  private static void answered(
-      SmtpClientStepBuilder turn,
-      PendingReply due,
+  private static void onExpectedReply(
+      SmtpClientStepBuilder step,
+      PendingReply pending,
       SmtpClientTransaction after,
       ServerReply reply) {
-    switch (due.verb()) {
-      case RSET -> reset(turn, after, reply);
+    switch (pending.verb()) {
+      case RSET -> onResetReply(step, after, reply);
       case MAIL ->
           proceed(
-              turn,
+              step,
               reply.isPositive()
                   ? after
                   : after.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
-      case RCPT -> proceed(turn, recipient(after, due.recipient(), reply));
-      case DATA -> data(turn, after, reply);
+      case RCPT -> proceed(step, applyRcptReply(after, pending.recipient(), reply));
+      case DATA -> onDataReply(step, after, reply);
       case END -> {
-        turn.state(turn.state().needingReset(false));
-        proceed(turn, placed(turn, after, due.recipient(), reply));
+        step.state(step.state().needingReset(false));
+        proceed(step, applyEndOfDataReply(step, after, pending.recipient(), reply));
       }
-      case LONE_DOT -> proceed(turn, after);
+      case LONE_DOT -> proceed(step, after);
     }
   }
 
-  private static void reset(
-      SmtpClientStepBuilder turn, SmtpClientTransaction transaction, ServerReply reply) {
+  private static void onResetReply(
+      SmtpClientStepBuilder step, SmtpClientTransaction transaction, ServerReply reply) {
     if (!reply.isPositive()) {
       close(
-          turn,
+          step,
           transaction.decideRest(
               Result.TEMPORARY, reply.remote().asTemporary(), Scope.CONNECTION, false));
     } else if (transaction.due().isEmpty()) {
-      mail(turn, transaction, new StringBuilder(), new ArrayList<>());
+      sendMailFrom(step, transaction, new StringBuilder(), new ArrayList<>());
     } else {
-      proceed(turn, transaction);
+      proceed(step, transaction);
     }
   }
 
-  private static SmtpClientTransaction recipient(
+  private static SmtpClientTransaction applyRcptReply(
       SmtpClientTransaction transaction, int index, ServerReply reply) {
     SmtpClientTransaction answered = transaction.withRcptAnswered(index + 1);
     if (reply.isPositive()) {
       return answered;
     }
     // RFC 5321 4.5.3.1.10: 552 was the code for too many recipients, and still stands for 452.
-    boolean isTooMany = reply.code() == 552;
+    boolean isTooManyRecipients = reply.code() == 552;
     return answered.decide(
         index,
-        isTooMany ? Result.TEMPORARY : result(reply),
-        isTooMany ? reply.remote().asTemporary() : reply.remote(),
+        isTooManyRecipients ? Result.TEMPORARY : result(reply),
+        isTooManyRecipients ? reply.remote().asTemporary() : reply.remote(),
         Scope.RECIPIENT,
         false);
   }
 
-  private static void data(
-      SmtpClientStepBuilder turn, SmtpClientTransaction transaction, ServerReply reply) {
+  private static void onDataReply(
+      SmtpClientStepBuilder step, SmtpClientTransaction transaction, ServerReply reply) {
     List<Integer> accepted = transaction.accepted();
     if (!reply.isIntermediate()) {
-      proceed(turn, transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
+      proceed(step, transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
     } else if (accepted.isEmpty()) {
-      // RFC 2920 3.1: it takes DATA although it refused every recipient.
-      turn.sendCommands(SmtpCommandWriter.LONE_DOT);
-      turn.expect(
+      // RFC 2920 3.1: the server accepted DATA although it rejected every recipient.
+      step.sendCommands(SmtpCommandWriter.LONE_DOT);
+      step.expect(
           new MailTransactionHandler(
               transaction.withPending(List.of(PendingReply.of(Verb.LONE_DOT)))));
     } else {
-      turn.emit(new SmtpClientOutput.DataContent(transaction.mail()));
-      turn.expect(new MailTransactionHandler(transaction.withPending(ends(turn, accepted))));
+      step.emit(new SmtpClientOutput.DataContent(transaction.mail()));
+      step.expect(
+          new MailTransactionHandler(transaction.withPending(endOfDataReplies(step, accepted))));
     }
   }
 
-  private static void content(SmtpClientStepBuilder turn, SmtpClientTransaction transaction) {
+  private static void sendContent(SmtpClientStepBuilder step, SmtpClientTransaction transaction) {
     if (transaction.mail().isProbe()) {
       RemoteReply accepted = new RemoteReply(250, "2.1.5", "the recipient is accepted");
-      turn.finished(transaction.decideRest(Result.DELIVERED, accepted, Scope.RECIPIENT, false));
+      step.finished(transaction.decideRest(Result.DELIVERED, accepted, Scope.RECIPIENT, false));
       return;
     }
-    if (!turn.state().offered().hasChunking()) {
-      say(
-          turn,
+    if (!step.state().offered().hasChunking()) {
+      sendCommands(
+          step,
           transaction,
           new StringBuilder(SmtpCommandWriter.DATA),
           List.of(PendingReply.of(Verb.DATA)));
       return;
     }
-    turn.sendCommands(SmtpCommandWriter.lastChunk(transaction.mail().size()));
-    turn.emit(new SmtpClientOutput.BdatContent(transaction.mail()));
-    turn.expect(
-        new MailTransactionHandler(transaction.withPending(ends(turn, transaction.accepted()))));
+    step.sendCommands(SmtpCommandWriter.lastChunk(transaction.mail().size()));
+    step.emit(new SmtpClientOutput.BdatContent(transaction.mail()));
+    step.expect(
+        new MailTransactionHandler(
+            transaction.withPending(endOfDataReplies(step, transaction.accepted()))));
   }
 
-  /** RFC 2033 4.2: LMTP answers for each recipient that was accepted. */
-  private static List<PendingReply> ends(SmtpClientStepBuilder turn, List<Integer> accepted) {
-    return turn.rules().isLmtp()
+  /** The replies expected after the message: in LMTP, one per accepted recipient (RFC 2033 4.2). */
+  private static List<PendingReply> endOfDataReplies(
+      SmtpClientStepBuilder step, List<Integer> accepted) {
+    return step.rules().isLmtp()
         ? accepted.stream().map(index -> new PendingReply(Verb.END, index)).toList()
         : List.of(PendingReply.of(Verb.END));
   }
 
-  private static SmtpClientTransaction placed(
-      SmtpClientStepBuilder turn,
+  private static SmtpClientTransaction applyEndOfDataReply(
+      SmtpClientStepBuilder step,
       SmtpClientTransaction transaction,
       int recipient,
       ServerReply reply) {
-    boolean isReported = reply.isPositive() && turn.state().offered().hasDsn();
+    boolean isReported = reply.isPositive() && step.state().offered().hasDsn();
     return recipient == PendingReply.ALL
         ? transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, isReported)
         : transaction.decide(recipient, result(reply), reply.remote(), Scope.RECIPIENT, isReported);
   }
 
-  /** Says what comes next when all that was said is answered. */
-  private static void proceed(SmtpClientStepBuilder turn, SmtpClientTransaction transaction) {
+  /** Waits for the pending replies or, if there are none, sends the next command or finishes. */
+  private static void proceed(SmtpClientStepBuilder step, SmtpClientTransaction transaction) {
     if (!transaction.due().isEmpty()) {
-      turn.expect(new MailTransactionHandler(transaction));
+      step.expect(new MailTransactionHandler(transaction));
     } else if (transaction.isDecided()) {
-      turn.finished(transaction);
+      step.finished(transaction);
     } else if (transaction.named() < transaction.size()) {
-      recipients(turn, transaction, new StringBuilder(), new ArrayList<>());
+      sendRecipients(step, transaction, new StringBuilder(), new ArrayList<>());
     } else {
-      content(turn, transaction);
+      sendContent(step, transaction);
     }
   }
 
   /**
-   * The server does not wait for the end of the message. What it refuses is refused; the rest of
-   * the message would be sent in vain, or taken for commands, so the connection ends.
+   * Handles a reply that arrives before the end of the message. A rejection stands. The connection
+   * is closed, since the rest of the message would be wasted or read as commands.
    */
   @Override
-  public void interrupted(SmtpClientStepBuilder turn, ServerReply reply) {
+  public void interrupted(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.code() == ServerReply.CLOSING) {
       close(
-          turn, transaction.decideRest(Result.TEMPORARY, reply.remote(), Scope.CONNECTION, false));
+          step, transaction.decideRest(Result.TEMPORARY, reply.remote(), Scope.CONNECTION, false));
     } else if (reply.isPositive() || reply.isIntermediate()) {
       lost(
-          turn,
+          step,
           transaction,
           "the server replied " + reply.code() + " before the end of the message",
           true);
     } else {
-      close(turn, transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
+      close(step, transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
     }
   }
 
   @Override
-  public void end(SmtpClientStepBuilder turn, CloseReason end) {
-    lost(turn, transaction, end.why(), end.isInBody());
+  public void end(SmtpClientStepBuilder step, CloseReason end) {
+    lost(step, transaction, end.why(), end.isInBody());
   }
 
-  /** The connection is of no use any more. */
+  /** Gives the remaining recipients temporary failures after the connection was lost. */
   static void lost(
-      SmtpClientStepBuilder turn, SmtpClientTransaction transaction, String why, boolean isInBody) {
+      SmtpClientStepBuilder step,
+      SmtpClientTransaction transaction,
+      String reason,
+      boolean isInBody) {
     boolean isInDoubt = transaction.isInDoubt() && !isInBody;
     String text =
-        isInDoubt ? "the outcome is unknown: the whole message was sent, then " + why : why;
+        isInDoubt ? "the outcome is unknown: the whole message was sent, then " + reason : reason;
     RemoteReply reply = new RemoteReply(0, "4.4.2", text);
     close(
-        turn,
+        step,
         isInDoubt
             ? transaction.markRestInDoubt(reply)
             : transaction.decideRest(Result.TEMPORARY, reply, transaction.scopeOfLoss(), false));
   }
 
   /**
-   * An answer is missing, or is none to what was asked. A server that swallows answers to commands
-   * in one flight makes later ones look like those to earlier commands: so what was taken for a
-   * refusal of a recipient may not have been one, and is not final.
+   * Handles a missing or mismatched reply. If a server drops replies to pipelined commands, later
+   * replies are matched to earlier commands, so an apparent recipient rejection may be wrong and is
+   * not treated as final.
    */
   @Override
-  public void outOfSync(SmtpClientStepBuilder turn, String why) {
-    boolean isPipelined = turn.state().offered().hasPipelining() && !transaction.isInDoubt();
-    lost(turn, isPipelined ? transaction.undecided() : transaction, why, false);
+  public void outOfSync(SmtpClientStepBuilder step, String reason) {
+    boolean isPipelined = step.state().offered().hasPipelining() && !transaction.isInDoubt();
+    lost(step, isPipelined ? transaction.undecided() : transaction, reason, false);
   }
 
-  /** It is we who cannot send the message. */
+  /** Handles a local failure to read the message. */
   @Override
-  public void unreadable(SmtpClientStepBuilder turn, String why) {
+  public void unreadable(SmtpClientStepBuilder step, String reason) {
     RemoteReply reply =
-        new RemoteReply(0, "4.3.0", "the message could not be read from local storage: " + why);
-    close(turn, transaction.decideRest(Result.TEMPORARY, reply, Scope.MESSAGE, false));
+        new RemoteReply(0, "4.3.0", "the message could not be read from local storage: " + reason);
+    close(step, transaction.decideRest(Result.TEMPORARY, reply, Scope.MESSAGE, false));
   }
 
-  private static void close(SmtpClientStepBuilder turn, SmtpClientTransaction decided) {
-    turn.start(new SmtpClientEffect.Finished(decided.decided(), false));
-    turn.close();
+  private static void close(SmtpClientStepBuilder step, SmtpClientTransaction decided) {
+    step.start(new SmtpClientEffect.Finished(decided.decided(), false));
+    step.close();
   }
 
   @Override
@@ -342,9 +349,9 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
     return reply.isPermanent() ? Result.PERMANENT : Result.TEMPORARY;
   }
 
-  private static String name(PendingReply due) {
-    return due.verb() == Verb.END || due.verb() == Verb.LONE_DOT
+  private static String name(PendingReply pending) {
+    return pending.verb() == Verb.END || pending.verb() == Verb.LONE_DOT
         ? "the message"
-        : due.verb().toString();
+        : pending.verb().toString();
   }
 }

@@ -21,66 +21,68 @@ final class MessageDataEncoder {
   private MessageDataEncoder() {}
 
   /**
-   * For DATA (RFC 5321 4.5.2): a dot more at the start of a line that has one there, and the line
-   * that ends it. A bare LF becomes CRLF.
+   * Encodes for DATA (RFC 5321 4.5.2): applies dot-stuffing and appends the terminating line. A
+   * bare LF becomes CRLF.
    *
-   * @param last run just before the last octets go out
+   * @param beforeLastOctets runs just before the last octets are sent
    */
-  static Source<ByteString, NotUsed> forData(Source<ByteString, NotUsed> message, Runnable last) {
+  static Source<ByteString, NotUsed> forData(
+      Source<ByteString, NotUsed> message, Runnable beforeLastOctets) {
     return Source.lazySource(
             () -> {
-              DotStuffer stuffing = new DotStuffer();
-              // Lazy, so that the end is made after the last chunk; and not there if that fails.
+              DotStuffer stuffer = new DotStuffer();
+              // Lazy, so that the terminator is built after the last chunk, and omitted if reading
+              // fails.
               return withoutBareCr(message)
-                  .map(stuffing::stuff)
+                  .map(stuffer::stuff)
                   .concatLazy(
                       Source.lazySingle(
                           () -> {
-                            last.run();
-                            return stuffing.end();
+                            beforeLastOctets.run();
+                            return stuffer.end();
                           }))
                   .filter(ByteString::nonEmpty);
             })
-        .mapMaterializedValue(later -> NotUsed.getInstance());
+        .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  /** The same of a message that is whole. */
+  /** Encodes an in-memory message for DATA. */
   static ByteString forData(ByteString message) {
-    DotStuffer stuffing = new DotStuffer();
+    DotStuffer stuffer = new DotStuffer();
     BareCrReplacer replacer = new BareCrReplacer();
-    return stuffing.stuff(replacer.offer(message).concat(replacer.finish())).concat(stuffing.end());
+    return stuffer.stuff(replacer.offer(message).concat(replacer.finish())).concat(stuffer.end());
   }
 
-  /** For BDAT, of a message that is whole. */
+  /** Encodes an in-memory message for BDAT. */
   static ByteString forBdat(ByteString message) {
     BareCrReplacer replacer = new BareCrReplacer();
     return NulReplacer.withoutNul(replacer.offer(message).concat(replacer.finish()));
   }
 
   /**
-   * For BDAT: as they are (RFC 3030 2). Fails when they are not as many as was said, because the
-   * server counts.
+   * Encodes for BDAT, without dot-stuffing (RFC 3030 2). Fails if the octet count differs from the
+   * announced size, on which the server relies.
    *
-   * @param last run just before the last octets go out
+   * @param beforeLastOctets runs just before the last octets are sent
    */
   static Source<ByteString, NotUsed> forBdat(
-      Source<ByteString, NotUsed> message, long size, Runnable last) {
+      Source<ByteString, NotUsed> message, long size, Runnable beforeLastOctets) {
     return withoutBareCr(message)
         .filter(ByteString::nonEmpty)
         .concatLazy(Source.single(ByteString.emptyByteString()))
         .statefulMap(
             () -> size,
-            (left, chunk) -> {
-              long then = left - chunk.size();
-              if (then < 0 || (chunk.isEmpty() && then != 0)) {
+            (remaining, chunk) -> {
+              long remainingAfter = remaining - chunk.size();
+              if (remainingAfter < 0 || (chunk.isEmpty() && remainingAfter != 0)) {
                 throw new IllegalStateException("the message size is not " + size + " octets");
               }
-              if (then == 0) {
-                last.run();
+              if (remainingAfter == 0) {
+                beforeLastOctets.run();
               }
-              return Pair.create(then, NulReplacer.withoutNul(chunk));
+              return Pair.create(remainingAfter, NulReplacer.withoutNul(chunk));
             },
-            left -> Optional.empty())
+            remaining -> Optional.empty())
         .filter(ByteString::nonEmpty);
   }
 
@@ -91,12 +93,15 @@ final class MessageDataEncoder {
         replacer -> Optional.of(replacer.finish()));
   }
 
-  /** Holds back a CR that ends a chunk. Changed by one stream only. */
+  /**
+   * Replaces each bare CR with a space, holding back a CR that ends a chunk. Used by one stream
+   * only.
+   */
   private static final class BareCrReplacer {
-    private ByteString held = ByteString.emptyByteString();
+    private ByteString pendingCr = ByteString.emptyByteString();
 
     ByteString offer(ByteString chunk) {
-      byte[] octets = held.concat(chunk).toArray();
+      byte[] octets = pendingCr.concat(chunk).toArray();
       int end = octets.length;
       for (int at = OctetSearch.first('\r', octets, 0, end);
           at < end;
@@ -106,17 +111,17 @@ final class MessageDataEncoder {
         }
       }
       ByteString all = ByteString.fromArrayUnsafe(octets);
-      int known = end > 0 && octets[end - 1] == '\r' ? end - 1 : end;
-      held = all.drop(known);
-      return all.take(known);
+      int readyLength = end > 0 && octets[end - 1] == '\r' ? end - 1 : end;
+      pendingCr = all.drop(readyLength);
+      return all.take(readyLength);
     }
 
     ByteString finish() {
-      return held.isEmpty() ? held : ByteString.fromString(" ");
+      return pendingCr.isEmpty() ? pendingCr : ByteString.fromString(" ");
     }
   }
 
-  /** Changed by one stream only. */
+  /** Applies dot-stuffing across chunks. Used by one stream only. */
   private static final class DotStuffer {
     private boolean isLineStart = true;
     private boolean isAfterCr;

@@ -7,10 +7,9 @@ import java.util.Optional;
 /**
  * One address of a server to send to, with how to connect to it.
  *
- * @param host its name, as the MX record or the configuration has it: for reports, SNI and logs
- * @param address where to connect
- * @param source local address to connect from
- * @param login what to authenticate with, at a smarthost
+ * @param host the name from the MX record or the configuration, for reports, SNI and logs
+ * @param source the local address to connect from
+ * @param login the credentials for a smarthost
  */
 public record NextHop(
     String host,
@@ -20,26 +19,26 @@ public record NextHop(
     Optional<InetAddress> source,
     Optional<AuthCredentials> login) {
 
-  /** The same, but without TLS. */
+  /** Returns a copy that does not use TLS. */
   public NextHop inPlainText() {
     return new NextHop(host, address, dialect, HopSecurity.PLAIN, source, login);
   }
 
-  /** Whether both lead to the same server, however it is spoken with. */
+  /** Whether both hops have the same socket address, regardless of protocol and TLS. */
   public boolean isSameServer(NextHop other) {
     return address.equals(other.address);
   }
 
-  /** What is spoken. */
+  /** The protocol used with a hop. */
   public enum TransferProtocol {
     SMTP,
-    /** RFC 2033. */
+    /** The Local Mail Transfer Protocol (RFC 2033). */
     LMTP
   }
 
   /** A user's name and password (RFC 4954, PLAIN or LOGIN); never sent without TLS. */
   public record AuthCredentials(String user, String password) {
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "Login[" + user + "]";

@@ -12,16 +12,16 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message to send, and to whom.
+ * A message to send, with its envelope.
  *
- * @param reversePath empty: the null sender
+ * @param reversePath empty for the null sender
  * @param recipients at least one
- * @param options of the envelope, recipients' ones included
+ * @param options the envelope options, including those of each recipient
  * @param size in octets
- * @param summary its structure, for what has to be re-encoded
+ * @param summary the MIME structure, to find parts that need re-encoding
  * @param bytes with CRLF line ends, not dot-stuffed; may be read more than once
- * @param whole the same in one piece, if it is in memory anyway: that is sent at once, which costs
- *     a small message less than a stream does
+ * @param whole the same bytes, if already in memory; for a small message one write is cheaper than
+ *     a stream
  * @param isProbe whether the transaction ends after RCPT, whose replies are then the outcomes
  */
 public record OutboundMessage(
@@ -37,7 +37,7 @@ public record OutboundMessage(
     recipients = List.copyOf(recipients);
   }
 
-  /** A message that is sent. */
+  /** Creates a regular message, not a probe. */
   public OutboundMessage(
       Optional<MailAddress> reversePath,
       List<MailAddress> recipients,
@@ -49,7 +49,10 @@ public record OutboundMessage(
     this(reversePath, recipients, options, size, summary, bytes, whole, false);
   }
 
-  /** Asks whether a server would accept a recipient, from the null sender, and sends nothing. */
+  /**
+   * Creates a probe that tests whether a server accepts a recipient from the null sender, without
+   * sending content.
+   */
   public static OutboundMessage probe(MailAddress recipient) {
     EnvelopeOptions options =
         new EnvelopeOptions(
@@ -71,7 +74,7 @@ public record OutboundMessage(
         true);
   }
 
-  /** A message that is read as it is sent. */
+  /** Creates a message that is streamed as it is sent. */
   public OutboundMessage(
       Optional<MailAddress> reversePath,
       List<MailAddress> recipients,
@@ -82,7 +85,7 @@ public record OutboundMessage(
     this(reversePath, recipients, options, size, summary, bytes, Optional.empty());
   }
 
-  /** A small message, whole in memory. */
+  /** Creates a small message that is held in memory. */
   public OutboundMessage(
       Optional<MailAddress> reversePath,
       List<MailAddress> recipients,

@@ -3,13 +3,13 @@ package dev.staffetta.smtp.client;
 import dev.staffetta.model.MailAddress;
 
 /**
- * What became of a message for one recipient at one hop.
+ * The outcome of a delivery attempt for one recipient at one hop.
  *
- * @param reply what decided it
- * @param isReportedOn whether the hop offers DSN, and so reports on it (RFC 3461 5.2.1); else a
- *     report of success is ours to write: relayed
- * @param isInDoubt it was lost after the hop had the whole message, which it may have taken (RFC
- *     1047)
+ * @param reply the reply that decided the outcome
+ * @param isReportedOn whether the hop offers DSN and so sends any notification (RFC 3461 5.2.1); if
+ *     not, this server sends a requested success DSN with the action "relayed"
+ * @param isInDoubt whether the connection was lost after the whole message was sent, so that the
+ *     hop may have accepted it (RFC 1047)
  */
 public record RecipientOutcome(
     MailAddress recipient,
@@ -18,40 +18,37 @@ public record RecipientOutcome(
     Scope scope,
     boolean isReportedOn,
     boolean isInDoubt) {
-  /** Of which there is no doubt. */
+  /** Creates an outcome that is not in doubt. */
   public RecipientOutcome(
       MailAddress recipient, Result result, RemoteReply reply, Scope scope, boolean isReportedOn) {
     this(recipient, result, reply, scope, isReportedOn, false);
   }
 
-  /** What to do now. */
+  /** Success, temporary failure or permanent failure. */
   public enum Result {
-    /** The hop is responsible. */
+    /** The hop has accepted responsibility for the message. */
     DELIVERED,
     TEMPORARY,
     PERMANENT
   }
 
-  /** What the answer is about. */
+  /** What the outcome applies to. */
   public enum Scope {
-    /** This recipient. */
+    /** The outcome applies only to this recipient. */
     RECIPIENT,
-    /** This message, whoever gets it. */
+    /** The outcome applies to all recipients of this message. */
     MESSAGE,
-    /** The connection: the next message would fare no better (421, lost, out of time). */
+    /** The connection failed (421, lost, timed out), so the next message would fail too. */
     CONNECTION,
-    /**
-     * The same, before the server had answered a word about the message: it is as if never sent.
-     */
+    /** The connection failed before any reply about the message, which counts as never sent. */
     NOT_BEGUN;
 
-    /** Whether the connection is of no use any more. */
     public boolean isConnectionFailure() {
       return this == CONNECTION || this == NOT_BEGUN;
     }
   }
 
-  /** The server has had enough recipients for once (RFC 5321 4.5.3.1.10). */
+  /** Whether the server's limit on recipients per transaction was reached (RFC 5321 4.5.3.1.10). */
   public boolean isTooManyRecipients() {
     return result == Result.TEMPORARY
         && scope == Scope.RECIPIENT
@@ -59,9 +56,9 @@ public record RecipientOutcome(
   }
 
   /**
-   * Whether it was about this server, so that another of the same domain may take the message at
-   * once: it was lost before it had all of it, or says that something is wrong with itself or its
-   * network (RFC 3463 3.4, 3.5).
+   * Whether the failure is specific to this server, so that another MX of the domain may be tried
+   * at once: the connection was lost before the end of the message, or the server reported a system
+   * or network problem (RFC 3463 3.4, 3.5).
    */
   public boolean isServerSpecific() {
     if (result != Result.TEMPORARY || isInDoubt || isTooManyRecipients()) {

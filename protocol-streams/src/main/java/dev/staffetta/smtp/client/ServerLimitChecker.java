@@ -10,14 +10,14 @@ import java.util.OptionalLong;
 final class ServerLimitChecker {
   private ServerLimitChecker() {}
 
-  /** Whether the message has to be read to know. */
+  /** Whether the content must be scanned before the check. */
   static boolean needsScan(OutboundMessage mail, EhloExtensions offered) {
     return !offered.hasEightBit()
         || (mail.options().isUtf8() && !offered.hasUtf8())
         || BinaryPartScanner.hasUnencodablePart(mail.summary());
   }
 
-  /** The transaction, where recipients that cannot be served are decided already. */
+  /** Returns a new transaction in which undeliverable recipients have already failed. */
   static SmtpClientTransaction check(
       SmtpClientState state, OutboundMessage mail, ContentScanResult content) {
     SmtpClientTransaction transaction = SmtpClientTransaction.of(mail);
@@ -32,7 +32,7 @@ final class ServerLimitChecker {
             transaction.decide(
                 i,
                 Result.PERMANENT,
-                ours("5.1.3", "the recipient's address is not valid in SMTP"),
+                localReply("5.1.3", "the recipient's address is not valid in SMTP"),
                 Scope.RECIPIENT,
                 false);
       } else if (!SmtpCommandWriter.isAscii(transaction.recipient(i))
@@ -41,7 +41,7 @@ final class ServerLimitChecker {
             transaction.decide(
                 i,
                 Result.PERMANENT,
-                ours(
+                localReply(
                     "5.6.7",
                     "the recipient's address is not ASCII, and the server does not"
                         + " offer SMTPUTF8"),
@@ -59,14 +59,14 @@ final class ServerLimitChecker {
     if (mail.options().requiresTls() && !(offered.hasRequireTls() && state.isTls())) {
       // RFC 8689 4.2.1.
       return Optional.of(
-          ours(
+          localReply(
               "5.7.30",
               "the sender requires TLS on every hop (REQUIRETLS), and the server"
                   + " does not offer REQUIRETLS"));
     }
     if (maxSize.isPresent() && mail.size() > maxSize.getAsLong()) {
       return Optional.of(
-          ours(
+          localReply(
               "5.3.4",
               "the message size is "
                   + mail.size()
@@ -75,30 +75,30 @@ final class ServerLimitChecker {
                   + " at most"));
     }
     if (!mail.reversePath().map(SmtpCommandWriter::isValid).orElse(true)) {
-      return Optional.of(ours("5.1.7", "the sender's address is not valid in SMTP"));
+      return Optional.of(localReply("5.1.7", "the sender's address is not valid in SMTP"));
     }
     if (!offered.hasUtf8() && !mail.reversePath().map(SmtpCommandWriter::isAscii).orElse(true)) {
       return Optional.of(
-          ours(
+          localReply(
               "5.6.7",
               "the sender's address is not ASCII, and the server does not offer" + " SMTPUTF8"));
     }
     if (!offered.hasUtf8() && mail.options().isUtf8() && !content.isHeaderAscii()) {
       return Optional.of(
-          ours(
+          localReply(
               "5.6.7",
               "the message's header is not ASCII, and the server does not offer" + " SMTPUTF8"));
     }
     if (content.hasNulInBody()) {
       return Optional.of(
-          ours(
+          localReply(
               "5.6.3",
               "the message has NUL octets, which SMTP cannot carry, in content that is signed or"
                   + " cannot be encoded"));
     }
     if (!offered.hasEightBit() && !(content.isHeaderAscii() && content.isBodyAscii())) {
       return Optional.of(
-          ours(
+          localReply(
               "5.6.3",
               "the message has 8-bit content, the server does not offer 8BITMIME,"
                   + " and it cannot be converted to 7-bit: "
@@ -107,7 +107,7 @@ final class ServerLimitChecker {
     return Optional.empty();
   }
 
-  private static RemoteReply ours(String status, String text) {
+  private static RemoteReply localReply(String status, String text) {
     return new RemoteReply(0, status, text);
   }
 }

@@ -8,17 +8,21 @@ import java.util.regex.Pattern;
 /**
  * A complete SMTP reply (RFC 5321 4.2).
  *
- * @param code of three digits, the first 2 to 5
- * @param lines at least one: what follows the code and its hyphen or space, as it came
+ * @param code three digits, the first from 2 to 5
+ * @param lines at least one: the raw text after the code and its hyphen or space
  */
 record ServerReply(int code, List<String> lines) implements SmtpReplyFrame {
-  /** Closing the connection: may answer anything, at any time (RFC 5321 3.8, 4.2.1). */
+  /**
+   * The code with which a server closes the connection, in reply to any command or unsolicited (RFC
+   * 5321 3.8, 4.2.1).
+   */
   static final int CLOSING = 421;
 
-  /** RFC 2034 4, RFC 3463 2. */
-  private static final Pattern STATUS = Pattern.compile("([245]\\.\\d{1,3}\\.\\d{1,3})(?: +|$)");
+  /** Matches an enhanced status code (RFC 2034 4, RFC 3463 2). */
+  private static final Pattern ENHANCED_STATUS =
+      Pattern.compile("([245]\\.\\d{1,3}\\.\\d{1,3})(?: +|$)");
 
-  private static final int MAX_TEXT = 1000;
+  private static final int MAX_TEXT_LENGTH = 1000;
 
   ServerReply {
     lines = List.copyOf(lines);
@@ -36,31 +40,34 @@ record ServerReply(int code, List<String> lines) implements SmtpReplyFrame {
     return code / 100 == 5;
   }
 
-  /** What it says, for outcomes and logs. */
+  /** Converts the reply to the form used in outcomes and logs. */
   RemoteReply remote() {
     StringBuilder text = new StringBuilder();
     Optional<String> status = Optional.empty();
     for (String line : lines) {
-      Matcher matcher = STATUS.matcher(line);
+      Matcher matcher = ENHANCED_STATUS.matcher(line);
       boolean hasStatus = matcher.lookingAt() && line.charAt(0) - '0' == code / 100;
       if (hasStatus && status.isEmpty()) {
         status = Optional.of(matcher.group(1));
       }
       String words = hasStatus ? line.substring(matcher.end()) : line;
-      if (text.length() < MAX_TEXT && !words.isBlank()) {
+      if (text.length() < MAX_TEXT_LENGTH && !words.isBlank()) {
         text.append(text.isEmpty() ? "" : " ").append(words.strip());
       }
     }
-    return new RemoteReply(code, status.orElse(nearest(code)), printable(text));
+    return new RemoteReply(code, status.orElse(defaultStatus(code)), printable(text));
   }
 
   private static String printable(StringBuilder text) {
-    String cut = text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text.toString();
-    return cut.replaceAll("[\\p{Cntrl}\\u2028\\u2029]", "?");
+    String truncated =
+        text.length() > MAX_TEXT_LENGTH
+            ? text.substring(0, MAX_TEXT_LENGTH) + "..."
+            : text.toString();
+    return truncated.replaceAll("[\\p{Cntrl}\\u2028\\u2029]", "?");
   }
 
-  /** The status that says no more than the code does (RFC 5321 4.2.3). */
-  private static String nearest(int code) {
+  /** The generic enhanced status code for a reply code (RFC 5321 4.2.3). */
+  private static String defaultStatus(int code) {
     return switch (code) {
       case 421 -> "4.3.2";
       case 450 -> "4.2.0";

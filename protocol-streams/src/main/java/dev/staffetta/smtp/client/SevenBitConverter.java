@@ -25,9 +25,9 @@ final class SevenBitConverter {
   private SevenBitConverter() {}
 
   /**
-   * The message in 7 bits; or as it was, with the reason why that cannot be.
+   * Returns the message in 7 bits, or unchanged with the reason why it cannot be converted.
    *
-   * @param bytes of the mail, within the limits of time that hold here
+   * @param bytes the message's content, with the read timeout applied
    */
   static CompletionStage<SmtpClientEffect.Scanned> of(
       OutboundMessage mail, Source<ByteString, NotUsed> bytes, Materializer materializer) {
@@ -35,22 +35,22 @@ final class SevenBitConverter {
         .runWith(
             Sink.fold(new EightBitScanner(mail.summary()), SevenBitConverter::offer), materializer)
         .thenCompose(
-            survey -> {
-              SevenBitEncodingPlan form = survey.finish();
-              return form.failureReason().isPresent()
+            scanner -> {
+              SevenBitEncodingPlan plan = scanner.finish();
+              return plan.failureReason().isPresent()
                   ? CompletableFuture.completedStage(
                       new SmtpClientEffect.Scanned(
-                          mail, new ContentScanResult(true, false, false, form.failureReason())))
-                  : encoded(bytes, form)
+                          mail, new ContentScanResult(true, false, false, plan.failureReason())))
+                  : encoded(bytes, plan)
                       .runWith(
                           Sink.fold(new MessageParser(), SevenBitConverter::offer), materializer)
-                      .thenApply(parser -> scanned(mail, form, parser.finish()));
+                      .thenApply(parser -> scanned(mail, plan, parser.finish()));
             });
   }
 
-  private static EightBitScanner offer(EightBitScanner survey, ByteString chunk) {
-    survey.offer(chunk);
-    return survey;
+  private static EightBitScanner offer(EightBitScanner scanner, ByteString chunk) {
+    scanner.offer(chunk);
+    return scanner;
   }
 
   private static MessageParser offer(MessageParser parser, ByteString chunk) {
@@ -59,7 +59,7 @@ final class SevenBitConverter {
   }
 
   private static SmtpClientEffect.Scanned scanned(
-      OutboundMessage mail, SevenBitEncodingPlan form, MessageSummary summary) {
+      OutboundMessage mail, SevenBitEncodingPlan plan, MessageSummary summary) {
     EnvelopeOptions options = mail.options();
     OutboundMessage encoded =
         new OutboundMessage(
@@ -75,15 +75,15 @@ final class SevenBitConverter {
                 options.recipients()),
             summary.size(),
             summary,
-            encoded(mail.bytes(), form));
+            encoded(mail.bytes(), plan));
     return new SmtpClientEffect.Scanned(encoded, ContentScanResult.ASCII);
   }
 
   private static Source<ByteString, NotUsed> encoded(
-      Source<ByteString, NotUsed> bytes, SevenBitEncodingPlan form) {
+      Source<ByteString, NotUsed> bytes, SevenBitEncodingPlan plan) {
     return bytes
         .statefulMap(
-            form::encoder,
+            plan::encoder,
             (encoder, chunk) -> Pair.create(encoder, encoder.offer(chunk)),
             encoder -> Optional.of(encoder.finish()))
         .filter(ByteString::nonEmpty);

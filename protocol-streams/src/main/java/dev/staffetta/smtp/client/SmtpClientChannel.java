@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The handle through which its owner uses a client connection. Thread-safe; the session calls its
+ * The handle for sending messages over a client connection. Thread-safe; the session calls its
  * methods on the connection's stage.
  */
 final class SmtpClientChannel implements MailTransport.Channel {
@@ -19,32 +19,32 @@ final class SmtpClientChannel implements MailTransport.Channel {
       OutboundMessage mail, CompletableFuture<List<RecipientOutcome>> outcomes) {}
 
   private final CompletableFuture<MailTransport.Channel> opened = new CompletableFuture<>();
-  private final CompletableFuture<Consumer<SessionInput<SmtpClientStepBuilder>>> listener =
+  private final CompletableFuture<Consumer<SessionInput<SmtpClientStepBuilder>>> sessionInput =
       new CompletableFuture<>();
-  private final CompletableFuture<RunningSession> running = new CompletableFuture<>();
-  private final AtomicReference<Optional<PendingSend>> sending =
+  private final CompletableFuture<RunningSession> runningSession = new CompletableFuture<>();
+  private final AtomicReference<Optional<PendingSend>> pendingSend =
       new AtomicReference<>(Optional.empty());
   private volatile boolean isUsable;
-  private volatile boolean isGone;
+  private volatile boolean isDisconnected;
   private volatile Optional<String> tls = Optional.empty();
   private volatile Optional<TlsProblem> problem = Optional.empty();
 
-  /** There is a connection. */
+  /** Called when the connection is established. */
   void connected(RunningSession session) {
-    running.complete(session);
-    session.ended().thenAccept(done -> gone());
+    runningSession.complete(session);
+    session.ended().thenAccept(done -> onDisconnected());
   }
 
-  /** There is none. */
+  /** Called when connecting has failed. */
   void notConnected(HopFailedException failure) {
-    running.completeExceptionally(failure);
+    runningSession.completeExceptionally(failure);
     opened.completeExceptionally(failure);
   }
 
-  private void gone() {
-    isGone = true;
+  private void onDisconnected() {
+    isDisconnected = true;
     isUsable = false;
-    // What came so late that the session never saw it.
+    // Fail a message that was submitted too late for the session to see it.
     finish(Optional.empty());
     failed(
         new HopFailedException(
@@ -52,19 +52,19 @@ final class SmtpClientChannel implements MailTransport.Channel {
             new RemoteReply(0, "4.4.2", "the connection was lost")));
   }
 
-  /** Where the owner's wishes go. */
+  /** Registers the consumer through which send and quit requests reach the session. */
   void listen(Consumer<SessionInput<SmtpClientStepBuilder>> events) {
-    listener.complete(events);
+    sessionInput.complete(events);
   }
 
-  void opened(Optional<String> protocol, Optional<TlsProblem> found) {
+  void opened(Optional<String> protocol, Optional<TlsProblem> tlsProblem) {
     tls = protocol;
-    problem = found;
+    problem = tlsProblem;
     isUsable = true;
     opened.complete(this);
   }
 
-  /** It did not become ready: because of this, unless there was no connection to begin with. */
+  /** Fails the opening of the channel, unless a failure to connect has already done so. */
   void failed(HopFailedException failure) {
     whenRunning().thenAccept(connected -> opened.completeExceptionally(failure));
   }
@@ -79,15 +79,15 @@ final class SmtpClientChannel implements MailTransport.Channel {
   }
 
   private CompletionStage<RunningSession> whenRunning() {
-    return running;
+    return runningSession;
   }
 
   private CompletionStage<Consumer<SessionInput<SmtpClientStepBuilder>>> whenListening() {
-    return listener;
+    return sessionInput;
   }
 
   private void finish(Optional<List<RecipientOutcome>> outcomes) {
-    sending
+    pendingSend
         .getAndSet(Optional.empty())
         .ifPresent(
             sent ->
@@ -106,11 +106,11 @@ final class SmtpClientChannel implements MailTransport.Channel {
   @Override
   public CompletionStage<List<RecipientOutcome>> send(OutboundMessage mail) {
     PendingSend next = new PendingSend(mail, new CompletableFuture<>());
-    if (!sending.compareAndSet(Optional.empty(), Optional.of(next))) {
+    if (!pendingSend.compareAndSet(Optional.empty(), Optional.of(next))) {
       throw new IllegalStateException("another message is already being sent on this connection");
     }
     whenListening().thenAccept(events -> events.accept(SmtpClientSession.send(mail)));
-    if (isGone) {
+    if (isDisconnected) {
       finish(Optional.empty());
     }
     return next.outcomes();
@@ -134,8 +134,9 @@ final class SmtpClientChannel implements MailTransport.Channel {
   @Override
   public void close() {
     isUsable = false;
-    if (sending.get().isPresent() || !opened.isDone()) {
-      // QUIT would have to wait for the message, and that must not arrive now.
+    if (pendingSend.get().isPresent() || !opened.isDone()) {
+      // Abort: QUIT would have to wait for the message in progress, which must not be delivered
+      // now.
       whenRunning().thenAccept(RunningSession::abort);
     } else {
       whenListening().thenAccept(events -> events.accept(SmtpClientSession.quit()));

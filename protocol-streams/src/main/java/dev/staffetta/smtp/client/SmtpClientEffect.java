@@ -12,46 +12,46 @@ import org.apache.pekko.Done;
  * @param <A> the answer
  */
 sealed interface SmtpClientEffect<A> extends SessionEffect<SmtpClientEnvironment, A> {
-  /** The connection is ready for messages. */
+  /** Reports that the connection is ready for messages. */
   record Opened() implements SmtpClientEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpClientEnvironment with) {
-      return done(with::opened);
+    public CompletionStage<Done> run(SmtpClientEnvironment environment) {
+      return done(environment::opened);
     }
   }
 
-  /** It is not, and closed. */
+  /** Reports that connection setup failed and the connection is closed. */
   record OpenFailed(HopFailedException failure) implements SmtpClientEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpClientEnvironment with) {
-      return done(() -> with.openFailed(failure));
+    public CompletionStage<Done> run(SmtpClientEnvironment environment) {
+      return done(() -> environment.openFailed(failure));
     }
   }
 
   /**
-   * Reads the message for what the server may not be able to take.
+   * Scans the message for content that the server may not accept.
    *
-   * @param toSevenBits whether what is not of ASCII has to be encoded
+   * @param toSevenBits whether 8-bit content must be encoded
    */
   record Scan(OutboundMessage mail, boolean toSevenBits) implements SmtpClientEffect<Scanned> {
     @Override
-    public CompletionStage<Scanned> run(SmtpClientEnvironment with) {
-      return with.scan(mail, toSevenBits);
+    public CompletionStage<Scanned> run(SmtpClientEnvironment environment) {
+      return environment.scan(mail, toSevenBits);
     }
   }
 
   /**
-   * A message whose content was looked at.
+   * The result of a {@link Scan}.
    *
-   * @param mail in 7 bits, where it was encoded for that
+   * @param mail the message, converted to 7 bits if that was needed and possible
    */
   record Scanned(OutboundMessage mail, ContentScanResult content) {}
 
   /**
-   * A message is done with.
+   * Reports the outcomes of a message.
    *
-   * @param outcomes one a recipient
-   * @param isUsable whether another may be sent
+   * @param outcomes one per recipient
+   * @param isUsable whether another message may be sent
    */
   record Finished(List<RecipientOutcome> outcomes, boolean isUsable)
       implements SmtpClientEffect<Done> {
@@ -60,16 +60,16 @@ sealed interface SmtpClientEffect<A> extends SessionEffect<SmtpClientEnvironment
     }
 
     @Override
-    public CompletionStage<Done> run(SmtpClientEnvironment with) {
-      return done(() -> with.channel().finished(outcomes, isUsable));
+    public CompletionStage<Done> run(SmtpClientEnvironment environment) {
+      return done(() -> environment.channel().finished(outcomes, isUsable));
     }
   }
 
-  /** No other message may be sent. */
+  /** Reports that no further message may be sent on the connection. */
   record Unusable() implements SmtpClientEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpClientEnvironment with) {
-      return done(with.channel()::unusable);
+    public CompletionStage<Done> run(SmtpClientEnvironment environment) {
+      return done(environment.channel()::unusable);
     }
   }
 

@@ -14,15 +14,15 @@ import org.apache.pekko.util.ByteString;
  * is modified only on the connection's stage.
  */
 final class SmtpClientEnvironment {
-  private final SmtpClientOptions rules;
+  private final SmtpClientOptions options;
   private final HopTls tls;
   private final SmtpClientChannel channel;
   private final Materializer materializer;
   private Optional<String> tlsFailure = Optional.empty();
 
   SmtpClientEnvironment(
-      SmtpClientOptions rules, HopTls tls, SmtpClientChannel channel, Materializer materializer) {
-    this.rules = rules;
+      SmtpClientOptions options, HopTls tls, SmtpClientChannel channel, Materializer materializer) {
+    this.options = options;
     this.tls = tls;
     this.channel = channel;
     this.materializer = materializer;
@@ -32,9 +32,9 @@ final class SmtpClientEnvironment {
     return channel;
   }
 
-  /** TLS failed; the connection ends. */
-  void tlsFailed(String why) {
-    tlsFailure = Optional.of(tls.failure(why));
+  /** Records a TLS failure, which ends the connection. */
+  void tlsFailed(String reason) {
+    tlsFailure = Optional.of(tls.failure(reason));
   }
 
   Optional<String> tlsFailure() {
@@ -55,7 +55,7 @@ final class SmtpClientEnvironment {
             : failure);
   }
 
-  /** Without a handshake that failed it was not offered, or refused. */
+  /** Classifies a TLS failure: if no handshake failed, STARTTLS was not offered or was refused. */
   private TlsProblem problem() {
     return tlsFailure.isPresent()
         ? TlsProblem.VALIDATION_FAILURE
@@ -79,11 +79,11 @@ final class SmtpClientEnvironment {
   }
 
   /**
-   * A store that does not answer is no better than one that fails. It gets twice the time that the
-   * server has to take a block: while that one takes nothing, nothing is read either, and it must
-   * be the connection that fails then, not the message.
+   * Reads the message, and fails if the store stalls. The timeout is twice the data block timeout:
+   * a stalled server also stops the reading, and must be reported as a connection failure rather
+   * than as an unreadable message.
    */
   Source<ByteString, NotUsed> read(OutboundMessage mail) {
-    return mail.bytes().idleTimeout(rules.settings().dataBlock().multipliedBy(2));
+    return mail.bytes().idleTimeout(options.settings().dataBlock().multipliedBy(2));
   }
 }

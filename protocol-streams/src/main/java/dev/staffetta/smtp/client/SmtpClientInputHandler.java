@@ -10,55 +10,58 @@ sealed interface SmtpClientInputHandler
         MailTransactionHandler,
         SmtpClientInputHandler.Quitting,
         SmtpClientInputHandler.Closed {
-  /** Takes the reply; here it was not asked for: it says that it closes, or has lost count. */
-  default void on(SmtpClientStepBuilder turn, ServerReply reply) {
+  /**
+   * Handles a reply. By default it is unsolicited (the server is closing or out of sync) and ends
+   * the connection.
+   */
+  default void on(SmtpClientStepBuilder step, ServerReply reply) {
     end(
-        turn,
+        step,
         new CloseReason("unsolicited reply from the server: " + reply.remote(), false, false));
   }
 
-  /** The server speaks while a message is still being sent. */
-  default void interrupted(SmtpClientStepBuilder turn, ServerReply reply) {
-    on(turn, reply);
+  /** Handles a reply that arrives while a message is still being sent. */
+  default void interrupted(SmtpClientStepBuilder step, ServerReply reply) {
+    on(step, reply);
   }
 
-  /** The connection is of no use any more: whatever was under way has an outcome. */
-  default void end(SmtpClientStepBuilder turn, CloseReason end) {
-    turn.start(new SmtpClientEffect.Unusable());
-    turn.close();
+  /** Ends the connection, and gives any operation in progress an outcome. */
+  default void end(SmtpClientStepBuilder step, CloseReason end) {
+    step.start(new SmtpClientEffect.Unusable());
+    step.close();
   }
 
-  /** No reply came in time, or one that answers nothing that was asked. */
-  default void outOfSync(SmtpClientStepBuilder turn, String why) {
-    end(turn, new CloseReason(why, false, false));
+  /** Handles a timeout, or a reply that matches no command. */
+  default void outOfSync(SmtpClientStepBuilder step, String reason) {
+    end(step, new CloseReason(reason, false, false));
   }
 
-  /** The message that is being sent cannot be read here. */
-  default void unreadable(SmtpClientStepBuilder turn, String why) {}
+  /** Handles a local failure to read the message being sent. */
+  default void unreadable(SmtpClientStepBuilder step, String reason) {}
 
-  /** How long the server may be silent (RFC 5321 4.5.3.2). */
+  /** How long to wait for the reply (RFC 5321 4.5.3.2). */
   default Duration timeout(RelayClientSettings settings) {
     return settings.hello();
   }
 
-  /** What the server has not answered, for people. */
+  /** Describes the awaited reply, for error messages. */
   default String awaited() {
     return "anything";
   }
 
   /**
-   * Why a connection is of no use any more.
+   * Why a connection ended.
    *
    * @param isTls whether TLS failed
-   * @param isInBody whether a message was being sent, and its end was not
+   * @param isInBody whether a message was only partly sent
    */
   record CloseReason(String why, boolean isTls, boolean isInBody) {}
 
-  /** None: a message to send is awaited. */
+  /** Expects no reply, and waits for a message to send. */
   record Idle() implements SmtpClientInputHandler {
     @Override
-    public void outOfSync(SmtpClientStepBuilder turn, String why) {
-      turn.quit();
+    public void outOfSync(SmtpClientStepBuilder step, String reason) {
+      step.quit();
     }
 
     @Override
@@ -67,7 +70,7 @@ sealed interface SmtpClientInputHandler
     }
   }
 
-  /** The answer to QUIT. */
+  /** Expects the reply to QUIT. */
   record Quitting() implements SmtpClientInputHandler {
     @Override
     public Duration timeout(RelayClientSettings settings) {
@@ -75,9 +78,9 @@ sealed interface SmtpClientInputHandler
     }
   }
 
-  /** Whatever it is, nobody listens any more. */
+  /** Ignores all input, since the connection is closed. */
   record Closed() implements SmtpClientInputHandler {
     @Override
-    public void end(SmtpClientStepBuilder turn, CloseReason end) {}
+    public void end(SmtpClientStepBuilder step, CloseReason end) {}
   }
 }

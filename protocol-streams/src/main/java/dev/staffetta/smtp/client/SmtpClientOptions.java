@@ -5,7 +5,7 @@ import dev.staffetta.config.RelayClientSettings;
 /**
  * The fixed parameters of an SMTP client session.
  *
- * @param ownName for EHLO
+ * @param ownName the host name sent in EHLO
  */
 record SmtpClientOptions(String ownName, NextHop hop, RelayClientSettings settings) {
   boolean isLmtp() {

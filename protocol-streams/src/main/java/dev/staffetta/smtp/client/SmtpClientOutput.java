@@ -3,27 +3,27 @@ package dev.staffetta.smtp.client;
 /** An output of an SMTP client session to its connection. */
 sealed interface SmtpClientOutput {
   /**
-   * One or more commands, or the answer to a challenge, each with its CRLF.
+   * Sends one or more commands, or the response to a challenge, each with its CRLF.
    *
-   * @param text of characters that are sent as UTF-8
+   * @param text sent as UTF-8
    */
   record SendCommands(String text) implements SmtpClientOutput {
-    /** Without what may be a password. */
+    /** Omits the arguments of AUTH, which may contain a password. */
     @Override
     public String toString() {
       return text.startsWith("AUTH ") ? "Say[AUTH]" : "Say[" + text + "]";
     }
   }
 
-  /** The message as DATA wants it, its last line, a dot, included. */
+  /** Sends the message after DATA, dot-stuffed and with the terminating dot. */
   record DataContent(OutboundMessage mail) implements SmtpClientOutput {}
 
-  /** The message's octets as they are: after BDAT. */
+  /** Sends the message after BDAT, without dot-stuffing. */
   record BdatContent(OutboundMessage mail) implements SmtpClientOutput {}
 
-  /** From here on TLS. */
+  /** Starts the TLS handshake. */
   record StartTls() implements SmtpClientOutput {}
 
-  /** No more. */
+  /** Closes the connection. */
   record Close() implements SmtpClientOutput {}
 }

@@ -28,18 +28,18 @@ final class SmtpClientProtocol
         SmtpClientEnvironment> {
   private static final Logger LOG = LoggerFactory.getLogger(SmtpClientProtocol.class);
 
-  private final SmtpClientOptions rules;
+  private final SmtpClientOptions options;
   private final SmtpClientSession session;
-  private final SmtpClientEnvironment surroundings;
+  private final SmtpClientEnvironment environment;
   private Optional<String> bodyFailure = Optional.empty();
 
-  /** Whether a message is being sent: until its last bytes are on their way. */
+  /** True while a message is being sent, until its last bytes are emitted. */
   private boolean isInBody;
 
-  SmtpClientProtocol(SmtpClientOptions rules, SmtpClientEnvironment surroundings) {
-    this.rules = rules;
-    this.session = new SmtpClientSession(rules);
-    this.surroundings = surroundings;
+  SmtpClientProtocol(SmtpClientOptions options, SmtpClientEnvironment environment) {
+    this.options = options;
+    this.session = new SmtpClientSession(options);
+    this.environment = environment;
   }
 
   @Override
@@ -50,7 +50,7 @@ final class SmtpClientProtocol
   @Override
   public Framer<SmtpReplyFrame> framer() {
     return new SmtpReplyFramer(
-        rules.settings().maxReplyLineInOctets(), rules.settings().maxReplyLines());
+        options.settings().maxReplyLineInOctets(), options.settings().maxReplyLines());
   }
 
   @Override
@@ -63,11 +63,11 @@ final class SmtpClientProtocol
     return Optional.of(end("the server closed the connection"));
   }
 
-  private SessionInput<SmtpClientStepBuilder> end(String why) {
-    return surroundings
+  private SessionInput<SmtpClientStepBuilder> end(String reason) {
+    return environment
         .tlsFailure()
         .map(SmtpClientSession::tlsFailed)
-        .orElseGet(() -> SmtpClientSession.lost(why, isInBody));
+        .orElseGet(() -> SmtpClientSession.lost(reason, isInBody));
   }
 
   @Override
@@ -82,7 +82,7 @@ final class SmtpClientProtocol
 
   @Override
   public Duration timeout(SmtpClientState state) {
-    return state.reading().timeout(rules.settings());
+    return state.reading().timeout(options.settings());
   }
 
   @Override
@@ -90,7 +90,7 @@ final class SmtpClientProtocol
     return true;
   }
 
-  /** Always: the server may say at any time that it closes. */
+  /** Always true, since the server may send 421 at any time. */
   @Override
   public boolean readsDuringEffects(SmtpClientState state) {
     return true;
@@ -98,23 +98,23 @@ final class SmtpClientProtocol
 
   @Override
   public SessionOutput render(SmtpClientOutput output) {
-    if (output instanceof SmtpClientOutput.SendCommands say) {
-      return new SessionOutput.Bytes(ByteString.fromString(say.text()));
-    } else if (output instanceof SmtpClientOutput.DataContent dotted) {
-      OutboundMessage mail = dotted.mail();
+    if (output instanceof SmtpClientOutput.SendCommands commands) {
+      return new SessionOutput.Bytes(ByteString.fromString(commands.text()));
+    } else if (output instanceof SmtpClientOutput.DataContent data) {
+      OutboundMessage mail = data.mail();
       return mail.whole()
           .<SessionOutput>map(whole -> new SessionOutput.Bytes(MessageDataEncoder.forData(whole)))
           .orElseGet(
-              () -> streamed(MessageDataEncoder.forData(surroundings.read(mail), this::bodySent)));
-    } else if (output instanceof SmtpClientOutput.BdatContent counted) {
-      OutboundMessage mail = counted.mail();
+              () -> streamed(MessageDataEncoder.forData(environment.read(mail), this::bodySent)));
+    } else if (output instanceof SmtpClientOutput.BdatContent bdat) {
+      OutboundMessage mail = bdat.mail();
       return mail.whole()
           .<SessionOutput>map(whole -> new SessionOutput.Bytes(MessageDataEncoder.forBdat(whole)))
           .orElseGet(
               () ->
                   streamed(
                       MessageDataEncoder.forBdat(
-                          surroundings.read(mail), mail.size(), this::bodySent)));
+                          environment.read(mail), mail.size(), this::bodySent)));
     } else if (output instanceof SmtpClientOutput.StartTls) {
       return new SessionOutput.StartTls();
     }
@@ -123,7 +123,7 @@ final class SmtpClientProtocol
 
   private SessionOutput streamed(Source<ByteString, NotUsed> bytes) {
     isInBody = true;
-    // Run within the connection's own stage, so these are on its thread.
+    // The source runs within the connection's stage, so its callbacks run on that thread.
     return new SessionOutput.Streamed(
         bytes.mapError(new PFBuilder<Throwable, Throwable>().matchAny(this::bodyFailed).build()));
   }
@@ -133,27 +133,29 @@ final class SmtpClientProtocol
     return failure;
   }
 
-  /** The last of it is on its way: from here on the server may have taken the message. */
+  /**
+   * Called as the last bytes are emitted; from then on the server may have accepted the message.
+   */
   private void bodySent() {
     isInBody = false;
   }
 
-  /** Its owner's wishes come in by the way back. */
+  /** Routes the channel's send and quit requests to the session through the backchannel. */
   @Override
   public SmtpClientEnvironment environment(
-      SessionBackchannel<SessionInput<SmtpClientStepBuilder>> back) {
-    surroundings.channel().listen(back::tell);
-    return surroundings;
+      SessionBackchannel<SessionInput<SmtpClientStepBuilder>> backchannel) {
+    environment.channel().listen(backchannel::tell);
+    return environment;
   }
 
-  /** What was under way gets its outcome, if it has none. */
+  /** Gives any operation still in progress an outcome. */
   @Override
   public void closed(SmtpClientState state) {
     SessionInput<SmtpClientStepBuilder> input =
         bodyFailure
             .map(SmtpClientSession::unreadable)
             .orElseGet(() -> end("the connection was lost"));
-    LOG.debug("connection to {} ended", rules.hop().host());
-    session.on(state, input, Instant.now()).effects().forEach(asked -> asked.run(surroundings));
+    LOG.debug("connection to {} ended", options.hop().host());
+    session.on(state, input, Instant.now()).effects().forEach(effect -> effect.run(environment));
   }
 }

@@ -16,13 +16,13 @@ import java.util.Locale;
 final class SmtpClientSession
     implements StepMachine<
         SmtpClientStepBuilder, SmtpClientState, SmtpClientOutput, SmtpClientEnvironment> {
-  private final SmtpClientOptions rules;
+  private final SmtpClientOptions options;
 
-  SmtpClientSession(SmtpClientOptions rules) {
-    this.rules = rules;
+  SmtpClientSession(SmtpClientOptions options) {
+    this.options = options;
   }
 
-  /** The server speaks first. */
+  /** Waits for the server's greeting. */
   @Override
   public SmtpClientStepBuilder greeting(ConnectionInfo connection, Instant now) {
     return newStep(SmtpClientState.opening(connection.tls()), now);
@@ -30,92 +30,92 @@ final class SmtpClientSession
 
   @Override
   public SmtpClientStepBuilder newStep(SmtpClientState state, Instant now) {
-    return new SmtpClientStepBuilder(state, rules, now);
+    return new SmtpClientStepBuilder(state, options, now);
   }
 
-  /** A message that comes too late has its outcomes all the same. */
+  /** Always false, so that a message submitted after the close still gets its outcomes. */
   @Override
   public boolean isClosed(SmtpClientState state) {
     return false;
   }
 
-  /** The server said something. */
-  static SessionInput<SmtpClientStepBuilder> received(SmtpReplyFrame heard) {
-    return turn -> {
-      turn.state(turn.state().withReplyReceived());
-      if (heard instanceof ServerReply reply) {
-        turn.state().reading().on(turn, reply);
-      } else if (heard instanceof SmtpReplyFrame.Garbled garbled) {
-        turn.state().reading().end(turn, new CloseReason(garbled.why(), false, false));
+  /** The input for a frame received from the server. */
+  static SessionInput<SmtpClientStepBuilder> received(SmtpReplyFrame frame) {
+    return step -> {
+      step.state(step.state().withReplyReceived());
+      if (frame instanceof ServerReply reply) {
+        step.state().reading().on(step, reply);
+      } else if (frame instanceof SmtpReplyFrame.Garbled garbled) {
+        step.state().reading().end(step, new CloseReason(garbled.why(), false, false));
       }
     };
   }
 
-  /** The server speaks while a message is still being sent. */
-  static SessionInput<SmtpClientStepBuilder> interrupted(SmtpReplyFrame heard) {
-    return turn -> {
-      if (heard instanceof ServerReply reply) {
-        turn.state().reading().interrupted(turn, reply);
-      } else if (heard instanceof SmtpReplyFrame.Garbled garbled) {
-        turn.state().reading().end(turn, new CloseReason(garbled.why(), false, true));
+  /** The input for a frame received while a message is still being sent. */
+  static SessionInput<SmtpClientStepBuilder> interrupted(SmtpReplyFrame frame) {
+    return step -> {
+      if (frame instanceof ServerReply reply) {
+        step.state().reading().interrupted(step, reply);
+      } else if (frame instanceof SmtpReplyFrame.Garbled garbled) {
+        step.state().reading().end(step, new CloseReason(garbled.why(), false, true));
       }
     };
   }
 
-  /** A message is to be sent. */
+  /** The input that requests sending a message. */
   static SessionInput<SmtpClientStepBuilder> send(OutboundMessage mail) {
-    return turn -> {
-      if (turn.state().reading() instanceof SmtpClientInputHandler.Idle) {
-        MailTransactionHandler.begin(turn, mail);
+    return step -> {
+      if (step.state().reading() instanceof SmtpClientInputHandler.Idle) {
+        MailTransactionHandler.begin(step, mail);
       } else {
-        turn.start(
+        step.start(
             new SmtpClientEffect.Finished(
                 UnsentMessageOutcomes.all(mail, "the connection is closed already"), false));
       }
     };
   }
 
-  /** The content of the message could not be read here. */
-  static SessionInput<SmtpClientStepBuilder> unreadable(String why) {
-    return turn -> turn.state().reading().unreadable(turn, why);
+  /** The input for a local failure to read the message. */
+  static SessionInput<SmtpClientStepBuilder> unreadable(String reason) {
+    return step -> step.state().reading().unreadable(step, reason);
   }
 
-  /** No more messages. */
+  /** The input that ends the session. */
   static SessionInput<SmtpClientStepBuilder> quit() {
-    return turn -> {
-      SmtpClientInputHandler reading = turn.state().reading();
-      if (reading instanceof SmtpClientInputHandler.Idle) {
-        turn.quit();
-      } else if (!(reading instanceof SmtpClientInputHandler.Quitting)) {
-        reading.end(turn, new CloseReason("the connection was closed locally", false, false));
+    return step -> {
+      SmtpClientInputHandler handler = step.state().reading();
+      if (handler instanceof SmtpClientInputHandler.Idle) {
+        step.quit();
+      } else if (!(handler instanceof SmtpClientInputHandler.Quitting)) {
+        handler.end(step, new CloseReason("the connection was closed locally", false, false));
       }
     };
   }
 
-  /** The server said nothing for as long as it may. */
+  /** The input for a reply timeout. */
   static SessionInput<SmtpClientStepBuilder> timedOut() {
-    return turn -> {
-      SmtpClientInputHandler reading = turn.state().reading();
-      String limit = reading.timeout(turn.rules().settings()).toString().substring("PT".length());
-      reading.outOfSync(
-          turn, reading.awaited() + " was not received within " + limit.toLowerCase(Locale.ROOT));
+    return step -> {
+      SmtpClientInputHandler handler = step.state().reading();
+      String limit = handler.timeout(step.rules().settings()).toString().substring("PT".length());
+      handler.outOfSync(
+          step, handler.awaited() + " was not received within " + limit.toLowerCase(Locale.ROOT));
     };
   }
 
   /**
-   * The connection is gone.
+   * The input for a lost connection.
    *
-   * @param isInBody whether a message was being sent, and its end was not
+   * @param isInBody whether a message was only partly sent
    */
-  static SessionInput<SmtpClientStepBuilder> lost(String why, boolean isInBody) {
-    return turn ->
-        turn.state()
+  static SessionInput<SmtpClientStepBuilder> lost(String reason, boolean isInBody) {
+    return step ->
+        step.state()
             .reading()
-            .end(turn, new CloseReason(why, turn.state().isHandshaking(), isInBody));
+            .end(step, new CloseReason(reason, step.state().isHandshaking(), isInBody));
   }
 
-  /** TLS failed, and the connection with it. */
-  static SessionInput<SmtpClientStepBuilder> tlsFailed(String why) {
-    return turn -> turn.state().reading().end(turn, new CloseReason(why, true, false));
+  /** The input for a TLS failure, which ends the connection. */
+  static SessionInput<SmtpClientStepBuilder> tlsFailed(String reason) {
+    return step -> step.state().reading().end(step, new CloseReason(reason, true, false));
   }
 }

@@ -3,11 +3,11 @@ package dev.staffetta.smtp.client;
 /**
  * The complete state of an SMTP client session.
  *
- * @param reading what the server's next reply answers
- * @param offered in the last answer to EHLO
+ * @param reading handles the server's next reply
+ * @param offered the extensions in the last reply to EHLO
  * @param isTls whether TLS was started
- * @param isHandshaking whether nothing was heard yet since it was
- * @param needsReset whether a transaction of MAIL may be open at the server
+ * @param isHandshaking whether no reply has arrived since TLS was started
+ * @param needsReset whether a mail transaction may be open at the server
  */
 record SmtpClientState(
     SmtpClientInputHandler reading,
@@ -32,12 +32,14 @@ record SmtpClientState(
     return new SmtpClientState(reading, offered, isTls, isHandshaking, needed);
   }
 
-  /** TLS starts; what was said in plain text counts no more (RFC 3207 4.2). */
+  /**
+   * Returns the state after STARTTLS, which discards what was learned in plain text (RFC 3207 4.2).
+   */
   SmtpClientState startingTls() {
     return new SmtpClientState(reading, EhloExtensions.NONE, true, true, false);
   }
 
-  /** Something was heard. */
+  /** Returns the state after a reply, which shows that any TLS handshake has completed. */
   SmtpClientState withReplyReceived() {
     return isHandshaking ? new SmtpClientState(reading, offered, isTls, false, needsReset) : this;
   }

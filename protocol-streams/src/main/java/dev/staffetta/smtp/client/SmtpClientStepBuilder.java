@@ -9,28 +9,28 @@ import java.time.Instant;
 final class SmtpClientStepBuilder
     extends StepBuilder<
         SmtpClientStepBuilder, SmtpClientState, SmtpClientOutput, SmtpClientEnvironment> {
-  private final SmtpClientOptions rules;
+  private final SmtpClientOptions options;
 
-  SmtpClientStepBuilder(SmtpClientState state, SmtpClientOptions rules, Instant now) {
+  SmtpClientStepBuilder(SmtpClientState state, SmtpClientOptions options, Instant now) {
     super(state, now);
-    this.rules = rules;
+    this.options = options;
   }
 
   SmtpClientOptions rules() {
-    return rules;
+    return options;
   }
 
-  /** Says commands, each with its CRLF. */
+  /** Sends commands, each with its CRLF. */
   void sendCommands(String text) {
     emit(new SmtpClientOutput.SendCommands(text));
   }
 
-  /** What the next reply answers. */
+  /** Sets the handler for the next reply. */
   void expect(SmtpClientInputHandler next) {
     state(state().with(next));
   }
 
-  /** A message is done with, and another may come. */
+  /** Reports the outcomes of a message and becomes idle, ready for the next. */
   void finished(SmtpClientTransaction transaction) {
     start(new SmtpClientEffect.Finished(transaction.decided(), true));
     expect(new SmtpClientInputHandler.Idle());
@@ -42,7 +42,7 @@ final class SmtpClientStepBuilder
     expect(new SmtpClientInputHandler.Quitting());
   }
 
-  /** Nothing more is said or heard. */
+  /** Closes the connection and ignores further input. */
   void close() {
     emit(new SmtpClientOutput.Close());
     expect(new SmtpClientInputHandler.Closed());

@@ -16,10 +16,11 @@ import java.util.function.Function;
  * been sent in a RCPT yet, awaits the reply to its RCPT, or is accepted. The accepted ones are
  * those below {@link #answered} without an outcome.
  *
- * @param outcomes one a recipient; empty: not decided
- * @param named how many recipients were named in RCPT, or are decided and never will be
- * @param answered how many of these were answered
- * @param due the answers that the server owes, in order
+ * @param outcomes one per recipient; empty while undecided
+ * @param named how many recipients were sent in RCPT, or skipped because they already have an
+ *     outcome
+ * @param answered how many of those recipients have had their reply
+ * @param due the pending replies, in order
  */
 record SmtpClientTransaction(
     OutboundMessage mail,
@@ -35,14 +36,15 @@ record SmtpClientTransaction(
     DATA,
     /** The end of the message. */
     END,
-    /** The end of a message that was not sent, since there was nobody to send it to. */
+    /** The terminator of an empty message, sent when DATA was accepted but no recipient was. */
     LONE_DOT
   }
 
   /**
-   * An answer that is due.
+   * A reply that has not arrived yet.
    *
-   * @param recipient its index, of RCPT, and of END in LMTP; negative: all
+   * @param recipient the recipient's index for RCPT, and for END in LMTP; negative for all
+   *     recipients
    */
   record PendingReply(Verb verb, int recipient) {
     static final int ALL = -1;
@@ -78,7 +80,7 @@ record SmtpClientTransaction(
     return outcomes.stream().allMatch(Optional::isPresent);
   }
 
-  /** Those that wait for the message, by index. */
+  /** The indexes of the accepted recipients that have no outcome yet. */
   List<Integer> accepted() {
     List<Integer> accepted = new ArrayList<>();
     for (int i = 0; i < answered; i++) {
@@ -101,12 +103,12 @@ record SmtpClientTransaction(
     return new SmtpClientTransaction(mail, outcomes, named, count, due);
   }
 
-  /** The next answer came. */
+  /** Removes the first pending reply. */
   SmtpClientTransaction afterReply() {
     return withPending(due.subList(1, due.size()));
   }
 
-  /** A recipient is decided, if it was not. */
+  /** Sets a recipient's outcome, unless it already has one. */
   SmtpClientTransaction decide(
       int index, Result result, RemoteReply reply, Scope scope, boolean reported) {
     if (isDecided(index)) {
@@ -118,13 +120,15 @@ record SmtpClientTransaction(
     return new SmtpClientTransaction(mail, next, named, answered, due);
   }
 
-  /** All that are not decided are. */
+  /** Sets the outcome of every recipient that has none. */
   SmtpClientTransaction decideRest(
       Result result, RemoteReply reply, Scope scope, boolean reported) {
     return decideRest(to -> new RecipientOutcome(to, result, reply, scope, reported));
   }
 
-  /** Of all that are not decided it is not known whether the server took the message for them. */
+  /**
+   * Marks every recipient without an outcome as in doubt: the server may have accepted the message.
+   */
   SmtpClientTransaction markRestInDoubt(RemoteReply reply) {
     return decideRest(
         to -> new RecipientOutcome(to, Result.TEMPORARY, reply, Scope.CONNECTION, false, true));
@@ -140,7 +144,7 @@ record SmtpClientTransaction(
     return new SmtpClientTransaction(mail, next, named, answered, due);
   }
 
-  /** What the server said of recipients is forgotten; what was known before it said it is not. */
+  /** Discards the outcomes that came from server replies, and keeps those decided locally. */
   SmtpClientTransaction undecided() {
     List<Optional<RecipientOutcome>> kept =
         outcomes.stream().map(outcome -> outcome.filter(o -> o.reply().code() == 0)).toList();
@@ -155,13 +159,13 @@ record SmtpClientTransaction(
     return due.isEmpty() ? Optional.empty() : Optional.of(due.get(0).verb());
   }
 
-  /** What the end of the connection means now. */
+  /** The scope of the failure if the connection is lost now. */
   Scope scopeOfLoss() {
     boolean isBegun = verb().filter(v -> v != Verb.RSET && v != Verb.MAIL).isPresent();
     return isBegun ? Scope.CONNECTION : Scope.NOT_BEGUN;
   }
 
-  /** Whether the server has the whole message, so that it may have taken it. */
+  /** Whether the whole message was sent, so that the server may have accepted it. */
   boolean isInDoubt() {
     return verb().equals(Optional.of(Verb.END));
   }

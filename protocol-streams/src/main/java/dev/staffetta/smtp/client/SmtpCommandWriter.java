@@ -17,26 +17,26 @@ final class SmtpCommandWriter {
   static final String DATA = "DATA\r\n";
   static final String QUIT = "QUIT\r\n";
 
-  /** The end of a message without a line. */
+  /** The terminator of an empty message. */
   static final String LONE_DOT = ".\r\n";
 
   private SmtpCommandWriter() {}
 
-  static String hello(String verb, String ownName) {
-    return verb + " " + ownName + "\r\n";
+  static String hello(String verb, String heloName) {
+    return verb + " " + heloName + "\r\n";
   }
 
-  /** RFC 4616, with its initial response (RFC 4954 4). */
+  /** Formats AUTH PLAIN (RFC 4616) with its initial response (RFC 4954 4). */
   static String authPlain(NextHop.AuthCredentials login) {
     return "AUTH PLAIN " + base64("\0" + login.user() + "\0" + login.password());
   }
 
-  /** A line in base64. */
+  /** Formats a line in base64. */
   static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)) + "\r\n";
   }
 
-  /** MAIL with the parameters that the server knows. */
+  /** Formats MAIL with the parameters that the server supports. */
   static String mail(OutboundMessage mail, EhloExtensions offered) {
     EnvelopeOptions options = mail.options();
     StringBuilder command = new StringBuilder("MAIL FROM:<");
@@ -60,12 +60,13 @@ final class SmtpCommandWriter {
     return command.append("\r\n").toString();
   }
 
-  /** RCPT with the parameters that the server knows. */
-  static String recipient(MailAddress recipient, ForRecipient asked, EhloExtensions offered) {
+  /** Formats RCPT with the parameters that the server supports. */
+  static String recipient(
+      MailAddress recipient, ForRecipient recipientOptions, EhloExtensions offered) {
     StringBuilder command = new StringBuilder("RCPT TO:<");
     command.append(mailbox(recipient)).append('>');
     if (offered.hasDsn()) {
-      asked
+      recipientOptions
           .reports()
           .map(
               reports ->
@@ -73,7 +74,7 @@ final class SmtpCommandWriter {
                       ? "NEVER"
                       : reports.stream().sorted().map(Enum::name).collect(Collectors.joining(",")))
           .ifPresent(reports -> command.append(" NOTIFY=").append(reports));
-      asked
+      recipientOptions
           .originalRecipient()
           .flatMap(SmtpCommandWriter::originalRecipient)
           .ifPresent(original -> command.append(" ORCPT=").append(original));
@@ -86,7 +87,7 @@ final class SmtpCommandWriter {
     return "BDAT " + size + " LAST\r\n";
   }
 
-  /** Whether it can be said only to a server that knows RFC 6531. */
+  /** Whether the local part is ASCII; any other requires SMTPUTF8 (RFC 6531). */
   static boolean isAscii(MailAddress address) {
     return isAscii(address.localPart());
   }
@@ -95,7 +96,7 @@ final class SmtpCommandWriter {
     return text.chars().allMatch(c -> c < 0x80);
   }
 
-  /** Whether it can be written as a Mailbox at all (RFC 5321 4.1.2). */
+  /** Whether the address can be written as a Mailbox (RFC 5321 4.1.2). */
   static boolean isValid(MailAddress address) {
     String domain = address.domain();
     return !domain.isEmpty()
@@ -150,7 +151,10 @@ final class SmtpCommandWriter {
         || part.message().map(message -> isEightBit(message.body())).orElse(false);
   }
 
-  /** Type and address; one that is not of ASCII would need RFC 6533, and is left out. */
+  /**
+   * Formats the ORCPT value, type and address. A non-ASCII value would need RFC 6533, and is
+   * omitted.
+   */
   private static Optional<String> originalRecipient(String original) {
     int semicolon = original.indexOf(';');
     if (semicolon < 1 || !isAscii(original)) {
@@ -162,7 +166,7 @@ final class SmtpCommandWriter {
         : Optional.empty();
   }
 
-  /** RFC 3461 4. */
+  /** Encodes text as xtext (RFC 3461 4). */
   static String xtext(String text) {
     StringBuilder encoded = new StringBuilder();
     for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {

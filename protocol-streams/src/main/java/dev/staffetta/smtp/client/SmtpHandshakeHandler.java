@@ -10,10 +10,10 @@ import java.util.function.Function;
  * Handles the replies from the greeting until a message can be sent: to EHLO, STARTTLS, the second
  * EHLO, and AUTH.
  *
- * @param awaited for people
- * @param stage where it fails if it does
- * @param limit how long the server may be silent
- * @param then how it goes on with the reply
+ * @param awaited describes the awaited reply, for error messages
+ * @param stage the stage reported on failure
+ * @param limit selects the reply timeout from the settings
+ * @param then continues with the reply
  */
 record SmtpHandshakeHandler(
     String awaited,
@@ -21,23 +21,23 @@ record SmtpHandshakeHandler(
     Function<RelayClientSettings, Duration> limit,
     Continuation<SmtpClientStepBuilder, ServerReply> then)
     implements SmtpClientInputHandler {
-  /** The first one. */
+  /** The initial handler, which waits for the server's greeting. */
   static final SmtpHandshakeHandler GREETING =
       new SmtpHandshakeHandler(
           "the server greeting",
           Stage.GREETING,
           RelayClientSettings::greeting,
-          SmtpHandshakeHandler::greeted);
+          SmtpHandshakeHandler::onGreeting);
 
   @Override
-  public void on(SmtpClientStepBuilder turn, ServerReply reply) {
-    then.resume(turn, reply);
+  public void on(SmtpClientStepBuilder step, ServerReply reply) {
+    then.resume(step, reply);
   }
 
   @Override
-  public void end(SmtpClientStepBuilder turn, CloseReason end) {
+  public void end(SmtpClientStepBuilder step, CloseReason end) {
     RemoteReply reply = new RemoteReply(0, end.isTls() ? "4.7.5" : "4.4.2", end.why());
-    fail(turn, end.isTls() ? Stage.TLS : stage, reply, false);
+    fail(step, end.isTls() ? Stage.TLS : stage, reply, false);
   }
 
   @Override
@@ -45,133 +45,136 @@ record SmtpHandshakeHandler(
     return limit.apply(settings);
   }
 
-  /** Says a command and goes on with the reply. */
-  private static void ask(
-      SmtpClientStepBuilder turn,
+  /** Sends a command and continues with its reply. */
+  private static void sendCommand(
+      SmtpClientStepBuilder step,
       String command,
       String verb,
       Stage stage,
       Continuation<SmtpClientStepBuilder, ServerReply> then) {
-    turn.sendCommands(command);
-    turn.expect(
+    step.sendCommands(command);
+    step.expect(
         new SmtpHandshakeHandler("the reply to " + verb, stage, RelayClientSettings::hello, then));
   }
 
-  private static void greeted(SmtpClientStepBuilder turn, ServerReply reply) {
+  private static void onGreeting(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.isPositive()) {
-      sayHello(turn);
+      sendEhlo(step);
     } else {
-      refused(turn, Stage.GREETING, reply);
+      failWithReply(step, Stage.GREETING, reply);
     }
   }
 
-  private static void sayHello(SmtpClientStepBuilder turn) {
+  private static void sendEhlo(SmtpClientStepBuilder step) {
     String hello =
-        SmtpCommandWriter.hello(turn.rules().isLmtp() ? "LHLO" : "EHLO", turn.rules().ownName());
-    ask(turn, hello, "EHLO", Stage.HELLO, SmtpHandshakeHandler::helloAnswered);
+        SmtpCommandWriter.hello(step.rules().isLmtp() ? "LHLO" : "EHLO", step.rules().ownName());
+    sendCommand(step, hello, "EHLO", Stage.HELLO, SmtpHandshakeHandler::onEhloReply);
   }
 
-  private static void helloAnswered(SmtpClientStepBuilder turn, ServerReply reply) {
+  private static void onEhloReply(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.isPositive()) {
-      known(turn, EhloExtensions.of(reply));
-    } else if (!turn.rules().isLmtp() && reply.isPermanent()) {
-      // RFC 5321 3.2, 4.1.4: whatever it has against EHLO, it may take HELO.
-      String hello = SmtpCommandWriter.hello("HELO", turn.rules().ownName());
-      ask(turn, hello, "HELO", Stage.HELLO, SmtpHandshakeHandler::oldHelloAnswered);
+      onExtensionsKnown(step, EhloExtensions.of(reply));
+    } else if (!step.rules().isLmtp() && reply.isPermanent()) {
+      // RFC 5321 3.2, 4.1.4: fall back to HELO after any permanent rejection of EHLO.
+      String hello = SmtpCommandWriter.hello("HELO", step.rules().ownName());
+      sendCommand(step, hello, "HELO", Stage.HELLO, SmtpHandshakeHandler::onHeloReply);
     } else {
-      refused(turn, Stage.HELLO, reply);
+      failWithReply(step, Stage.HELLO, reply);
     }
   }
 
-  private static void oldHelloAnswered(SmtpClientStepBuilder turn, ServerReply reply) {
+  private static void onHeloReply(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.isPositive()) {
-      known(turn, EhloExtensions.NONE);
+      onExtensionsKnown(step, EhloExtensions.NONE);
     } else {
-      refused(turn, Stage.HELLO, reply);
+      failWithReply(step, Stage.HELLO, reply);
     }
   }
 
-  private static void known(SmtpClientStepBuilder turn, EhloExtensions offered) {
-    turn.state(turn.state().offering(offered));
-    HopSecurity.Mode mode = turn.rules().hop().security().mode();
-    boolean isWanted = mode != HopSecurity.Mode.PLAIN && !turn.state().isTls();
-    if (isWanted && offered.hasStartTls()) {
-      ask(turn, SmtpCommandWriter.STARTTLS, "STARTTLS", Stage.TLS, SmtpHandshakeHandler::startTls);
-    } else if (isWanted && mode == HopSecurity.Mode.REQUIRED) {
-      failed(turn, Stage.TLS, "4.7.4", "TLS is required, but the server does not offer it");
+  private static void onExtensionsKnown(SmtpClientStepBuilder step, EhloExtensions offered) {
+    step.state(step.state().offering(offered));
+    HopSecurity.Mode mode = step.rules().hop().security().mode();
+    boolean wantsTls = mode != HopSecurity.Mode.PLAIN && !step.state().isTls();
+    if (wantsTls && offered.hasStartTls()) {
+      sendCommand(
+          step, SmtpCommandWriter.STARTTLS, "STARTTLS", Stage.TLS, SmtpHandshakeHandler::startTls);
+    } else if (wantsTls && mode == HopSecurity.Mode.REQUIRED) {
+      failLocally(step, Stage.TLS, "4.7.4", "TLS is required, but the server does not offer it");
     } else {
-      logIn(turn);
+      logIn(step);
     }
   }
 
-  private static void startTls(SmtpClientStepBuilder turn, ServerReply reply) {
+  private static void startTls(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.isPositive()) {
-      turn.emit(new SmtpClientOutput.StartTls());
-      turn.state(turn.state().startingTls());
-      sayHello(turn);
-    } else if (turn.rules().hop().security().mode() == HopSecurity.Mode.OPPORTUNISTIC
+      step.emit(new SmtpClientOutput.StartTls());
+      step.state(step.state().startingTls());
+      sendEhlo(step);
+    } else if (step.rules().hop().security().mode() == HopSecurity.Mode.OPPORTUNISTIC
         && reply.code() != ServerReply.CLOSING) {
-      logIn(turn);
+      logIn(step);
     } else {
-      refused(turn, Stage.TLS, reply);
+      failWithReply(step, Stage.TLS, reply);
     }
   }
 
-  private static void logIn(SmtpClientStepBuilder turn) {
-    if (turn.rules().hop().login().isEmpty()) {
-      opened(turn);
+  private static void logIn(SmtpClientStepBuilder step) {
+    if (step.rules().hop().login().isEmpty()) {
+      opened(step);
       return;
     }
-    NextHop.AuthCredentials login = turn.rules().hop().login().get();
-    if (!turn.state().isTls()) {
-      failed(turn, Stage.LOGIN, "4.7.11", "authentication requires TLS, which is not active");
-    } else if (turn.state().offered().hasAuthMechanism("PLAIN")) {
-      ask(
-          turn,
+    NextHop.AuthCredentials login = step.rules().hop().login().get();
+    if (!step.state().isTls()) {
+      failLocally(step, Stage.LOGIN, "4.7.11", "authentication requires TLS, which is not active");
+    } else if (step.state().offered().hasAuthMechanism("PLAIN")) {
+      sendCommand(
+          step,
           SmtpCommandWriter.authPlain(login),
           "AUTH",
           Stage.LOGIN,
-          SmtpHandshakeHandler::loggedIn);
-    } else if (turn.state().offered().hasAuthMechanism("LOGIN")) {
+          SmtpHandshakeHandler::onAuthReply);
+    } else if (step.state().offered().hasAuthMechanism("LOGIN")) {
       Continuation<SmtpClientStepBuilder, ServerReply> password =
-          (t, challenge) -> respond(t, challenge, login.password(), SmtpHandshakeHandler::loggedIn);
+          (t, challenge) ->
+              respond(t, challenge, login.password(), SmtpHandshakeHandler::onAuthReply);
       Continuation<SmtpClientStepBuilder, ServerReply> user =
           (t, challenge) -> respond(t, challenge, login.user(), password);
-      ask(turn, "AUTH LOGIN\r\n", "AUTH", Stage.LOGIN, user);
+      sendCommand(step, "AUTH LOGIN\r\n", "AUTH", Stage.LOGIN, user);
     } else {
-      failed(turn, Stage.LOGIN, "4.7.4", "the server offers neither AUTH PLAIN nor AUTH LOGIN");
+      failLocally(
+          step, Stage.LOGIN, "4.7.4", "the server offers neither AUTH PLAIN nor AUTH LOGIN");
     }
   }
 
   private static void respond(
-      SmtpClientStepBuilder turn,
+      SmtpClientStepBuilder step,
       ServerReply challenge,
       String response,
       Continuation<SmtpClientStepBuilder, ServerReply> then) {
     if (challenge.isIntermediate()) {
-      ask(turn, SmtpCommandWriter.base64(response), "AUTH", Stage.LOGIN, then);
+      sendCommand(step, SmtpCommandWriter.base64(response), "AUTH", Stage.LOGIN, then);
     } else {
-      refused(turn, Stage.LOGIN, challenge);
+      failWithReply(step, Stage.LOGIN, challenge);
     }
   }
 
-  private static void loggedIn(SmtpClientStepBuilder turn, ServerReply reply) {
+  private static void onAuthReply(SmtpClientStepBuilder step, ServerReply reply) {
     if (reply.isPositive()) {
-      opened(turn);
+      opened(step);
     } else {
-      refused(turn, Stage.LOGIN, reply);
+      failWithReply(step, Stage.LOGIN, reply);
     }
   }
 
-  private static void opened(SmtpClientStepBuilder turn) {
-    turn.start(new SmtpClientEffect.Opened());
-    turn.expect(new SmtpClientInputHandler.Idle());
+  private static void opened(SmtpClientStepBuilder step) {
+    step.start(new SmtpClientEffect.Opened());
+    step.expect(new SmtpClientInputHandler.Idle());
   }
 
-  private static void refused(SmtpClientStepBuilder turn, Stage stage, ServerReply reply) {
+  private static void failWithReply(SmtpClientStepBuilder step, Stage stage, ServerReply reply) {
     RemoteReply remote = reply.remote();
     fail(
-        turn,
+        step,
         stage,
         reply.code() >= 400
             ? remote
@@ -179,16 +182,17 @@ record SmtpHandshakeHandler(
         reply.code() != ServerReply.CLOSING);
   }
 
-  private static void failed(SmtpClientStepBuilder turn, Stage stage, String status, String text) {
-    fail(turn, stage, new RemoteReply(0, status, text), true);
+  private static void failLocally(
+      SmtpClientStepBuilder step, Stage stage, String status, String text) {
+    fail(step, stage, new RemoteReply(0, status, text), true);
   }
 
   private static void fail(
-      SmtpClientStepBuilder turn, Stage stage, RemoteReply reply, boolean saysQuit) {
-    turn.start(new SmtpClientEffect.OpenFailed(new HopFailedException(stage, reply)));
-    if (saysQuit) {
-      turn.sendCommands(SmtpCommandWriter.QUIT);
+      SmtpClientStepBuilder step, Stage stage, RemoteReply reply, boolean sendsQuit) {
+    step.start(new SmtpClientEffect.OpenFailed(new HopFailedException(stage, reply)));
+    if (sendsQuit) {
+      step.sendCommands(SmtpCommandWriter.QUIT);
     }
-    turn.close();
+    step.close();
   }
 }

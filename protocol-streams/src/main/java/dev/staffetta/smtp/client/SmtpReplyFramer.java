@@ -19,53 +19,55 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
   private static final int CODE_LENGTH = 3;
   private static final int MAX_EXCERPT_LENGTH = 80;
 
-  private final int maxLine;
+  private final int maxLineInOctets;
   private final int maxLines;
 
-  private ByteString waiting = ByteString.emptyByteString();
+  private ByteString unparsed = ByteString.emptyByteString();
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final List<String> lines = new ArrayList<>();
   private int code;
-  private Optional<SmtpReplyFrame> garbled = Optional.empty();
+  private Optional<SmtpReplyFrame> garbledFrame = Optional.empty();
 
   /**
-   * @param maxLine the longest line, in octets, without its end
-   * @param maxLines of one answer
+   * Creates a framer.
+   *
+   * @param maxLineInOctets the maximum line length in octets, without the line end
+   * @param maxLines the maximum number of lines in one reply
    */
-  SmtpReplyFramer(int maxLine, int maxLines) {
-    this.maxLine = maxLine;
+  SmtpReplyFramer(int maxLineInOctets, int maxLines) {
+    this.maxLineInOctets = maxLineInOctets;
     this.maxLines = maxLines;
   }
 
   @Override
   public void offer(ByteString bytes) {
-    if (garbled.isEmpty()) {
-      waiting = waiting.concat(bytes);
+    if (garbledFrame.isEmpty()) {
+      unparsed = unparsed.concat(bytes);
     }
   }
 
   @Override
   public Optional<SmtpReplyFrame> poll() {
-    byte[] octets = waiting.toArrayUnsafe();
-    for (int i = 0; i < octets.length && garbled.isEmpty(); i++) {
+    byte[] octets = unparsed.toArrayUnsafe();
+    for (int i = 0; i < octets.length && garbledFrame.isEmpty(); i++) {
       if (octets[i] != '\n') {
-        take(octets[i]);
+        appendToLine(octets[i]);
         continue;
       }
       Optional<SmtpReplyFrame> reply = endLine();
       if (reply.isPresent()) {
-        waiting = ByteString.fromArrayUnsafe(octets, i + 1, octets.length - i - 1);
+        unparsed = ByteString.fromArrayUnsafe(octets, i + 1, octets.length - i - 1);
         return reply;
       }
     }
-    waiting = ByteString.emptyByteString();
-    return garbled;
+    unparsed = ByteString.emptyByteString();
+    return garbledFrame;
   }
 
-  private void take(byte octet) {
-    // One more for the CR, which may turn out to be the line's end.
-    if (line.size() > maxLine) {
-      garble("a line longer than " + maxLine + " octets");
+  private void appendToLine(byte octet) {
+    // Allow one extra octet for a CR that may turn out to end the line.
+    if (line.size() > maxLineInOctets) {
+      markGarbled("a line longer than " + maxLineInOctets + " octets");
     } else {
       line.write(octet);
     }
@@ -78,16 +80,16 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
       text = text.substring(0, text.length() - 1);
     }
     if (!isReplyLine(text)) {
-      return garble("'" + shown(text) + "', which is not an SMTP reply");
+      return markGarbled("'" + excerpt(text) + "', which is not an SMTP reply");
     }
-    int its = Integer.parseInt(text.substring(0, CODE_LENGTH));
-    if (!lines.isEmpty() && its != code) {
-      return garble("a multi-line reply with the codes " + code + " and " + its);
+    int lineCode = Integer.parseInt(text.substring(0, CODE_LENGTH));
+    if (!lines.isEmpty() && lineCode != code) {
+      return markGarbled("a multi-line reply with the codes " + code + " and " + lineCode);
     }
     if (lines.size() == maxLines) {
-      return garble("a reply of more than " + maxLines + " lines");
+      return markGarbled("a reply of more than " + maxLines + " lines");
     }
-    code = its;
+    code = lineCode;
     lines.add(text.length() > CODE_LENGTH ? text.substring(CODE_LENGTH + 1) : "");
     if (text.length() > CODE_LENGTH && text.charAt(CODE_LENGTH) == '-') {
       return Optional.empty();
@@ -110,12 +112,12 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
     return c >= '0' && c <= '9';
   }
 
-  private Optional<SmtpReplyFrame> garble(String what) {
-    garbled = Optional.of(new SmtpReplyFrame.Garbled("the server sent " + what));
-    return garbled;
+  private Optional<SmtpReplyFrame> markGarbled(String description) {
+    garbledFrame = Optional.of(new SmtpReplyFrame.Garbled("the server sent " + description));
+    return garbledFrame;
   }
 
-  private static String shown(String text) {
+  private static String excerpt(String text) {
     String start =
         text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "..." : text;
     return start.replaceAll("[\\p{Cntrl}\\u2028\\u2029]", "?");
@@ -128,9 +130,9 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
 
   @Override
   public void reset() {
-    waiting = ByteString.emptyByteString();
+    unparsed = ByteString.emptyByteString();
     line.reset();
     lines.clear();
-    garbled = Optional.empty();
+    garbledFrame = Optional.empty();
   }
 }

@@ -27,36 +27,38 @@ public final class SmtpTransport implements MailTransport {
 
   private final TcpSockets sockets;
   private final Materializer materializer;
-  private final Executor handshakes;
-  private final String ownName;
+  private final Executor handshakeExecutor;
+  private final String heloName;
   private final RelayClientSettings settings;
-  private final X509TrustManager authorities;
-  private final AtomicLong opened = new AtomicLong();
+  private final X509TrustManager caTrustManager;
+  private final AtomicLong connectionCounter = new AtomicLong();
 
   /**
-   * @param ownName for EHLO: a name that the address has in DNS
-   * @param authorities that certificates are checked by where names are
+   * Creates a transport.
+   *
+   * @param heloName the name sent in EHLO, which the source address should have in DNS
+   * @param caTrustManager the trusted CAs, for hops that require a certificate with a matching name
    */
   public SmtpTransport(
       ActorSystem<?> system,
-      String ownName,
+      String heloName,
       RelayClientSettings settings,
-      X509TrustManager authorities) {
+      X509TrustManager caTrustManager) {
     this.sockets = TcpSockets.of(system);
     this.materializer = SystemMaterializer.get(system).materializer();
-    this.handshakes =
+    this.handshakeExecutor =
         system.classicSystem().dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
-    this.ownName = ownName;
+    this.heloName = heloName;
     this.settings = settings;
-    this.authorities = authorities;
+    this.caTrustManager = caTrustManager;
   }
 
-  /** With the authorities that this Java trusts. */
-  public SmtpTransport(ActorSystem<?> system, String ownName, RelayClientSettings settings) {
-    this(system, ownName, settings, platformTrustManager());
+  /** Creates a transport that trusts the JDK's default CAs. */
+  public SmtpTransport(ActorSystem<?> system, String heloName, RelayClientSettings settings) {
+    this(system, heloName, settings, platformTrustManager());
   }
 
-  /** The authorities that this Java trusts. */
+  /** The trust manager for the JDK's default CAs. */
   public static X509TrustManager platformTrustManager() {
     try {
       TrustManagerFactory factory =
@@ -80,48 +82,48 @@ public final class SmtpTransport implements MailTransport {
             .orElseGet(() -> new InetSocketAddress(0));
     ConnectionInfo connection =
         new ConnectionInfo(
-            "out-" + opened.incrementAndGet(),
+            "out-" + connectionCounter.incrementAndGet(),
             local,
             hop.address(),
             hop.security().mode() == HopSecurity.Mode.IMPLICIT,
             true);
-    HopTls tls = new HopTls(hop, authorities);
+    HopTls tls = new HopTls(hop, caTrustManager);
     SmtpClientChannel channel = new SmtpClientChannel();
-    SmtpClientOptions rules = new SmtpClientOptions(ownName, hop, settings);
-    SmtpClientEnvironment surroundings =
-        new SmtpClientEnvironment(rules, tls, channel, materializer);
+    SmtpClientOptions options = new SmtpClientOptions(heloName, hop, settings);
+    SmtpClientEnvironment environment =
+        new SmtpClientEnvironment(options, tls, channel, materializer);
     ConnectionLimits limits =
         new ConnectionLimits(settings.handshake(), settings.dataBlock(), LINGER);
     ConnectionFlow flow =
-        new ConnectionFlow(tls::engine, handshakes, limits, surroundings::tlsFailed);
+        new ConnectionFlow(tls::engine, handshakeExecutor, limits, environment::tlsFailed);
     sockets
         .connect(hop.address(), hop.source().map(address -> local), settings.connect())
         .thenApply(
             socket ->
                 ConnectionFlow.serve(
                     socket,
-                    flow.session(connection, new SmtpClientProtocol(rules, surroundings)),
+                    flow.session(connection, new SmtpClientProtocol(options, environment)),
                     materializer))
         .whenComplete(
             (session, failure) -> {
               if (failure == null) {
                 channel.connected(session);
               } else {
-                channel.notConnected(notConnected(hop, failure));
+                channel.notConnected(connectFailure(hop, failure));
               }
             });
     return channel.opened();
   }
 
-  private static HopFailedException notConnected(NextHop hop, Throwable failure) {
+  private static HopFailedException connectFailure(NextHop hop, Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    String why = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    String reason = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     return new HopFailedException(
         Stage.CONNECT,
         new RemoteReply(
-            0, "4.4.1", "cannot connect to " + hop.host() + " " + hop.address() + ": " + why));
+            0, "4.4.1", "cannot connect to " + hop.host() + " " + hop.address() + ": " + reason));
   }
 }

@@ -6,12 +6,12 @@ import java.util.List;
  * The policy that sets a connection's TLS requirements, under which sessions are counted in TLS
  * reports (RFC 8460 4.4).
  *
- * @param domain that the mail is for
- * @param lines of the policy, in its own form: fields of MTA-STS, data of TLSA records
- * @param mxHosts patterns that an MTA-STS policy names
+ * @param domain the recipient domain
+ * @param lines the policy as published: MTA-STS fields or TLSA record data
+ * @param mxHosts the MX patterns of an MTA-STS policy
  */
 public record TlsPolicy(String domain, Type type, List<String> lines, List<String> mxHosts) {
-  /** Of what kind the policy is. */
+  /** The kind of policy. */
   public enum Type {
     TLSA("tlsa"),
     STS("sts"),
@@ -23,7 +23,7 @@ public record TlsPolicy(String domain, Type type, List<String> lines, List<Strin
       this.text = text;
     }
 
-    /** Its name in a report. */
+    /** The name of this type in a TLS report. */
     public String text() {
       return text;
     }
@@ -34,7 +34,7 @@ public record TlsPolicy(String domain, Type type, List<String> lines, List<Strin
     mxHosts = List.copyOf(mxHosts);
   }
 
-  /** Of a domain that publishes none. */
+  /** The policy for a domain that publishes none. */
   public static TlsPolicy none(String domain) {
     return new TlsPolicy(domain, Type.NO_POLICY_FOUND, List.of(), List.of());
   }

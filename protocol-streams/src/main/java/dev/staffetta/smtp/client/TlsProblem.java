@@ -6,6 +6,6 @@ public enum TlsProblem {
   CERTIFICATE_HOST_MISMATCH,
   CERTIFICATE_EXPIRED,
   CERTIFICATE_NOT_TRUSTED,
-  /** Anything else: no handshake, no certificate that a TLSA record names. */
+  /** Any other failure, such as a failed handshake or a certificate that matches no TLSA record. */
   VALIDATION_FAILURE
 }

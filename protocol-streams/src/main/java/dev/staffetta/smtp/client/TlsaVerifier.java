@@ -16,22 +16,23 @@ import java.util.Set;
 
 /** Verifies a certificate chain against TLSA records (RFC 7672 3). */
 final class TlsaVerifier {
-  private static final int TRUST_ANCHOR = 2;
-  private static final int END_ENTITY = 3;
+  private static final int USAGE_TRUST_ANCHOR = 2;
+  private static final int USAGE_END_ENTITY = 3;
 
   private TlsaVerifier() {}
 
-  /** Throws unless one record is for the chain. */
+  /** Throws unless at least one TLSA record matches the chain. */
   static void check(List<X509Certificate> chain, HopSecurity security) throws CertificateException {
     CertificateException failure =
         new CertificateException(
             "none of the " + security.tlsa().size() + " TLSA records matches the certificate");
     for (Tlsa record : security.tlsa()) {
       try {
-        if (record.usage() == END_ENTITY && matches(record, chain.get(0))) {
-          return; // Neither its names nor its dates count (RFC 7672 3.1.1).
+        if (record.usage() == USAGE_END_ENTITY && matches(record, chain.get(0))) {
+          return; // For DANE-EE, the certificate's names and validity dates are ignored (RFC 7672
+                  // 3.1.1).
         }
-        if (record.usage() == TRUST_ANCHOR && isAnchored(record, chain)) {
+        if (record.usage() == USAGE_TRUST_ANCHOR && isAnchored(record, chain)) {
           CertificateNameVerifier.check(chain.get(0), security.names());
           return;
         }
@@ -42,7 +43,10 @@ final class TlsaVerifier {
     throw failure;
   }
 
-  /** RFC 6698 2.1.2 to 2.1.4. A matching type that is not known matches nothing. */
+  /**
+   * Whether the record matches the certificate (RFC 6698 2.1.2 to 2.1.4). An unknown matching type
+   * matches nothing.
+   */
   private static boolean matches(Tlsa record, X509Certificate certificate)
       throws CertificateException {
     if (record.selector() != 0 && record.selector() != 1) {

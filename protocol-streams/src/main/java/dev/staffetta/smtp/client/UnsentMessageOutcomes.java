@@ -8,10 +8,10 @@ import java.util.List;
 final class UnsentMessageOutcomes {
   private UnsentMessageOutcomes() {}
 
-  /** The connection is of no use. */
-  static List<RecipientOutcome> all(OutboundMessage mail, String why) {
+  /** Returns a temporary failure for every recipient, because the connection is unusable. */
+  static List<RecipientOutcome> all(OutboundMessage mail, String reason) {
     return SmtpClientTransaction.of(mail)
-        .decideRest(Result.TEMPORARY, new RemoteReply(0, "4.4.2", why), Scope.NOT_BEGUN, false)
+        .decideRest(Result.TEMPORARY, new RemoteReply(0, "4.4.2", reason), Scope.NOT_BEGUN, false)
         .decided();
   }
 }

@@ -10,37 +10,39 @@ import java.util.Optional;
  * Frames the octets of one BDAT (RFC 3030 2), which have an announced length and no dot-stuffing.
  */
 final class BdatDecoder implements SmtpFramer.FrameDecoder {
-  private final boolean kept;
-  private long remaining;
+  private final boolean keepsOctets;
+  private long remainingOctets;
   private boolean afterCr;
-  private boolean clean = true;
+  private boolean hasValidLineEnds = true;
 
   /**
-   * @param kept whether the octets are handed on
+   * Creates a decoder for one chunk.
+   *
+   * @param keepsOctets whether the octets are passed on rather than discarded
    * @param afterCr whether the octet before the first was a CR
    */
-  BdatDecoder(long octets, boolean kept, boolean afterCr) {
-    this.remaining = octets;
-    this.kept = kept;
+  BdatDecoder(long octets, boolean keepsOctets, boolean afterCr) {
+    this.remainingOctets = octets;
+    this.keepsOctets = keepsOctets;
     this.afterCr = afterCr;
   }
 
   @Override
   public Optional<SmtpFrame> decode(SmtpInputBuffer input) {
-    if (remaining == 0) {
-      return Optional.of(new End(clean));
+    if (remainingOctets == 0) {
+      return Optional.of(new End(hasValidLineEnds));
     }
     if (!input.advance()) {
       return Optional.empty();
     }
     int length =
-        (int) Math.min(Math.min(remaining, SmtpFramer.MAX_CHUNK), input.end - input.position);
+        (int) Math.min(Math.min(remainingOctets, SmtpFramer.MAX_CHUNK), input.end - input.position);
     int to = input.position + length;
-    remaining -= length;
-    if (kept && clean) {
-      check(input.octets, input.position, to);
+    remainingOctets -= length;
+    if (keepsOctets && hasValidLineEnds) {
+      checkLineEnds(input.octets, input.position, to);
     }
-    if (kept && clean) {
+    if (keepsOctets && hasValidLineEnds) {
       return Optional.of(new Chunk(input.take(to)));
     }
     input.position = to;
@@ -48,10 +50,10 @@ final class BdatDecoder implements SmtpFramer.FrameDecoder {
   }
 
   /**
-   * BINARYMIME is not offered, so this too is lines that end in CRLF, and what is stored can go out
-   * by DATA again.
+   * Checks for bare CR and LF. BINARYMIME is not offered, so BDAT content must also use CRLF line
+   * ends, which lets the stored message be relayed with DATA.
    */
-  private void check(byte[] octets, int from, int to) {
+  private void checkLineEnds(byte[] octets, int from, int to) {
     int at = from;
     while (at < to) {
       if (!afterCr) {
@@ -62,7 +64,7 @@ final class BdatDecoder implements SmtpFramer.FrameDecoder {
       }
       byte octet = octets[at++];
       if ((octet == '\n') != afterCr) {
-        clean = false;
+        hasValidLineEnds = false;
         return;
       }
       afterCr = octet == '\r';

@@ -14,25 +14,27 @@ import org.apache.pekko.util.ByteString;
  * <p>After a bare CR or LF no more of the message is passed on, but its real end is still found.
  */
 final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
-  /** Where in a line the next octet stands. */
+  /** The position of the next octet within its line. */
   private enum LinePosition {
     /** After a CRLF, or at the start: a dot here is not content. */
     LINE_START,
     INSIDE,
-    /** After a CR, which is handed on already. */
+    /** After a CR that has already been passed on. */
     CR,
-    /** After the dot of a line start, which is not handed on. */
+    /** After a dot at the start of a line, which is not passed on. */
     DOT,
-    /** After such a dot and a CR, which is not handed on either: an LF makes it the end. */
+    /** After a leading dot and a CR, neither passed on: an LF now ends the message. */
     DOT_CR
   }
 
   private final boolean allowsBareLineEnds;
-  private LinePosition place = LinePosition.LINE_START;
-  private boolean clean = true;
-  private boolean ended;
+  private LinePosition linePosition = LinePosition.LINE_START;
+  private boolean hasValidLineEnds = true;
+  private boolean hasEnded;
 
   /**
+   * Creates a decoder for one message.
+   *
    * @param allowsBareLineEnds whether a bare CR or LF is passed on; it never ends a line
    */
   SmtpDataDecoder(boolean allowsBareLineEnds) {
@@ -41,20 +43,20 @@ final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
 
   @Override
   public Optional<SmtpFrame> decode(SmtpInputBuffer input) {
-    if (ended) {
-      return Optional.of(new End(clean));
+    if (hasEnded) {
+      return Optional.of(new End(hasValidLineEnds));
     }
     while (input.advance()) {
       int start = input.position;
       int limit = Math.min(input.end, start + SmtpFramer.MAX_CHUNK);
       ByteString octets = scan(input, limit);
-      if (clean && octets.nonEmpty()) {
+      if (hasValidLineEnds && octets.nonEmpty()) {
         return Optional.of(new Chunk(octets));
       }
-      if (ended) {
-        return Optional.of(new End(clean));
+      if (hasEnded) {
+        return Optional.of(new End(hasValidLineEnds));
       }
-      if (!clean && input.position > start) {
+      if (!hasValidLineEnds && input.position > start) {
         return Optional.of(new Dropped());
       }
     }
@@ -66,9 +68,9 @@ final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
     byte[] octets = input.octets;
     Content content = new Content(octets, input.position, limit);
     int i = input.position;
-    while (i < limit && !ended) {
+    while (i < limit && !hasEnded) {
       int start = i;
-      if (place == LinePosition.INSIDE) {
+      if (linePosition == LinePosition.INSIDE) {
         i = OctetSearch.first('\r', '\n', octets, i, limit);
       }
       if (i == start && !step(octets[i++])) {
@@ -80,41 +82,44 @@ final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
     return content.bytes();
   }
 
-  /** Goes on by one octet; says whether it is content. */
+  /** Advances the state by one octet, and returns whether that octet is content. */
   private boolean step(byte octet) {
-    if (place == LinePosition.LINE_START && octet == '.') {
-      place = LinePosition.DOT;
+    if (linePosition == LinePosition.LINE_START && octet == '.') {
+      linePosition = LinePosition.DOT;
       return false;
     }
-    if (place == LinePosition.DOT && octet == '\r') {
-      place = LinePosition.DOT_CR;
+    if (linePosition == LinePosition.DOT && octet == '\r') {
+      linePosition = LinePosition.DOT_CR;
       return false;
     }
-    if (place == LinePosition.DOT_CR && octet == '\n') {
-      ended = true;
+    if (linePosition == LinePosition.DOT_CR && octet == '\n') {
+      hasEnded = true;
       return false;
     }
-    if (place == LinePosition.CR && octet == '\n') {
-      place = LinePosition.LINE_START;
+    if (linePosition == LinePosition.CR && octet == '\n') {
+      linePosition = LinePosition.LINE_START;
       return true;
     }
-    boolean isBare = place == LinePosition.CR || octet == '\n';
+    boolean isBare = linePosition == LinePosition.CR || octet == '\n';
     // A client that stuffs dots never sends a single one before a bare CR.
-    if (place == LinePosition.DOT_CR || (isBare && !allowsBareLineEnds)) {
-      clean = false;
+    if (linePosition == LinePosition.DOT_CR || (isBare && !allowsBareLineEnds)) {
+      hasValidLineEnds = false;
     }
-    place = octet == '\r' ? LinePosition.CR : LinePosition.INSIDE;
+    linePosition = octet == '\r' ? LinePosition.CR : LinePosition.INSIDE;
     return true;
   }
 
-  /** What is content of a stretch: a slice of it while that is in one piece, then a copy. */
+  /**
+   * Collects the content within a range of input: as a slice while it is contiguous, then as a
+   * copy.
+   */
   private static final class Content {
     private final byte[] octets;
     private final int limit;
     private int from;
     private int to;
     private byte[] copy = new byte[0];
-    private int copied;
+    private int copyLength;
 
     Content(byte[] octets, int start, int limit) {
       this.octets = octets;
@@ -124,7 +129,7 @@ final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
     }
 
     void add(int start, int end) {
-      if (copied == 0) {
+      if (copyLength == 0) {
         if (from == to) {
           from = start;
           to = end;
@@ -136,16 +141,16 @@ final class SmtpDataDecoder implements SmtpFramer.FrameDecoder {
         }
         copy = new byte[limit - from];
         System.arraycopy(octets, from, copy, 0, to - from);
-        copied = to - from;
+        copyLength = to - from;
       }
-      System.arraycopy(octets, start, copy, copied, end - start);
-      copied += end - start;
+      System.arraycopy(octets, start, copy, copyLength, end - start);
+      copyLength += end - start;
     }
 
     ByteString bytes() {
-      return copied == 0
+      return copyLength == 0
           ? ByteString.fromArrayUnsafe(octets, from, to - from)
-          : ByteString.fromArrayUnsafe(copy, 0, copied);
+          : ByteString.fromArrayUnsafe(copy, 0, copyLength);
     }
   }
 }

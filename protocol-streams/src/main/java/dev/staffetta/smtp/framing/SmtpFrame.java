@@ -12,11 +12,11 @@ public sealed interface SmtpFrame {
    */
   record Line(ByteString text) implements SmtpFrame {}
 
-  /** A line that cannot be taken, told as soon as that is clear; its rest is skipped. */
+  /** An invalid line, reported as soon as it is detected; the rest of it is skipped. */
   record BadLine(Reason fault) implements SmtpFrame {
-    /** What is wrong with it. */
+    /** Why a line is invalid. */
     public enum Reason {
-      /** Longer than any line may be. */
+      /** The line exceeds the length limit. */
       TOO_LONG,
       /** Holds a CR or LF that is not part of a CRLF (RFC 5321 2.3.8). */
       BARE_CR_OR_LF
@@ -24,14 +24,14 @@ public sealed interface SmtpFrame {
   }
 
   /**
-   * A stretch of a message.
+   * A chunk of message content.
    *
-   * @param octets at most {@link SmtpFramer#MAX_CHUNK}, never none; without the dots that were put
-   *     in (RFC 5321 4.5.2)
+   * @param octets from 1 to {@link SmtpFramer#MAX_CHUNK} octets, with dot-stuffing removed (RFC
+   *     5321 4.5.2)
    */
   record Chunk(ByteString octets) implements SmtpFrame {}
 
-  /** A stretch of a message that will not be taken went by and was not kept. */
+  /** Signals that a chunk of a message that will be rejected was discarded. */
   record Dropped() implements SmtpFrame {}
 
   /**

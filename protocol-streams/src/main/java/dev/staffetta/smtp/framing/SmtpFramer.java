@@ -13,26 +13,28 @@ import org.apache.pekko.util.ByteString;
  * one message cannot become two here.
  */
 public final class SmtpFramer implements Framer<SmtpFrame> {
-  /** The most octets of a message in one frame. */
+  /** The maximum number of message octets in one frame. */
   public static final int MAX_CHUNK = 64 * 1024;
 
-  /** Cuts frames of one kind. */
+  /** Decodes frames of one kind. */
   interface FrameDecoder {
-    /** The next frame from what is there; empty: more is needed. */
+    /** Returns the next frame from the buffered input; empty if more input is needed. */
     Optional<SmtpFrame> decode(SmtpInputBuffer input);
   }
 
   private final SmtpInputBuffer input = new SmtpInputBuffer();
-  private final SmtpLineDecoder lines;
-  private FrameDecoder cutter;
-  private boolean isGrouped;
+  private final SmtpLineDecoder lineDecoder;
+  private FrameDecoder currentDecoder;
+  private boolean isLastCommandGrouped;
 
   /**
-   * @param maxLine the longest line, in octets, without its CRLF
+   * Creates a framer.
+   *
+   * @param maxLineInOctets the maximum line length in octets, without CRLF
    */
-  public SmtpFramer(int maxLine) {
-    lines = new SmtpLineDecoder(maxLine);
-    cutter = lines;
+  public SmtpFramer(int maxLineInOctets) {
+    lineDecoder = new SmtpLineDecoder(maxLineInOctets);
+    currentDecoder = lineDecoder;
   }
 
   @Override
@@ -42,15 +44,19 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
 
   @Override
   public Optional<SmtpFrame> poll() {
-    Optional<SmtpFrame> frame = cutter.decode(input);
+    Optional<SmtpFrame> frame = currentDecoder.decode(input);
     if (frame.isPresent() && frame.get() instanceof SmtpFrame.End) {
-      cutter = lines;
+      currentDecoder = lineDecoder;
     }
-    isGrouped = frame.isPresent() && frame.get() instanceof SmtpFrame.Line line && isGrouped(line);
+    isLastCommandGrouped =
+        frame.isPresent() && frame.get() instanceof SmtpFrame.Line line && isGrouped(line);
     return frame;
   }
 
-  /** RFC 2920 3.2: the replies to these are to be sent as a unit, and to no others. */
+  /**
+   * Whether the command is one of those whose replies may be buffered and sent together (RFC 2920
+   * 3.2).
+   */
   private static boolean isGrouped(SmtpFrame.Line line) {
     String verb = line.text().take(4).utf8String().toUpperCase(Locale.ROOT);
     return verb.equals("MAIL") || verb.equals("RCPT") || verb.equals("RSET");
@@ -58,19 +64,19 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
 
   @Override
   public boolean isReplyGrouped() {
-    return isGrouped && cutter == lines && input.hasLineEnd();
+    return isLastCommandGrouped && currentDecoder == lineDecoder && input.hasLineEnd();
   }
 
   @Override
   public void mode(Mode mode) {
     if (mode instanceof SmtpFramingMode.Data) {
-      cutter = new SmtpDataDecoder(false);
+      currentDecoder = new SmtpDataDecoder(false);
     } else if (mode instanceof SmtpFramingMode.AcceptedData) {
-      cutter = new SmtpDataDecoder(true);
-    } else if (mode instanceof SmtpFramingMode.BdatChunk counted) {
-      cutter = new BdatDecoder(counted.octets(), true, counted.afterCr());
+      currentDecoder = new SmtpDataDecoder(true);
+    } else if (mode instanceof SmtpFramingMode.BdatChunk chunk) {
+      currentDecoder = new BdatDecoder(chunk.octets(), true, chunk.afterCr());
     } else if (mode instanceof SmtpFramingMode.SkippedBdatChunk skipped) {
-      cutter = new BdatDecoder(skipped.octets(), false, false);
+      currentDecoder = new BdatDecoder(skipped.octets(), false, false);
     } else {
       throw new IllegalArgumentException("not an SMTP framing mode: " + mode);
     }
@@ -79,7 +85,7 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
   @Override
   public void reset() {
     input.clear();
-    lines.clear();
-    cutter = lines;
+    lineDecoder.clear();
+    currentDecoder = lineDecoder;
   }
 }

@@ -8,20 +8,23 @@ import dev.staffetta.wire.Framer;
  */
 public sealed interface SmtpFramingMode extends Framer.Mode {
 
-  /** A message with dots before lines that start with one, up to CRLF.CRLF (RFC 5321 4.1.1.4). */
+  /** A dot-stuffed message, up to CRLF.CRLF (RFC 5321 4.1.1.4). */
   record Data() implements SmtpFramingMode {}
 
-  /** The same from an MTA that has accepted the message already: a bare CR or LF is content. */
+  /**
+   * A dot-stuffed message from an MTA that has already accepted it, in which a bare CR or LF is
+   * content.
+   */
   record AcceptedData() implements SmtpFramingMode {}
 
   /**
-   * A counted part of a message (RFC 3030 2).
+   * A BDAT chunk (RFC 3030 2).
    *
-   * @param octets at least 1
-   * @param afterCr whether the part before it ended in CR
+   * @param octets its length, at least 1
+   * @param afterCr whether the previous chunk ended in CR
    */
   record BdatChunk(long octets, boolean afterCr) implements SmtpFramingMode {}
 
-  /** A counted part of a message that is refused already: only skipped. */
+  /** A BDAT chunk of an already rejected message, which is skipped. */
   record SkippedBdatChunk(long octets) implements SmtpFramingMode {}
 }

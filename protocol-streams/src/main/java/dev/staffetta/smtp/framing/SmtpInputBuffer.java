@@ -10,9 +10,9 @@ import org.apache.pekko.util.ByteString;
  * stage.
  */
 final class SmtpInputBuffer {
-  private final Queue<ByteString> waiting = new ArrayDeque<>();
+  private final Queue<ByteString> queuedSegments = new ArrayDeque<>();
 
-  /** The segment at hand; its octets from {@link #position} to {@link #end} are not cut yet. */
+  /** The current segment; its octets from {@link #position} to {@link #end} are not yet framed. */
   byte[] octets = new byte[0];
 
   int position;
@@ -20,30 +20,33 @@ final class SmtpInputBuffer {
 
   void offer(ByteString segment) {
     if (segment.nonEmpty()) {
-      waiting.add(segment);
+      queuedSegments.add(segment);
     }
   }
 
-  /** Whether there is an octet at {@link #position}; takes up the next segment if need be. */
+  /**
+   * Returns whether an octet is available at {@link #position}, moving to the next segment if
+   * necessary.
+   */
   boolean advance() {
     if (position < end) {
       return true;
     }
-    ByteString next = waiting.poll();
+    ByteString next = queuedSegments.poll();
     if (next == null) {
       octets = new byte[0];
       position = 0;
       end = 0;
       return false;
     }
-    // Not written to, here or by anyone, so that slices of it may be handed on without copying.
+    // The array is never modified, so slices of it may be passed on without copying.
     octets = next.toArrayUnsafe();
     position = 0;
     end = octets.length;
     return true;
   }
 
-  /** Whether a line ends in the segment at hand. */
+  /** Whether the rest of the current segment contains an LF. */
   boolean hasLineEnd() {
     for (int i = position; i < end; i++) {
       if (octets[i] == '\n') {
@@ -53,7 +56,7 @@ final class SmtpInputBuffer {
     return false;
   }
 
-  /** The octets from {@link #position} up to {@code to}, not copied; moves there. */
+  /** Consumes and returns the octets from {@link #position} up to {@code to}, without copying. */
   ByteString take(int to) {
     ByteString taken = ByteString.fromArrayUnsafe(octets, position, to - position);
     position = to;
@@ -61,7 +64,7 @@ final class SmtpInputBuffer {
   }
 
   void clear() {
-    waiting.clear();
+    queuedSegments.clear();
     octets = new byte[0];
     position = 0;
     end = 0;

@@ -15,18 +15,18 @@ import org.apache.pekko.util.ByteString;
 final class SmtpLineDecoder implements SmtpFramer.FrameDecoder {
   private static final int INITIAL_CAPACITY = 256;
 
-  private final int maxLine;
+  private final int maxLineInOctets;
   private byte[] line = new byte[INITIAL_CAPACITY];
-  private int length;
+  private int lineLength;
 
   /** The last octet was a CR, which is not in {@link #line}. */
   private boolean afterCr;
 
-  /** The line at hand had a fault; nothing more of it matters but its end. */
-  private boolean skipping;
+  /** The current line is invalid, and is skipped up to its end. */
+  private boolean isSkippingLine;
 
-  SmtpLineDecoder(int maxLine) {
-    this.maxLine = maxLine;
+  SmtpLineDecoder(int maxLineInOctets) {
+    this.maxLineInOctets = maxLineInOctets;
   }
 
   @Override
@@ -35,45 +35,45 @@ final class SmtpLineDecoder implements SmtpFramer.FrameDecoder {
       while (input.position < input.end) {
         byte octet = input.octets[input.position++];
         if (octet == '\n' && afterCr) {
-          boolean whole = !skipping;
-          ByteString text = whole ? ByteString.fromArray(line, 0, length) : null;
+          boolean isValid = !isSkippingLine;
+          ByteString text = isValid ? ByteString.fromArray(line, 0, lineLength) : null;
           clear();
-          if (whole) {
+          if (isValid) {
             return Optional.of(new SmtpFrame.Line(text));
           }
           continue;
         }
-        if (!skipping && (octet == '\n' || afterCr)) {
-          return fault(Reason.BARE_CR_OR_LF, octet);
+        if (!isSkippingLine && (octet == '\n' || afterCr)) {
+          return rejectLine(Reason.BARE_CR_OR_LF, octet);
         }
         afterCr = octet == '\r';
-        if (skipping || afterCr) {
+        if (isSkippingLine || afterCr) {
           continue;
         }
-        if (length == maxLine) {
-          return fault(Reason.TOO_LONG, octet);
+        if (lineLength == maxLineInOctets) {
+          return rejectLine(Reason.TOO_LONG, octet);
         }
-        if (length == line.length) {
-          line = Arrays.copyOf(line, Math.min(maxLine, 2 * length));
+        if (lineLength == line.length) {
+          line = Arrays.copyOf(line, Math.min(maxLineInOctets, 2 * lineLength));
         }
-        line[length++] = octet;
+        line[lineLength++] = octet;
       }
     }
     return Optional.empty();
   }
 
-  private Optional<SmtpFrame> fault(Reason fault, byte octet) {
-    skipping = true;
+  private Optional<SmtpFrame> rejectLine(Reason reason, byte octet) {
+    isSkippingLine = true;
     afterCr = octet == '\r';
-    return Optional.of(new BadLine(fault));
+    return Optional.of(new BadLine(reason));
   }
 
   void clear() {
     if (line.length > INITIAL_CAPACITY) {
       line = new byte[INITIAL_CAPACITY];
     }
-    length = 0;
+    lineLength = 0;
     afterCr = false;
-    skipping = false;
+    isSkippingLine = false;
   }
 }

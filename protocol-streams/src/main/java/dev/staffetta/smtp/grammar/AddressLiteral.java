@@ -3,8 +3,8 @@ package dev.staffetta.smtp.grammar;
 import java.util.Locale;
 
 /**
- * What stands between the brackets of an address literal (RFC 5321 4.1.3). A tag other than {@code
- * IPv6} is not known: none is registered.
+ * Validates the text between the brackets of an address literal (RFC 5321 4.1.3). {@code IPv6} is
+ * the only registered tag, and the only one accepted.
  */
 final class AddressLiteral {
   private static final String IPV6_TAG = "ipv6:";
@@ -12,7 +12,7 @@ final class AddressLiteral {
 
   private AddressLiteral() {}
 
-  /** Whether it is an IPv4-address-literal or an IPv6-address-literal. */
+  /** Whether the text is an IPv4-address-literal or an IPv6-address-literal. */
   static boolean isValid(String literal) {
     return literal.toLowerCase(Locale.ROOT).startsWith(IPV6_TAG)
         ? isIpv6(literal.substring(IPV6_TAG.length()))
@@ -32,21 +32,24 @@ final class AddressLiteral {
     return true;
   }
 
-  /** Full or with one {@code ::}, which stands for two groups or more; IPv4 may end it. */
+  /**
+   * Accepts the full form, or one {@code ::} that stands for two or more groups; either may end in
+   * an IPv4 address.
+   */
   private static boolean isIpv6(String text) {
     int gap = text.indexOf("::");
     if (gap < 0) {
-      return groups(text, true) == IPV6_GROUPS;
+      return countGroups(text, true) == IPV6_GROUPS;
     }
     String before = text.substring(0, gap);
     String after = text.substring(gap + 2);
-    int left = before.isEmpty() ? 0 : groups(before, false);
-    int right = after.isEmpty() ? 0 : groups(after, true);
+    int left = before.isEmpty() ? 0 : countGroups(before, false);
+    int right = after.isEmpty() ? 0 : countGroups(after, true);
     return left >= 0 && right >= 0 && left + right <= IPV6_GROUPS - 2;
   }
 
-  /** How many groups of 16 bits; negative: something is none. */
-  private static int groups(String text, boolean mayEndInIpv4) {
+  /** Counts the 16-bit groups; negative if one is invalid. */
+  private static int countGroups(String text, boolean mayEndInIpv4) {
     String[] parts = text.split(":", -1);
     int groups = 0;
     for (int i = 0; i < parts.length; i++) {

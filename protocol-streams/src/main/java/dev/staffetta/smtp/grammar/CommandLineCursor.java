@@ -17,7 +17,6 @@ final class CommandLineCursor {
     return position == text.length();
   }
 
-  /** Whether the next character is this one. */
   boolean isAt(char c) {
     return peek() == c;
   }
@@ -27,7 +26,7 @@ final class CommandLineCursor {
     return atEnd() ? END : text.charAt(position);
   }
 
-  /** The next character, passed; -1 at the end. */
+  /** Consumes and returns the next character; -1 at the end. */
   int next() {
     int c = peek();
     if (c != END) {
@@ -36,7 +35,7 @@ final class CommandLineCursor {
     return c;
   }
 
-  /** Passes this character if it is next. */
+  /** Consumes the character if it is next. */
   boolean skip(char c) {
     if (!isAt(c)) {
       return false;
@@ -45,7 +44,7 @@ final class CommandLineCursor {
     return true;
   }
 
-  /** Passes this word, in any case, if it is next. */
+  /** Consumes the word, ignoring case, if it is next. */
   boolean skipIgnoringCase(String word) {
     if (!text.regionMatches(true, position, word, 0, word.length())) {
       return false;
@@ -54,14 +53,14 @@ final class CommandLineCursor {
     return true;
   }
 
-  /** Passes this word, in any case, if it is next and a space or the end follows. */
+  /** Consumes the word, ignoring case, if it is next and is followed by a space or the end. */
   boolean skipWordIgnoringCase(String word) {
     int end = position + word.length();
     return (end == text.length() || (end < text.length() && text.charAt(end) == ' '))
         && skipIgnoringCase(word);
   }
 
-  /** The characters up to the first that is none of these. */
+  /** Consumes and returns characters as long as they match the predicate. */
   String takeWhile(IntPredicate allowed) {
     int start = position;
     while (position < text.length() && allowed.test(text.charAt(position))) {
@@ -70,7 +69,7 @@ final class CommandLineCursor {
     return text.substring(start, position);
   }
 
-  /** All that is left. */
+  /** Consumes and returns the rest of the line. */
   String rest() {
     String rest = text.substring(position);
     position = text.length();

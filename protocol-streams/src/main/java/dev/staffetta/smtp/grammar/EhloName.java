@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
  * machines' names, and nothing depends on the name (RFC 5321 4.1.4).
  */
 final class EhloName {
-  /** RFC 5321 4.5.3.1.2; and a Received field is to be read by people. */
+  /** The limit of RFC 5321 4.5.3.1.2, which also keeps the Received field readable. */
   private static final int MAX_LENGTH = 255;
 
   private static final String IPV6_TAG = "IPv6:";
@@ -20,13 +20,13 @@ final class EhloName {
   private EhloName() {}
 
   /**
-   * The name as a Received field may have it: an address literal, or a dot-atom (RFC 5322 3.2.3)
-   * that is ASCII, in which a hyphen stands for what cannot be in one.
+   * Sanitizes the name for a Received field: an address literal, or an ASCII dot-atom (RFC 5322
+   * 3.2.3) with invalid characters replaced by hyphens.
    *
-   * @param said UTF-8 if it can be that, else windows-1252
+   * @param rawName decoded as UTF-8 if valid, else as windows-1252
    */
-  static String forReceivedField(ByteString said) {
-    String text = EncodedWords.decode(said.decodeString(StandardCharsets.ISO_8859_1)).strip();
+  static String forReceivedField(ByteString rawName) {
+    String text = EncodedWords.decode(rawName.decodeString(StandardCharsets.ISO_8859_1)).strip();
     String address = text.replaceFirst("^\\[", "").replaceFirst("]$", "").replaceFirst("%.*", "");
     if (AddressLiteral.isValid(address)) {
       return text.startsWith("[") || address.indexOf(':') >= 0 ? "[" + address + "]" : address;
@@ -39,14 +39,17 @@ final class EhloName {
             .map(EhloName::label)
             .filter(label -> !label.isEmpty())
             .collect(Collectors.joining("."));
-    String traced = name.length() > MAX_LENGTH ? name.substring(0, MAX_LENGTH) : name;
-    return traced.isEmpty() ? "unknown" : traced.replaceFirst("\\.$", "");
+    String truncated = name.length() > MAX_LENGTH ? name.substring(0, MAX_LENGTH) : name;
+    return truncated.isEmpty() ? "unknown" : truncated.replaceFirst("\\.$", "");
   }
 
-  /** What lies beyond ASCII is told as DNS would (RFC 5890 2.3.2.1), if it can be. */
-  private static String label(String said) {
+  /**
+   * Sanitizes one label, converting non-ASCII text to an A-label if possible (RFC 5890 2.3.2.1).
+   */
+  private static String label(String rawLabel) {
     String label =
-        said.codePoints()
+        rawLabel
+            .codePoints()
             .mapToObj(c -> c >= 0xa0 || SmtpPathSyntax.isAtext(c) ? Character.toString(c) : "-")
             .collect(Collectors.joining());
     String ascii = SmtpPathSyntax.isAscii(label) ? label : DomainName.normalize(label);

@@ -14,7 +14,10 @@ import java.util.Set;
  */
 record EsmtpParameter(String keyword, boolean hasValue, String value) {
 
-  /** What follows a path, up to the end of the line; each keyword once. */
+  /**
+   * Parses the parameters from the end of a path to the end of the line; a repeated keyword is an
+   * error.
+   */
   static List<EsmtpParameter> parseAll(CommandLineCursor text) throws SmtpSyntaxException {
     List<EsmtpParameter> all = new ArrayList<>();
     Set<String> seen = new HashSet<>();

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Parses LMTP command lines (RFC 2033 4). They are SMTP's, but no sender is refused: the MTA in
- * front has accepted the message, and would have to bounce it to the address that is not valid.
+ * Parses LMTP command lines (RFC 2033 4). The syntax is SMTP's, but no sender is rejected: the
+ * upstream MTA has already accepted the message, and would have to bounce it to the invalid
+ * address.
  */
 public final class LmtpCommandParser {
   /** RFC 2606 2: never a real domain, so no bounce or auto-reply reaches anybody. */
@@ -26,7 +27,7 @@ public final class LmtpCommandParser {
   private LmtpCommandParser() {}
 
   /**
-   * The command of a line.
+   * Parses a command line.
    *
    * @param line without CRLF
    */
@@ -49,7 +50,7 @@ public final class LmtpCommandParser {
     }
   }
 
-  /** Without a valid domain, all of the path becomes the local part. */
+  /** Parses a sender leniently: without a valid domain, the whole path becomes the local part. */
   private static MailAddress sender(String path) {
     int at = path.lastIndexOf('@');
     int end = path.endsWith(".") ? path.length() - 1 : path.length();

@@ -9,10 +9,10 @@ import java.util.OptionalLong;
  * The parameters of MAIL: BODY (RFC 6152), SMTPUTF8 (RFC 6531), SIZE (RFC 1870), and for DSN RET
  * (RFC 3461 4.3), ENVID (RFC 3461 4.4), REQUIRETLS (RFC 8689) and AUTH (RFC 4954 5).
  *
- * <p>AUTH is checked and then forgotten: no client is trusted to tell who first submitted a
- * message, which is to be treated as {@code AUTH=<>}.
+ * <p>AUTH is validated and then ignored, as if it were {@code AUTH=<>}: no client is trusted to
+ * state the original submitter.
  *
- * @param envelopeId not encoded
+ * @param envelopeId decoded from xtext
  */
 public record MailParameters(
     OptionalLong sizeInOctets,
@@ -21,7 +21,7 @@ public record MailParameters(
     boolean requiresTls,
     Optional<Returned> returned,
     Optional<String> envelopeId) {
-  /** None given. */
+  /** The parameters of a MAIL command that has none. */
   static final MailParameters NONE =
       new MailParameters(
           OptionalLong.empty(), false, false, false, Optional.empty(), Optional.empty());
@@ -29,7 +29,7 @@ public record MailParameters(
   /** RFC 1870 3: at most 20 digits. */
   private static final int MAX_SIZE_DIGITS = 20;
 
-  /** RFC 3461 4.4, as sent. */
+  /** The maximum length of ENVID before decoding (RFC 3461 4.4). */
   private static final int MAX_ENVELOPE_ID = 100;
 
   /** Parses what follows the path, up to the end of the line. */
@@ -86,7 +86,7 @@ public record MailParameters(
     };
   }
 
-  /** What does not fit a long is larger than any limit anyhow. */
+  /** Parses SIZE. A value too large for a long saturates, since it exceeds any limit anyway. */
   private static long size(String value) throws SmtpSyntaxException {
     if (value.isEmpty()
         || value.length() > MAX_SIZE_DIGITS

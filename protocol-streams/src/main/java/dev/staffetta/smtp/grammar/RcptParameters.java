@@ -9,33 +9,33 @@ import java.util.Set;
 
 /** The parameters of RCPT: NOTIFY and ORCPT (RFC 3461 4.1, 4.2; RFC 6533 3). */
 final class RcptParameters {
-  /** RFC 3461 4.2, as sent. */
+  /** The maximum length of ORCPT before decoding (RFC 3461 4.2). */
   private static final int MAX_ORIGINAL_RECIPIENT = 500;
 
   private RcptParameters() {}
 
   /** Parses what follows the path, up to the end of the line. */
   static ForRecipient parse(CommandLineCursor text) throws SmtpSyntaxException {
-    Optional<Set<Notify>> reports = Optional.empty();
+    Optional<Set<Notify>> notifyConditions = Optional.empty();
     Optional<String> originalRecipient = Optional.empty();
     for (EsmtpParameter parameter : EsmtpParameter.parseAll(text)) {
       switch (parameter.keyword()) {
-        case "NOTIFY" -> reports = Optional.of(reports(parameter.value()));
+        case "NOTIFY" -> notifyConditions = Optional.of(parseNotify(parameter.value()));
         case "ORCPT" -> originalRecipient = Optional.of(originalRecipient(parameter.value()));
         default -> throw EsmtpParameter.notRecognized();
       }
     }
-    return new ForRecipient(reports, originalRecipient);
+    return new ForRecipient(notifyConditions, originalRecipient);
   }
 
-  private static Set<Notify> reports(String value) throws SmtpSyntaxException {
+  private static Set<Notify> parseNotify(String value) throws SmtpSyntaxException {
     if (value.equalsIgnoreCase("NEVER")) {
       return Set.of();
     }
-    Set<Notify> reports = EnumSet.noneOf(Notify.class);
+    Set<Notify> notifyConditions = EnumSet.noneOf(Notify.class);
     for (String word : value.split(",", -1)) {
       boolean isNew =
-          reports.add(
+          notifyConditions.add(
               switch (word.toUpperCase(Locale.ROOT)) {
                 case "SUCCESS" -> Notify.SUCCESS;
                 case "FAILURE" -> Notify.FAILURE;
@@ -49,10 +49,10 @@ final class RcptParameters {
         throw EsmtpParameter.syntaxError("NOTIFY= has a duplicate value");
       }
     }
-    return reports;
+    return notifyConditions;
   }
 
-  /** Type and address; the type as sent, the address decoded. */
+  /** Parses ORCPT into the address type as sent and the decoded address. */
   private static String originalRecipient(String value) throws SmtpSyntaxException {
     if (value.length() > MAX_ORIGINAL_RECIPIENT) {
       throw EsmtpParameter.syntaxError(

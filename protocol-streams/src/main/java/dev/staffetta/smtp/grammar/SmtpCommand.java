@@ -10,7 +10,7 @@ public sealed interface SmtpCommand {
   /** Calls the visitor's method for this command. */
   void accept(Visitor visitor);
 
-  /** What is done with each command. */
+  /** Has one method for each kind of command. */
   interface Visitor {
     void hello(Hello hello);
 
@@ -36,15 +36,15 @@ public sealed interface SmtpCommand {
 
     void auth(Auth auth);
 
-    void malformed(Malformed notUnderstood);
+    void malformed(Malformed malformed);
   }
 
   /**
-   * EHLO or HELO (RFC 5321 4.1.1.1).
+   * EHLO, HELO (RFC 5321 4.1.1.1) or LHLO.
    *
-   * @param client the domain or address literal it names itself by; fit for a header field
-   * @param extended EHLO or LHLO
-   * @param isLmtp LHLO (RFC 2033 4.1)
+   * @param client the domain or address literal that the client gave, sanitized for a header field
+   * @param extended true for EHLO and LHLO
+   * @param isLmtp true for LHLO (RFC 2033 4.1)
    */
   record Hello(String client, boolean extended, boolean isLmtp) implements SmtpCommand {
     /** EHLO or HELO. */
@@ -90,7 +90,9 @@ public sealed interface SmtpCommand {
     }
   }
 
-  /** BDAT (RFC 3030 2): so many octets follow at once, whatever the reply will be. */
+  /**
+   * BDAT (RFC 3030 2): the given number of octets follows immediately, whatever the reply will be.
+   */
   record Bdat(long octets, boolean last) implements SmtpCommand {
     @Override
     public void accept(Visitor visitor) {
@@ -158,14 +160,14 @@ public sealed interface SmtpCommand {
       visitor.auth(this);
     }
 
-    /** Without the response, which may be a password. */
+    /** Omits the initial response, which may contain a password. */
     @Override
     public String toString() {
       return "Auth[" + mechanism + "]";
     }
   }
 
-  /** A line that is none of these, or has a mistake; the reply says what is wrong. */
+  /** An unknown or invalid command; the reply describes the error. */
   record Malformed(SmtpReply reply) implements SmtpCommand {
     @Override
     public void accept(Visitor visitor) {

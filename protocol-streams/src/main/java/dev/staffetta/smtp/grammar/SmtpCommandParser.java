@@ -18,55 +18,60 @@ import org.apache.pekko.util.ByteString;
  * any client name. Never throws: invalid input yields a malformed command.
  */
 public final class SmtpCommandParser {
-  /** RFC 4954 4: the longest AUTH command and the longest response, in octets. */
+  /** The maximum length of an AUTH command or response, in octets (RFC 4954 4). */
   public static final int MAX_AUTH_LINE = 12288;
 
-  /** RFC 3030 2 sets no limit; so many digits hold any message and fit a long. */
+  /**
+   * The maximum number of digits in a BDAT size. RFC 3030 2 sets no limit; 18 cover any message and
+   * fit a long.
+   */
   private static final int MAX_CHUNK_DIGITS = 18;
 
   /** Commands of RFC 821, 1985, 2645 and 5321 that are not offered here. */
   private static final Set<String> NOT_IMPLEMENTED =
       Set.of("EXPN", "SEND", "SOML", "SAML", "TURN", "ATRN", "ETRN");
 
-  private static final Set<String> HELLOS = Set.of("EHLO", "HELO", "LHLO");
+  private static final Set<String> HELLO_VERBS = Set.of("EHLO", "HELO", "LHLO");
 
-  /** The length of each. */
-  private static final int HELLO = 4;
+  /** The length of the verbs EHLO, HELO and LHLO. */
+  private static final int HELLO_VERB_LENGTH = 4;
 
   private SmtpCommandParser() {}
 
   /**
-   * The command of a line.
+   * Parses a command line.
    *
    * @param line without CRLF
-   * @param maxCommandLine the longest line but for AUTH, in octets
+   * @param maxCommandLine the maximum line length in octets, except for AUTH
    */
   public static SmtpCommand parse(ByteString line, int maxCommandLine) {
     try {
       return isHello(line)
           ? hello(line, maxCommandLine)
-          : command(text(line), line.length(), maxCommandLine);
-    } catch (SmtpSyntaxException fault) {
-      return new Malformed(fault.reply());
+          : command(decodeLine(line), line.length(), maxCommandLine);
+    } catch (SmtpSyntaxException error) {
+      return new Malformed(error.reply());
     }
   }
 
   private static boolean isHello(ByteString line) {
-    String verb = line.take(HELLO).decodeString(StandardCharsets.ISO_8859_1);
-    return HELLOS.contains(verb.toUpperCase(Locale.ROOT))
-        && (line.length() == HELLO || line.apply(HELLO) == ' ' || line.apply(HELLO) == '\t');
+    String verb = line.take(HELLO_VERB_LENGTH).decodeString(StandardCharsets.ISO_8859_1);
+    return HELLO_VERBS.contains(verb.toUpperCase(Locale.ROOT))
+        && (line.length() == HELLO_VERB_LENGTH
+            || line.apply(HELLO_VERB_LENGTH) == ' '
+            || line.apply(HELLO_VERB_LENGTH) == '\t');
   }
 
-  /** Of octets, not of text: a name may be in any charset. */
+  /** Parses EHLO, HELO or LHLO from raw octets, because the client's name may be in any charset. */
   private static SmtpCommand hello(ByteString line, int maxCommandLine) throws SmtpSyntaxException {
     requireLength(line.length(), maxCommandLine);
     char first = Character.toUpperCase((char) line.apply(0));
     return new SmtpCommand.Hello(
-        EhloName.forReceivedField(line.drop(HELLO)), first != 'H', first == 'L');
+        EhloName.forReceivedField(line.drop(HELLO_VERB_LENGTH)), first != 'H', first == 'L');
   }
 
-  private static void requireLength(int lengthInOctets, int most) throws SmtpSyntaxException {
-    if (lengthInOctets > most) {
+  private static void requireLength(int lengthInOctets, int maxLength) throws SmtpSyntaxException {
+    if (lengthInOctets > maxLength) {
       throw new SmtpSyntaxException(500, "5.5.2", "line too long");
     }
   }
@@ -76,7 +81,7 @@ public final class SmtpCommandParser {
     CommandLineCursor text = new CommandLineCursor(line);
     String verb = text.takeWhile(c -> c > ' ').toUpperCase(Locale.ROOT);
     requireLength(lengthInOctets, verb.equals("AUTH") ? MAX_AUTH_LINE : maxCommandLine);
-    spaces(text);
+    skipSpaces(text);
     return switch (verb) {
       case "MAIL" -> mail(text);
       case "RCPT" -> rcpt(text);
@@ -96,8 +101,8 @@ public final class SmtpCommandParser {
     };
   }
 
-  /** As characters, without white space at its end (RFC 5321 4.1.1). */
-  private static String text(ByteString line) throws SmtpSyntaxException {
+  /** Decodes the line and removes trailing white space (RFC 5321 4.1.1). */
+  private static String decodeLine(ByteString line) throws SmtpSyntaxException {
     String text;
     try {
       text =
@@ -125,25 +130,25 @@ public final class SmtpCommandParser {
   private static SmtpCommand withoutParameters(
       SmtpCommand command, String verb, CommandLineCursor text) throws SmtpSyntaxException {
     if (!text.atEnd()) {
-      throw parameterFault(verb + " does not accept parameters");
+      throw parameterError(verb + " does not accept parameters");
     }
     return command;
   }
 
   private static SmtpCommand mail(CommandLineCursor text) throws SmtpSyntaxException {
     if (!text.skipIgnoringCase("FROM:")) {
-      throw parameterFault("the syntax is MAIL FROM:<address> [parameters]");
+      throw parameterError("the syntax is MAIL FROM:<address> [parameters]");
     }
-    spaces(text);
+    skipSpaces(text);
     Optional<MailAddress> sender = SmtpPathSyntax.reversePath(text);
     return new SmtpCommand.Mail(sender, MailParameters.parse(text));
   }
 
   private static SmtpCommand rcpt(CommandLineCursor text) throws SmtpSyntaxException {
     if (!text.skipIgnoringCase("TO:")) {
-      throw parameterFault("the syntax is RCPT TO:<address> [parameters]");
+      throw parameterError("the syntax is RCPT TO:<address> [parameters]");
     }
-    spaces(text);
+    skipSpaces(text);
     Optional<MailAddress> recipient = SmtpPathSyntax.forwardPath(text);
     return new SmtpCommand.Rcpt(recipient, RcptParameters.parse(text));
   }
@@ -151,37 +156,37 @@ public final class SmtpCommandParser {
   private static SmtpCommand bdat(CommandLineCursor text) throws SmtpSyntaxException {
     String octets = text.takeWhile(c -> c >= '0' && c <= '9');
     boolean spaced = text.isAt(' ');
-    spaces(text);
+    skipSpaces(text);
     boolean last = spaced && text.skipIgnoringCase("LAST");
     if (octets.isEmpty() || octets.length() > MAX_CHUNK_DIGITS || !text.atEnd()) {
-      throw parameterFault("the syntax is BDAT octets [LAST]");
+      throw parameterError("the syntax is BDAT octets [LAST]");
     }
     return new SmtpCommand.Bdat(Long.parseLong(octets), last);
   }
 
   private static SmtpCommand vrfy(CommandLineCursor text) throws SmtpSyntaxException {
     if (text.atEnd()) {
-      throw parameterFault("VRFY requires a name or an address");
+      throw parameterError("VRFY requires a name or an address");
     }
     return new SmtpCommand.Vrfy();
   }
 
   private static SmtpCommand auth(CommandLineCursor text) throws SmtpSyntaxException {
     String mechanism = text.takeWhile(c -> c > ' ').toUpperCase(Locale.ROOT);
-    spaces(text);
+    skipSpaces(text);
     String response = text.rest();
     if (mechanism.isEmpty() || response.indexOf(' ') >= 0) {
-      throw parameterFault("the syntax is AUTH mechanism [initial-response]");
+      throw parameterError("the syntax is AUTH mechanism [initial-response]");
     }
     return new SmtpCommand.Auth(
         mechanism, response.isEmpty() ? Optional.empty() : Optional.of(response));
   }
 
-  private static void spaces(CommandLineCursor text) {
+  private static void skipSpaces(CommandLineCursor text) {
     text.takeWhile(c -> c == ' ');
   }
 
-  private static SmtpSyntaxException parameterFault(String text) {
+  private static SmtpSyntaxException parameterError(String text) {
     return new SmtpSyntaxException(501, "5.5.4", text);
   }
 }

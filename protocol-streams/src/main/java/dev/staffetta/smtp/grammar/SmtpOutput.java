@@ -3,14 +3,14 @@ package dev.staffetta.smtp.grammar;
 import dev.staffetta.smtp.framing.SmtpFramingMode;
 import dev.staffetta.wire.SessionOutput;
 
-/** What the session hands to its connection, in order. */
+/** An output of an SMTP server session to its connection. */
 public sealed interface SmtpOutput
     permits SmtpReply, SmtpOutput.Receive, SmtpOutput.StartTls, SmtpOutput.Close {
 
-  /** As the connection understands it. */
+  /** Converts this output to the connection's protocol-independent form. */
   SessionOutput outgoing();
 
-  /** The next octets are a message's. */
+  /** Switches the framer to receiving message data. */
   record Receive(SmtpFramingMode mode) implements SmtpOutput {
     @Override
     public SessionOutput outgoing() {
@@ -18,7 +18,7 @@ public sealed interface SmtpOutput
     }
   }
 
-  /** TLS from here on (RFC 3207). */
+  /** Starts the TLS handshake (RFC 3207). */
   record StartTls() implements SmtpOutput {
     @Override
     public SessionOutput outgoing() {
@@ -26,7 +26,7 @@ public sealed interface SmtpOutput
     }
   }
 
-  /** The session is over. */
+  /** Closes the connection. */
   record Close() implements SmtpOutput {
     @Override
     public SessionOutput outgoing() {

@@ -16,29 +16,32 @@ import java.util.Optional;
  */
 public final class SmtpPathSyntax {
   /**
-   * In octets. RFC 5321 4.5.3.1.1 has 64 for what every server must take, and senders that carry a
-   * recipient in them (VERP, SRS) are longer every day.
+   * The maximum length of a local part, in octets. RFC 5321 4.5.3.1.1 requires only 64, but sender
+   * addresses that embed another address (VERP, SRS) are often longer.
    */
   private static final int MAX_LOCAL_PART = 256;
 
-  /** RFC 5321 4.5.3.1.2, in octets. */
+  /** The maximum length of a domain, in octets (RFC 5321 4.5.3.1.2). */
   private static final int MAX_DOMAIN = 255;
 
-  /** RFC 1035 2.3.4, in octets. */
+  /** The maximum length of a label, in octets (RFC 1035 2.3.4). */
   private static final int MAX_LABEL = 63;
 
-  private final CommandLineCursor text;
-  private final String status;
+  private final CommandLineCursor cursor;
+  private final String errorStatus;
 
   /**
-   * @param status the enhanced status code of a fault: 5.1.7 for a sender, 5.1.3 for a recipient
+   * Creates a parser.
+   *
+   * @param errorStatus the enhanced status code for syntax errors: 5.1.7 for a sender, 5.1.3 for a
+   *     recipient
    */
-  private SmtpPathSyntax(CommandLineCursor text, String status) {
-    this.text = text;
-    this.status = status;
+  private SmtpPathSyntax(CommandLineCursor cursor, String errorStatus) {
+    this.cursor = cursor;
+    this.errorStatus = errorStatus;
   }
 
-  /** An address as people write it; empty: it is none. */
+  /** Parses an address without angle brackets; empty if it is invalid. */
   public static Optional<MailAddress> address(String text) {
     try {
       CommandLineCursor cursor = new CommandLineCursor("<" + text + ">");
@@ -48,7 +51,7 @@ public final class SmtpPathSyntax {
     }
   }
 
-  /** Reverse-path; empty: the null sender. */
+  /** Parses a Reverse-path; empty for the null sender. */
   static Optional<MailAddress> reversePath(CommandLineCursor text) throws SmtpSyntaxException {
     if (text.skipIgnoringCase("<>")) {
       return Optional.empty();
@@ -56,7 +59,7 @@ public final class SmtpPathSyntax {
     return Optional.of(new SmtpPathSyntax(text, "5.1.7").path());
   }
 
-  /** Forward-path; empty: {@code <postmaster>} (RFC 5321 4.1.1.3). */
+  /** Parses a Forward-path; empty for {@code <postmaster>} (RFC 5321 4.1.1.3). */
   static Optional<MailAddress> forwardPath(CommandLineCursor text) throws SmtpSyntaxException {
     if (text.skipIgnoringCase("<postmaster>") || text.skipWordIgnoringCase("postmaster")) {
       return Optional.empty();
@@ -65,100 +68,104 @@ public final class SmtpPathSyntax {
   }
 
   private MailAddress path() throws SmtpSyntaxException {
-    if (text.atEnd()) {
-      throw fault("expected an address: <local-part@domain>");
+    if (cursor.atEnd()) {
+      throw syntaxError("expected an address: <local-part@domain>");
     }
-    boolean isInBrackets = text.skip('<');
-    if (isInBrackets && text.isAt('@')) {
+    boolean isInBrackets = cursor.skip('<');
+    if (isInBrackets && cursor.isAt('@')) {
       sourceRoute();
     }
     MailAddress mailbox = mailbox();
-    if (isInBrackets && !text.skip('>')) {
-      throw fault("the address is not closed with '>' after its domain");
+    if (isInBrackets && !cursor.skip('>')) {
+      throw syntaxError("the address is not closed with '>' after its domain");
     }
     return mailbox;
   }
 
-  /** {@code @a,@b:} is accepted and says nothing (RFC 5321 4.1.1.3, Appendix C). */
+  /**
+   * Skips a source route such as {@code @a,@b:}, which is accepted and ignored (RFC 5321 4.1.1.3,
+   * Appendix C).
+   */
   private void sourceRoute() throws SmtpSyntaxException {
     do {
-      if (!text.skip('@')) {
-        throw fault("a source route must be @domain,@domain: before the address");
+      if (!cursor.skip('@')) {
+        throw syntaxError("a source route must be @domain,@domain: before the address");
       }
       domain();
-    } while (text.skip(','));
-    if (!text.skip(':')) {
-      throw fault("a source route must end with ':'");
+    } while (cursor.skip(','));
+    if (!cursor.skip(':')) {
+      throw syntaxError("a source route must end with ':'");
     }
   }
 
   private MailAddress mailbox() throws SmtpSyntaxException {
-    String localPart = text.isAt('"') ? quotedString() : unquoted();
+    String localPart = cursor.isAt('"') ? quotedString() : unquoted();
     if (localPart.getBytes(StandardCharsets.UTF_8).length > MAX_LOCAL_PART) {
-      throw fault("the local part is longer than " + MAX_LOCAL_PART + " octets");
+      throw syntaxError("the local part is longer than " + MAX_LOCAL_PART + " octets");
     }
-    if (!text.skip('@')) {
-      throw fault("the address has no '@domain' after its local part");
+    if (!cursor.skip('@')) {
+      throw syntaxError("the address has no '@domain' after its local part");
     }
-    String domain = text.isAt('[') ? addressLiteral() : domain();
+    String domain = cursor.isAt('[') ? addressLiteral() : domain();
     return new MailAddress(localPart, domain);
   }
 
-  /** Atoms and dots, in any order. */
+  /** Parses an unquoted local part: atoms and dots, in any order. */
   private String unquoted() throws SmtpSyntaxException {
-    String localPart = text.takeWhile(c -> isAtext(c) || c == '.');
+    String localPart = cursor.takeWhile(c -> isAtext(c) || c == '.');
     if (localPart.isEmpty()) {
-      throw fault("the local part is missing, or has a character that must be quoted");
+      throw syntaxError("the local part is missing, or has a character that must be quoted");
     }
     return localPart;
   }
 
-  /** What it stands for, without quotes and backslashes. */
+  /** Parses a quoted local part, removing the quotes and backslashes. */
   private String quotedString() throws SmtpSyntaxException {
-    text.skip('"');
+    cursor.skip('"');
     StringBuilder localPart = new StringBuilder();
-    while (!text.skip('"')) {
-      int c = text.next();
+    while (!cursor.skip('"')) {
+      int c = cursor.next();
       if (c == '\\') {
-        c = text.next();
+        c = cursor.next();
         if (c > '~') {
-          throw fault("only a printable ASCII character may follow a backslash");
+          throw syntaxError("only a printable ASCII character may follow a backslash");
         }
       }
       if (c < ' ' || (c >= 0x7f && !isUtf8NonAscii(c))) {
-        throw fault("the quoted local part is not closed, or has a control character");
+        throw syntaxError("the quoted local part is not closed, or has a control character");
       }
       localPart.append((char) c);
     }
     if (localPart.isEmpty()) {
-      // The grammar has it, but no mailbox anywhere can be named so.
-      throw fault("the local part is empty");
+      // The grammar allows an empty quoted string, but no mailbox can have that name.
+      throw syntaxError("the local part is empty");
     }
     return localPart.toString();
   }
 
   /**
-   * Lower-case, a label that is not ASCII in its ASCII form, by which domains are compared. DNS
-   * knows names with underscores, and some send mail.
+   * Parses a domain into its canonical form: lower-case, with A-labels. Underscores are allowed
+   * because they occur in DNS, and some such domains send mail.
    */
   private String domain() throws SmtpSyntaxException {
-    String domain = text.takeWhile(c -> isLetterOrDigit(c) || "-._".indexOf(c) >= 0);
+    String domain = cursor.takeWhile(c -> isLetterOrDigit(c) || "-._".indexOf(c) >= 0);
     if (!isAscii(domain)) {
       domain = DomainName.normalize(domain);
       if (!isAscii(domain)) {
-        throw fault("the domain is not a valid internationalized domain name");
+        throw syntaxError("the domain is not a valid internationalized domain name");
       }
     }
     if (domain.length() > MAX_DOMAIN) {
-      throw fault("the domain is longer than " + MAX_DOMAIN + " octets");
+      throw syntaxError("the domain is longer than " + MAX_DOMAIN + " octets");
     }
     if (!isDomain(domain.replace('_', 'x'))) {
-      throw fault("the domain must be labels of letters, digits and inner hyphens, with dots");
+      throw syntaxError(
+          "the domain must be labels of letters, digits and inner hyphens, with dots");
     }
     return domain.toLowerCase(Locale.ROOT);
   }
 
-  /** Whether it is a Domain of ASCII labels. */
+  /** Whether the text is a Domain of ASCII labels. */
   public static boolean isDomain(String domain) {
     for (String label : domain.split("\\.", -1)) {
       if (label.isEmpty()
@@ -172,7 +179,7 @@ public final class SmtpPathSyntax {
     return true;
   }
 
-  /** Whether it is an address literal with its brackets. */
+  /** Whether the text is an address literal, brackets included. */
   public static boolean isAddressLiteral(String domain) {
     return domain.startsWith("[")
         && domain.endsWith("]")
@@ -180,17 +187,17 @@ public final class SmtpPathSyntax {
   }
 
   private String addressLiteral() throws SmtpSyntaxException {
-    text.skip('[');
-    String literal = text.takeWhile(c -> c != ']' && c != '>');
-    if (!text.skip(']') || !AddressLiteral.isValid(literal)) {
-      throw fault("an address literal must have the form [1.2.3.4] or [IPv6:2001:db8::1]");
+    cursor.skip('[');
+    String literal = cursor.takeWhile(c -> c != ']' && c != '>');
+    if (!cursor.skip(']') || !AddressLiteral.isValid(literal)) {
+      throw syntaxError("an address literal must have the form [1.2.3.4] or [IPv6:2001:db8::1]");
     }
     return "[" + literal.toLowerCase(Locale.ROOT) + "]";
   }
 
   /**
-   * An address as a Mailbox of the grammar, quoted where it must be; what {@link #reversePath}
-   * reads back as the same address.
+   * Formats an address as a Mailbox, quoted where necessary, so that {@link #reversePath} parses it
+   * back to the same address.
    */
   public static String mailbox(MailAddress address) {
     return localPart(address.localPart()) + "@" + address.domain();
@@ -202,7 +209,7 @@ public final class SmtpPathSyntax {
         : "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
-  /** Whether a local part needs no quotes, and can be one of ours. */
+  /** Whether a local part needs no quotes, as is required of local addresses. */
   public static boolean isDotString(String localPart) {
     return !localPart.isEmpty()
         && !localPart.startsWith(".")
@@ -211,12 +218,15 @@ public final class SmtpPathSyntax {
         && localPart.chars().allMatch(c -> isAtext(c) || c == '.');
   }
 
-  /** Whether an address needs SMTPUTF8; its domain is ASCII always. */
+  /**
+   * Whether the text is ASCII. A local part that is not requires SMTPUTF8; parsed domains are
+   * always ASCII.
+   */
   public static boolean isAscii(String text) {
     return text.chars().allMatch(c -> c < 0x80);
   }
 
-  /** RFC 5322 3.2.3, with what RFC 6531 3.3 adds. */
+  /** Whether the character is atext (RFC 5322 3.2.3), as extended by RFC 6531 3.3. */
   public static boolean isAtext(int c) {
     return isAsciiLetterOrDigit(c) || isUtf8NonAscii(c) || "!#$%&'*+-/=?^_`{|}~".indexOf(c) >= 0;
   }
@@ -225,7 +235,10 @@ public final class SmtpPathSyntax {
     return isAsciiLetterOrDigit(c) || isUtf8NonAscii(c);
   }
 
-  /** RFC 6531 3.3, but for the control characters among them: they would end up in logs. */
+  /**
+   * Whether the character is UTF8-non-ascii (RFC 6531 3.3), excluding control characters, which
+   * would end up in logs.
+   */
   private static boolean isUtf8NonAscii(int c) {
     return c >= 0xa0 && c != 0x2028 && c != 0x2029;
   }
@@ -234,7 +247,7 @@ public final class SmtpPathSyntax {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
   }
 
-  private SmtpSyntaxException fault(String text) {
-    return new SmtpSyntaxException(501, status, text);
+  private SmtpSyntaxException syntaxError(String text) {
+    return new SmtpSyntaxException(501, errorStatus, text);
   }
 }

@@ -8,9 +8,9 @@ import org.apache.pekko.util.ByteString;
 /**
  * A reply (RFC 5321 4.2).
  *
- * @param code of three digits
- * @param status the enhanced status code (RFC 3463), which stands in every line; empty in the
- *     greeting, the answers to HELO and EHLO, and all 3yz replies (RFC 2034 4)
+ * @param code three digits
+ * @param status the enhanced status code (RFC 3463), repeated on every line; empty in the greeting,
+ *     the replies to HELO and EHLO, and all 3yz replies (RFC 2034 4)
  * @param lines at least one, without CR and LF
  */
 public record SmtpReply(int code, String status, List<String> lines) implements SmtpOutput {
@@ -18,17 +18,17 @@ public record SmtpReply(int code, String status, List<String> lines) implements 
     lines = List.copyOf(lines);
   }
 
-  /** With an enhanced status code such as {@code 2.1.0}. */
+  /** Creates a reply with an enhanced status code such as {@code 2.1.0}. */
   public static SmtpReply of(int code, String status, String... lines) {
     return new SmtpReply(code, status, List.of(lines));
   }
 
-  /** Without an enhanced status code. */
+  /** Creates a reply without an enhanced status code. */
   public static SmtpReply plain(int code, String... lines) {
     return new SmtpReply(code, "", List.of(lines));
   }
 
-  /** Whether what was asked is done. */
+  /** Whether the command succeeded (2yz). */
   public boolean isPositive() {
     return code < 300;
   }

@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.grammar;
 
-/** Ends the parsing of a command line with the reply that says why. Carries no stack trace. */
+/** A syntax error in a command line, with the reply to send. Carries no stack trace. */
 final class SmtpSyntaxException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Values of parameters as they are encoded on a command line (RFC 3461 4, RFC 6533 3). */
+/** Decodes parameter values as they are encoded on a command line (RFC 3461 4, RFC 6533 3). */
 final class XtextDecoder {
   /** RFC 3461 4, xtext. */
   private static final Pattern XTEXT = Pattern.compile("(?:[!-*,-<>-~]|\\+[0-9A-F]{2})++");
@@ -22,7 +22,7 @@ final class XtextDecoder {
 
   private XtextDecoder() {}
 
-  /** What xtext stands for; empty: it is none, or stands for something that is no UTF-8. */
+  /** Decodes xtext; empty if the input is not xtext or the result is not UTF-8. */
   static Optional<String> decode(String encoded) {
     if (!XTEXT.matcher(encoded).matches()) {
       return Optional.empty();
@@ -44,7 +44,7 @@ final class XtextDecoder {
     }
   }
 
-  /** What an address of type utf-8 stands for; empty: it is none. */
+  /** Decodes an address of type utf-8; empty if it is invalid. */
   static Optional<String> decodeUtf8Address(String encoded) {
     if (!UTF8_ADDRESS.matcher(encoded).matches()) {
       return Optional.empty();
@@ -62,7 +62,10 @@ final class XtextDecoder {
     return Optional.of(escape.appendTail(text).toString());
   }
 
-  /** Whether all of it can stand in a field of a report: no control character (RFC 3461 4.4). */
+  /**
+   * Whether the text has no control characters, so that it may appear in a DSN field (RFC 3461
+   * 4.4).
+   */
   static boolean isPrintable(String text) {
     return text.chars().allMatch(c -> c >= ' ' && c != 0x7f && !(c >= 0x80 && c < 0xa0));
   }

@@ -24,13 +24,14 @@ import org.apache.pekko.util.ByteString;
  * identities are displayed.
  *
  * @param name lower-case
- * @param octets the whole field as it goes on
- * @param addresses who it names
- * @param shown addresses that stand in names of people, where some programs show nothing else
+ * @param octets the whole field as it is passed on
+ * @param addresses the addresses that the field names
+ * @param shown addresses inside display names, which some mail clients show instead of the real
+ *     address
  */
 record AuthorField(
     String name, ByteString octets, List<MailAddress> addresses, List<MailAddress> shown) {
-  /** More are nobody's own. */
+  /** The maximum number of addresses in a field; no user plausibly owns more. */
   private static final int MAX_ADDRESSES = 100;
 
   private static final int MAX_NAME_LENGTH = 200;
@@ -44,48 +45,56 @@ record AuthorField(
       "(?:(?:(?:%1$s|%2$s)[ \t]*+)*+<%3$s>|%3$s(?:[ \t]++\\([^()\\\\\\x00-\\x1f]*+\\))?)"
           .formatted(ATOM, QUOTED, ADDRESS);
 
-  /** A list of addresses that can be read in one way only (RFC 5322 3.4). */
-  private static final Pattern PLAIN =
+  /** Matches an unambiguous address list (RFC 5322 3.4). */
+  private static final Pattern UNAMBIGUOUS_LIST =
       Pattern.compile("[ \t]*+%1$s[ \t]*+(?:,[ \t]*+%1$s[ \t]*+)*+".formatted(MAILBOX));
 
-  /** What some programs obey in place of showing it: it may stand in no name. */
+  /**
+   * Control characters that some mail clients interpret rather than display; not allowed in a
+   * display name.
+   */
   private static final Pattern CONTROL_CHARACTERS =
       Pattern.compile("[\\x00-\\x08\\x0a-\\x1f\\x7f\\u202a-\\u202e\\u2066-\\u2069]");
 
   /**
-   * Reads a whole field; empty if it names more than anybody can be.
+   * Parses a whole field; empty if it has more than {@link #MAX_ADDRESSES} addresses.
    *
-   * @param self who is named where nobody is
+   * @param defaultAuthor the address to use if the field has none
    */
-  static Optional<AuthorField> read(String name, ByteString field, MailAddress self) {
+  static Optional<AuthorField> read(String name, ByteString field, MailAddress defaultAuthor) {
     String text = field.decodeString(StandardCharsets.ISO_8859_1);
     int colon = text.indexOf(':') + 1;
     String value = text.substring(colon).replaceAll("[\r\n]", "");
-    List<HeaderAddress> read = AddressParser.parse(value, MAX_ADDRESSES + 1);
-    if (read.size() > MAX_ADDRESSES) {
+    List<HeaderAddress> parsed = AddressParser.parse(value, MAX_ADDRESSES + 1);
+    if (parsed.size() > MAX_ADDRESSES) {
       return Optional.empty();
     }
-    List<Author> asRead = read.stream().map(Author::of).toList();
-    boolean isPlain =
-        PLAIN.matcher(value).matches()
+    List<Author> parsedAuthors = parsed.stream().map(Author::of).toList();
+    boolean isUnambiguous =
+        UNAMBIGUOUS_LIST.matcher(value).matches()
             && !CONTROL_CHARACTERS.matcher(EncodedWords.decode(value)).find()
-            && asRead.stream().allMatch(author -> author.isFullyQualified(self))
-            && isSameWithoutEncodedWords(read, value);
-    List<Author> authors = isPlain ? asRead : completed(asRead, self);
+            && parsedAuthors.stream().allMatch(author -> author.isFullyQualified(defaultAuthor))
+            && isSameWithoutEncodedWords(parsed, value);
+    List<Author> authors =
+        isUnambiguous ? parsedAuthors : mergeBareWords(parsedAuthors, defaultAuthor);
     ByteString octets =
-        isPlain
+        isUnambiguous
             ? field
             : octets(
                 text.substring(0, colon) + " ",
                 authors.stream().map(Author::written).collect(Collectors.joining(",\r\n "))
                     + "\r\n");
-    return Optional.of(new AuthorField(name, octets, addresses(authors), shown(authors)));
+    return Optional.of(
+        new AuthorField(name, octets, addresses(authors), findDisplayNameAddresses(authors)));
   }
 
-  /** Some look for encoded words first and some for addresses: they must find the same ones. */
-  private static boolean isSameWithoutEncodedWords(List<HeaderAddress> read, String value) {
+  /**
+   * Whether the addresses are the same whether a client decodes encoded words before or after it
+   * parses addresses.
+   */
+  private static boolean isSameWithoutEncodedWords(List<HeaderAddress> parsed, String value) {
     List<HeaderAddress> others = AddressParser.parse(value.replace("=?", "=_"), MAX_ADDRESSES + 1);
-    return mailboxes(others).equals(mailboxes(read));
+    return mailboxes(others).equals(mailboxes(parsed));
   }
 
   private static List<String> mailboxes(List<HeaderAddress> addresses) {
@@ -94,7 +103,7 @@ record AuthorField(
         .toList();
   }
 
-  /** The From field of a message that has none. */
+  /** Creates the From field for a message that has none. */
   static AuthorField of(MailAddress author) {
     return new AuthorField(
         "from",
@@ -112,58 +121,60 @@ record AuthorField(
     return authors.stream().map(Author::address).distinct().toList();
   }
 
-  private static List<MailAddress> shown(List<Author> authors) {
+  private static List<MailAddress> findDisplayNameAddresses(List<Author> authors) {
     return authors.stream()
         .flatMap(author -> DisplayNameAddresses.findIn(author.name()).stream())
         .toList();
   }
 
   /**
-   * Those who have an address. Words that have none belong to the name of who follows, as in {@code
-   * Muster, Max <max@example.com>}; where nobody has one, they are the name of {@code self}.
+   * Keeps the authors that have an address. Words without one join the next author's display name,
+   * as in {@code Muster, Max <max@example.com>}; if no author has an address, they become the
+   * display name of {@code defaultAuthor}.
    */
-  private static List<Author> completed(List<Author> read, MailAddress self) {
+  private static List<Author> mergeBareWords(List<Author> parsed, MailAddress defaultAuthor) {
     List<Author> authors = new ArrayList<>();
     List<String> words = new ArrayList<>();
-    for (Author author : read) {
-      if (author.isFullyQualified(self)) {
+    for (Author author : parsed) {
+      if (author.isFullyQualified(defaultAuthor)) {
         words.add(author.name());
-        authors.add(new Author(joined(words), author.address()));
+        authors.add(new Author(joinDisplayName(words), author.address()));
         words.clear();
       } else {
         words.add(author.name().isEmpty() ? author.text() : author.name());
       }
     }
     if (authors.isEmpty()) {
-      authors.add(new Author(joined(words), self));
+      authors.add(new Author(joinDisplayName(words), defaultAuthor));
     }
     return authors;
   }
 
-  private static String joined(List<String> words) {
+  private static String joinDisplayName(List<String> words) {
     String name = words.stream().filter(word -> !word.isEmpty()).collect(Collectors.joining(", "));
-    // An encoded word with a comma in it, which it must not have, was in two pieces.
+    // An encoded word that illegally contained a comma was split in two; decode it now that it is
+    // rejoined.
     return name.contains("=?") && SmtpPathSyntax.isAscii(name)
         ? Author.readable(EncodedWords.decode(name))
         : name;
   }
 
   /**
-   * Somebody who is named.
+   * One mailbox in the field.
    *
-   * @param name as people read it
+   * @param name the decoded display name
    */
   private record Author(String name, MailAddress address) {
-    static Author of(HeaderAddress read) {
-      String localPart = EncodedWords.decode(read.mailbox().orElse(""));
-      String domain = EncodedWords.decode(read.host().orElse("")).replaceFirst("\\.{1,9}$", "");
+    static Author of(HeaderAddress parsed) {
+      String localPart = EncodedWords.decode(parsed.mailbox().orElse(""));
+      String domain = EncodedWords.decode(parsed.host().orElse("")).replaceFirst("\\.{1,9}$", "");
       return new Author(
-          readable(EncodedWords.decode(read.name().orElse(""))),
+          readable(EncodedWords.decode(parsed.name().orElse(""))),
           new MailAddress(
               Unicode.normalize(localPart, Normalizer.Form.NFC), DomainName.normalize(domain)));
     }
 
-    /** On one line, without what changes how the rest is shown. */
+    /** Reduces the text to one line of limited length, without control or formatting characters. */
     private static String readable(String text) {
       String line = text.replaceAll("[\\p{C}\\s]+", " ").strip();
       return line.codePointCount(0, line.length()) <= MAX_NAME_LENGTH
@@ -171,18 +182,21 @@ record AuthorField(
           : line.substring(0, line.offsetByCodePoints(0, MAX_NAME_LENGTH));
     }
 
-    /** Whether it is an address, and not the name of somebody on some machine. */
-    boolean isFullyQualified(MailAddress self) {
+    /**
+     * Whether the address is complete, rather than a bare user name or a user at an unqualified
+     * host.
+     */
+    boolean isFullyQualified(MailAddress defaultAuthor) {
       String domain = address.domain();
       boolean isQualified =
           SmtpPathSyntax.isDomain(domain.replace('_', 'x'))
-              && (domain.indexOf('.') >= 0 || domain.equals(self.domain()));
+              && (domain.indexOf('.') >= 0 || domain.equals(defaultAuthor.domain()));
       return (isQualified || SmtpPathSyntax.isAddressLiteral(domain))
           && !address.localPart().isEmpty()
           && address.localPart().chars().noneMatch(Character::isISOControl);
     }
 
-    /** What was written where an address should be. */
+    /** The raw text in the address position. */
     String text() {
       return readable(
           address.localPart() + (address.domain().isEmpty() ? "" : "@" + address.domain()));

@@ -17,14 +17,20 @@ import org.apache.pekko.util.ByteString;
 
 /** Verifies that a user does not send under another's identity (RFC 6409 6.1). */
 public final class AuthorVerifier {
-  /** Of an address in a reply, whose line has 512 octets (RFC 5321 4.5.3.1.5). */
+  /**
+   * The maximum length of an address quoted in a reply, whose line is limited to 512 octets (RFC
+   * 5321 4.5.3.1.5).
+   */
   private static final int MAX_QUOTED_ADDRESS_LENGTH = 150;
 
   private final Directory directory;
   private final DeliveryService deliveries;
   private final SendAs sendAs;
 
-  /** For what an account sends automatically, which is never in a team's name. */
+  /**
+   * Creates a verifier for mail that an account sends automatically, which never uses a team's
+   * address.
+   */
   public AuthorVerifier(Directory directory, DeliveryService deliveries) {
     this(directory, deliveries, SendAs.NONE);
   }
@@ -35,18 +41,19 @@ public final class AuthorVerifier {
     this.deliveries = deliveries;
   }
 
-  /** Whether a display name is free of the addresses of others here. */
+  /** Whether a display name contains no local address that belongs to someone else. */
   public CompletionStage<Boolean> isDisplayNameAllowed(String name, AccountId account) {
     CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
     for (MailAddress address : DisplayNameAddresses.findIn(name)) {
-      all = all.thenCombine(isNobodyElse(address, account), Boolean::logicalAnd);
+      all = all.thenCombine(isOwnOrNotLocal(address, account), Boolean::logicalAnd);
     }
     return all;
   }
 
   /**
-   * Checks the header fields that an account adds to somebody else's message. Refused with {@link
-   * Refusal.Code#NOPERM} if an author field among them could not be submitted as it is.
+   * Checks the header fields that an account adds to someone else's message. Fails with {@link
+   * Refusal.Code#NOPERM} if an author field among them would not be accepted unchanged at
+   * submission.
    *
    * @param fields unfolded, without line ends
    */
@@ -70,9 +77,10 @@ public final class AuthorVerifier {
   }
 
   /**
-   * Refused with {@link Refusal.Code#NOPERM} if one of the authors is somebody else.
+   * Fails with {@link Refusal.Code#NOPERM} if the submitter may not use one of the author
+   * addresses.
    *
-   * @param submitter empty: the message comes from another server, or anybody may write as anybody
+   * @param submitter empty to skip the check: for inbound mail, or if any author is allowed
    */
   CompletionStage<Void> require(Optional<AccountId> submitter, List<AuthorField> authors) {
     CompletionStage<Void> checked = CompletableFuture.completedStage(null);
@@ -97,37 +105,44 @@ public final class AuthorVerifier {
     for (MailAddress address : field.shown()) {
       checked =
           checked
-              .thenCompose(before -> isNobodyElse(address, account))
+              .thenCompose(before -> isOwnOrNotLocal(address, account))
               .thenAccept(
-                  isSo ->
+                  isAllowed ->
                       require(
-                          isSo, "a display name in " + field.name() + " is <", address, account));
+                          isAllowed,
+                          "a display name in " + field.name() + " is <",
+                          address,
+                          account));
     }
     return checked;
   }
 
-  /** Whether an address in somebody's name is not that of another one here. */
-  private CompletionStage<Boolean> isNobodyElse(MailAddress address, AccountId account) {
+  /** Whether an address in a display name is either the account's to use or not a local address. */
+  private CompletionStage<Boolean> isOwnOrNotLocal(MailAddress address, AccountId account) {
     return SenderAuthorization.mayUse(address, account, directory, sendAs)
         .thenCompose(
             isOwn ->
                 isOwn
                     ? CompletableFuture.completedStage(true)
-                    : deliveries.find(address).thenApply(AuthorVerifier::isNobodyHere));
+                    : deliveries.find(address).thenApply(AuthorVerifier::isNotLocal));
   }
 
-  private static boolean isNobodyHere(DeliveryService.RecipientStatus kind) {
-    return kind == DeliveryService.RecipientStatus.UNKNOWN
-        || kind == DeliveryService.RecipientStatus.REMOTE;
+  private static boolean isNotLocal(DeliveryService.RecipientStatus status) {
+    return status == DeliveryService.RecipientStatus.UNKNOWN
+        || status == DeliveryService.RecipientStatus.REMOTE;
   }
 
-  private static void require(boolean isOwn, String where, MailAddress address, AccountId account) {
+  private static void require(
+      boolean isOwn, String errorPrefix, MailAddress address, AccountId account) {
     if (!isOwn) {
-      throw new Refusal(Refusal.Code.NOPERM, where + notOwnedText(address, account));
+      throw new Refusal(Refusal.Code.NOPERM, errorPrefix + notOwnedText(address, account));
     }
   }
 
-  /** Of an address, to follow its opening bracket: what is wrong, and which ones are right. */
+  /**
+   * The error text that follows an opening angle bracket: the rejected address, and which addresses
+   * the user may use.
+   */
   public static String notOwnedText(MailAddress address, AccountId account) {
     return printable(address.toString())
         + ">, which is not yours; you may send as <"
@@ -135,7 +150,10 @@ public final class AuthorVerifier {
         + ">, with an optional +tag before the @, or as one of your aliases";
   }
 
-  /** In a reply nothing but ASCII may stand (RFC 6531 3.7.4.2), and nothing that ends its line. */
+  /**
+   * Escapes and truncates an address for a reply, which allows only ASCII (RFC 6531 3.7.4.2) and no
+   * line ends.
+   */
   private static String printable(String address) {
     String text =
         address

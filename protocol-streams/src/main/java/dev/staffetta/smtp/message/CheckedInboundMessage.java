@@ -14,13 +14,15 @@ import org.apache.pekko.util.ByteString;
  * delivery.
  */
 record CheckedInboundMessage(CheckResult judgement) {
-  /** The envelope it goes on with. */
+  /** Returns the envelope with the check results added. */
   Envelope envelope(Envelope envelope) {
     Envelope checked = envelope.with(judgement.dmarcFailure()).with(judgement.author());
     return judgement.isJunk() ? checked.asJunkExcept(judgement.wantedBy()) : checked;
   }
 
-  /** The message with what was found at its top, behind Return-Path (RFC 5321 4.4). */
+  /**
+   * Returns the message with the checks' header fields inserted after Return-Path (RFC 5321 4.4).
+   */
   SpooledMessage message(Envelope envelope, SpooledMessage message) {
     if (judgement.fields().isEmpty()) {
       return message;
@@ -32,9 +34,9 @@ record CheckedInboundMessage(CheckResult judgement) {
         message, message.content(), returnPath.concat(judgement.fields()), returnPath.size());
   }
 
-  /** What the client of a message that is not taken is told. */
-  static SmtpReply reply(InboundChecker.Rejection refused) {
+  /** The SMTP reply for a rejected message. */
+  static SmtpReply reply(InboundChecker.Rejection rejection) {
     return SmtpReply.of(
-        refused.status().startsWith("4") ? 451 : 550, refused.status(), refused.text());
+        rejection.status().startsWith("4") ? 451 : 550, rejection.status(), rejection.text());
   }
 }

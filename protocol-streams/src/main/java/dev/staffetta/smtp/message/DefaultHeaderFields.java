@@ -5,7 +5,7 @@ import dev.staffetta.model.MailAddress;
 /**
  * The header fields added to a submitted message that lacks them (RFC 6409 8.2, 8.3).
  *
- * @param author who writes, if From does not say so
+ * @param author the address to use if From has none
  * @param date a Date field with its CRLF
  * @param messageId a Message-ID field with its CRLF
  */

@@ -12,12 +12,12 @@ import java.util.function.IntPredicate;
  * Finds addresses within a display name, which some mail clients show in place of the real address.
  */
 final class DisplayNameAddresses {
-  /** A name that has more shows none of them. */
+  /** The maximum number of addresses extracted from one display name. */
   private static final int MAX_ADDRESSES = 10;
 
   private DisplayNameAddresses() {}
 
-  /** All in a text; a full-width {@code ＠} is as good as any other. */
+  /** Finds the addresses in a display name; a full-width {@code ＠} counts as an at sign. */
   static List<MailAddress> findIn(String name) {
     String text = Normalizer.normalize(name, Normalizer.Form.NFKC).replaceAll("\\p{C}+", "");
     List<MailAddress> found = new ArrayList<>();

@@ -18,35 +18,43 @@ import java.util.Set;
  * is to be passed on octet for octet.
  */
 final class InboundHeaderFilter extends IncomingHeaderFilter {
-  /** What follows a line that is not a field is classified by so many octets. */
-  private static final int MAX_HELD = 16 * 1024;
+  /** The maximum number of octets buffered to decide whether a non-field line begins the body. */
+  private static final int MAX_LOOKAHEAD_OCTETS = 16 * 1024;
 
   private static final String RECEIVED = "received";
-  private static final String TYPE = "content-type";
-  private static final String ENCODING = "content-transfer-encoding";
+  private static final String CONTENT_TYPE = "content-type";
+  private static final String CONTENT_TRANSFER_ENCODING = "content-transfer-encoding";
   private static final int MAX_ENCODING_LENGTH = 64;
 
-  /** The fields without which a message cannot be shown or answered properly. */
-  private static final Set<String> ESSENTIAL =
-      Set.of("from", "to", "reply-to", "subject", "message-id", "mime-version", TYPE, ENCODING);
+  /** The fields without which a message cannot be displayed or replied to properly. */
+  private static final Set<String> ESSENTIAL_FIELDS =
+      Set.of(
+          "from",
+          "to",
+          "reply-to",
+          "subject",
+          "message-id",
+          "mime-version",
+          CONTENT_TYPE,
+          CONTENT_TRANSFER_ENCODING);
 
-  private final Set<String> essentialSeen = new HashSet<>();
+  private final Set<String> essentialFieldsSeen = new HashSet<>();
 
   /** The beginning of the first Content-Transfer-Encoding field's value. */
-  private final ByteArrayOutputStream encoding = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream encodingValue = new ByteArrayOutputStream();
 
-  private boolean isInEncoding;
-  private boolean isBegun;
+  private boolean isInEncodingField;
+  private boolean hasSeenField;
   private byte lastOctet = '\n';
 
   /** The first line that is not a field, and what follows it. */
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream lookahead = new ByteArrayOutputStream();
 
-  /** Where Received fields begin in what is held. */
-  private final List<Integer> heldHops = new ArrayList<>();
+  /** The offsets of Received fields in the lookahead buffer. */
+  private final List<Integer> receivedFieldOffsets = new ArrayList<>();
 
-  /** Where the text begins in what is held; negative: all of that is header. */
-  private int textStart = -1;
+  /** The offset of the body in the lookahead buffer; negative if all of it is header. */
+  private int bodyOffset = -1;
 
   InboundHeaderFilter(int maxReceivedFields) {
     super(maxReceivedFields);
@@ -54,39 +62,40 @@ final class InboundHeaderFilter extends IncomingHeaderFilter {
 
   @Override
   public void field(String name, byte[] bytes, int from, int to) {
-    if (held.size() == 0) {
+    if (lookahead.size() == 0) {
       countHop(name);
     } else if (name.equals(RECEIVED)) {
-      heldHops.add(held.size());
+      receivedFieldOffsets.add(lookahead.size());
     }
-    boolean isEssential = ESSENTIAL.contains(name) && essentialSeen.add(name);
-    isInEncoding = false;
-    if (name.isEmpty() && (!isBegun || isDelimiter(bytes, from, to))) {
-      textStart = textStart < 0 ? held.size() : textStart;
-      release();
+    boolean isEssential = ESSENTIAL_FIELDS.contains(name) && essentialFieldsSeen.add(name);
+    isInEncodingField = false;
+    if (name.isEmpty() && (!hasSeenField || isDelimiter(bytes, from, to))) {
+      bodyOffset = bodyOffset < 0 ? lookahead.size() : bodyOffset;
+      flushLookahead();
       endHeader();
       body(bytes, from, to);
       return;
     }
     if (isEssential) {
-      textStart = -1;
-    } else if (name.isEmpty() && textStart < 0) {
-      textStart = held.size();
+      bodyOffset = -1;
+    } else if (name.isEmpty() && bodyOffset < 0) {
+      bodyOffset = lookahead.size();
     }
     more(bytes, from, to);
-    isInEncoding = isEssential && name.equals(ENCODING);
-    isBegun = true;
+    isInEncodingField = isEssential && name.equals(CONTENT_TRANSFER_ENCODING);
+    hasSeenField = true;
   }
 
   /**
-   * The fields below such a line are those of a body part. After other text, and without a
-   * Content-Type above it, the line may as well belong to a badly folded field.
+   * Whether the line is a MIME boundary, below which fields belong to a body part. After other
+   * text, and without a Content-Type above it, the line may instead be part of a badly folded
+   * field.
    */
   private boolean isDelimiter(byte[] bytes, int from, int to) {
     return to - from >= 2
         && bytes[from] == '-'
         && bytes[from + 1] == '-'
-        && (held.size() == 0 || essentialSeen.contains(TYPE));
+        && (lookahead.size() == 0 || essentialFieldsSeen.contains(CONTENT_TYPE));
   }
 
   @Override
@@ -94,38 +103,39 @@ final class InboundHeaderFilter extends IncomingHeaderFilter {
     if (from < to) {
       lastOctet = bytes[to - 1];
     }
-    if (isInEncoding) {
-      encoding.write(bytes, from, Math.min(to - from, MAX_ENCODING_LENGTH - encoding.size()));
+    if (isInEncodingField) {
+      encodingValue.write(
+          bytes, from, Math.min(to - from, MAX_ENCODING_LENGTH - encodingValue.size()));
     }
-    if (held.size() == 0 && textStart < 0) {
+    if (lookahead.size() == 0 && bodyOffset < 0) {
       out().write(bytes, from, to - from);
       return;
     }
-    held.write(bytes, from, to - from);
-    if (held.size() > MAX_HELD) {
-      if (textStart >= 0) {
+    lookahead.write(bytes, from, to - from);
+    if (lookahead.size() > MAX_LOOKAHEAD_OCTETS) {
+      if (bodyOffset >= 0) {
         endHeader();
       }
-      release();
+      flushLookahead();
     }
   }
 
   @Override
   public void end(byte[] bytes, int from, int to) {
-    if (encoding.size() < MAX_ENCODING_LENGTH
-        && encoding.toString(StandardCharsets.ISO_8859_1).strip().equalsIgnoreCase("base64")) {
-      textStart = -1;
+    if (encodingValue.size() < MAX_ENCODING_LENGTH
+        && encodingValue.toString(StandardCharsets.ISO_8859_1).strip().equalsIgnoreCase("base64")) {
+      bodyOffset = -1;
     }
-    release();
+    flushLookahead();
     out().write(bytes, from, to - from);
   }
 
   @Override
   void finishHeader() {
-    if (held.size() > 0) {
-      // Without any empty line, there is no other text.
-      textStart = 0;
-      release();
+    if (lookahead.size() > 0) {
+      // The message has no empty line, so the buffered lines are its only body.
+      bodyOffset = 0;
+      flushLookahead();
       return;
     }
     if (lastOctet != '\n') {
@@ -134,18 +144,20 @@ final class InboundHeaderFilter extends IncomingHeaderFilter {
     out().writeBytes(CRLF);
   }
 
-  /** Passes on what is held, with an empty line before its text. */
-  private void release() {
-    byte[] bytes = held.toByteArray();
-    int header = textStart < 0 ? bytes.length : textStart;
-    heldHops.stream().filter(start -> start < header).forEach(start -> countHop(RECEIVED));
-    heldHops.clear();
+  /** Passes on the lookahead buffer, inserting an empty line where the body begins. */
+  private void flushLookahead() {
+    byte[] bytes = lookahead.toByteArray();
+    int header = bodyOffset < 0 ? bytes.length : bodyOffset;
+    receivedFieldOffsets.stream()
+        .filter(start -> start < header)
+        .forEach(start -> countHop(RECEIVED));
+    receivedFieldOffsets.clear();
     out().write(bytes, 0, header);
-    if (textStart >= 0) {
+    if (bodyOffset >= 0) {
       out().writeBytes(CRLF);
     }
     out().write(bytes, header, bytes.length - header);
-    held.reset();
-    textStart = -1;
+    lookahead.reset();
+    bodyOffset = -1;
   }
 }

@@ -19,9 +19,9 @@ abstract sealed class IncomingHeaderFilter implements HeaderReader.Listener
 
   private final HeaderReader reader = new HeaderReader(this);
   private final int maxReceivedFields;
-  private int receivedFields;
+  private int receivedFieldCount;
 
-  /** What goes into the spool next. */
+  /** Filtered octets that are ready to be spooled. */
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   IncomingHeaderFilter(int maxReceivedFields) {
@@ -29,9 +29,9 @@ abstract sealed class IncomingHeaderFilter implements HeaderReader.Listener
   }
 
   /**
-   * What the next octets of the message complete.
+   * Filters the next octets of the message, and returns those ready to be spooled.
    *
-   * @throws Refusal if it went round in a loop (RFC 5321 6.3)
+   * @throws Refusal if the hop count indicates a mail loop (RFC 5321 6.3)
    */
   final ByteString take(ByteString octets) {
     if (reader.isInBody()) {
@@ -39,51 +39,49 @@ abstract sealed class IncomingHeaderFilter implements HeaderReader.Listener
     }
     byte[] bytes = octets.toArrayUnsafe();
     reader.offer(bytes, 0, bytes.length);
-    return taken();
+    return drainOutput();
   }
 
-  /** What was held back; the message has ended. */
+  /** Ends the message, and returns any octets that were held back. */
   final ByteString finish() {
     reader.finish();
     if (!reader.isInBody()) {
       finishHeader();
     }
-    return taken();
+    return drainOutput();
   }
 
-  /**
-   * Who writes the message, by each field that says so, From first; nobody who is not known here.
-   */
+  /** The message's author fields, From first; empty for inbound mail. */
   List<AuthorField> authors() {
     return List.of();
   }
 
-  /** Why the message cannot be taken, once it is whole. */
+  /** The rejection reply, if the complete message is unacceptable. */
   Optional<SmtpReply> rejection() {
     return Optional.empty();
   }
 
-  private ByteString taken() {
-    ByteString taken = ByteString.fromArrayUnsafe(out.toByteArray());
+  private ByteString drainOutput() {
+    ByteString output = ByteString.fromArrayUnsafe(out.toByteArray());
     out = new ByteArrayOutputStream();
-    return taken;
+    return output;
   }
 
-  /** The message ended within its header. */
+  /** Called if the message ends within its header. */
   abstract void finishHeader();
 
   final ByteArrayOutputStream out() {
     return out;
   }
 
-  /** What follows is text, though no empty line says so. */
+  /** Treats the following input as body, although no empty line was seen. */
   final void endHeader() {
     reader.endHeader();
   }
 
   final void countHop(String field) {
-    receivedFields += field.equals("received") ? 1 : 0;
-    if (receivedFields > maxReceivedFields) {
+    receivedFieldCount += field.equals("received") ? 1 : 0;
+    if (receivedFieldCount > maxReceivedFields) {
       throw new Refusal(Refusal.Code.LOOP, "too many hops, possible mail loop");
     }
   }

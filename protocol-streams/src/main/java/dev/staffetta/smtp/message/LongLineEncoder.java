@@ -27,19 +27,20 @@ final class LongLineEncoder {
   private LongLineEncoder() {}
 
   /**
-   * The message in lines that are short enough; itself, if it is so already, cannot be encoded, or
-   * is too large for memory.
+   * Returns the message re-encoded with short lines, or unchanged if it has no long lines, cannot
+   * be encoded, or is too large for memory.
    *
-   * @param message released with what is returned
+   * @param message released when the returned message is released
    */
   static CompletionStage<SpooledMessage> encodeIfNeeded(SpooledMessage message, Spool spool) {
     Optional<ByteString> bytes =
         message.inMemory().filter(all -> mayHaveLongLines(message.summary().body()));
-    Optional<SevenBitEncodingPlan> form = bytes.flatMap(all -> form(message.summary(), all));
-    if (form.isEmpty()) {
+    Optional<SevenBitEncodingPlan> plan =
+        bytes.flatMap(all -> planEncoding(message.summary(), all));
+    if (plan.isEmpty()) {
       return CompletableFuture.completedStage(message);
     }
-    SevenBitEncoder encoder = form.get().encoder();
+    SevenBitEncoder encoder = plan.get().encoder();
     ByteString encoded = encoder.offer(bytes.orElseThrow()).concat(encoder.finish());
     Spool.Writer writer = spool.open();
     return writer
@@ -54,15 +55,16 @@ final class LongLineEncoder {
             });
   }
 
-  private static Optional<SevenBitEncodingPlan> form(MessageSummary summary, ByteString bytes) {
-    EightBitScanner survey = new EightBitScanner(summary);
-    survey.offer(bytes);
-    return survey.hasLongLines()
-        ? Optional.of(survey.finish()).filter(form -> form.failureReason().isEmpty())
+  private static Optional<SevenBitEncodingPlan> planEncoding(
+      MessageSummary summary, ByteString bytes) {
+    EightBitScanner scanner = new EightBitScanner(summary);
+    scanner.offer(bytes);
+    return scanner.hasLongLines()
+        ? Optional.of(scanner.finish()).filter(plan -> plan.failureReason().isEmpty())
         : Optional.empty();
   }
 
-  /** Whether it is worth looking: what is encoded has short lines, as a rule. */
+  /** A cheap pre-check: parts that are already encoded normally have short lines. */
   private static boolean mayHaveLongLines(BodyPart part) {
     return part.parts().isEmpty()
         ? part.bodySize() > EightBitScanner.MAX_LINE_LENGTH
@@ -74,7 +76,7 @@ final class LongLineEncoder {
                         || mayHaveLongLines(inner));
   }
 
-  /** It goes by the id that its sender was told. */
+  /** A re-encoded message that keeps the id already reported to the sender. */
   private record Encoded(SpooledMessage original, SpooledMessage encoded)
       implements SpooledMessage {
     @Override

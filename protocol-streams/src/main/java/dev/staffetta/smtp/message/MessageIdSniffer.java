@@ -12,26 +12,26 @@ import org.apache.pekko.util.ByteString;
  */
 final class MessageIdSniffer {
   private static final int MAX_BYTES = 16 * 1024;
-  private static final Pattern FIELD =
+  private static final Pattern MESSAGE_ID_FIELD =
       Pattern.compile("(?i)(?:\\A|\\n)Message-ID[ \\t]*:[ \\t]*(?:\\r\\n[ \\t]+)?([^\\r\\n]*)");
 
-  private ByteString start = ByteString.emptyByteString();
+  private ByteString messageStart = ByteString.emptyByteString();
 
   void offer(ByteString octets) {
-    if (start.size() < MAX_BYTES) {
-      start = start.concat(octets.take(MAX_BYTES - start.size()));
+    if (messageStart.size() < MAX_BYTES) {
+      messageStart = messageStart.concat(octets.take(MAX_BYTES - messageStart.size()));
     }
   }
 
   void clear() {
-    start = ByteString.emptyByteString();
+    messageStart = ByteString.emptyByteString();
   }
 
-  /** Empty: there is none in what was kept. */
+  /** The Message-ID; an empty string if the retained start of the message has none. */
   String messageId() {
-    String text = start.decodeString(StandardCharsets.ISO_8859_1);
+    String text = messageStart.decodeString(StandardCharsets.ISO_8859_1);
     int end = text.indexOf("\r\n\r\n");
-    Matcher field = FIELD.matcher(end < 0 ? text : text.substring(0, end));
+    Matcher field = MESSAGE_ID_FIELD.matcher(end < 0 ? text : text.substring(0, end));
     return field
         .results()
         .reduce((earlier, later) -> later)

@@ -6,8 +6,8 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import java.util.Map;
 
 /**
- * What became of a message that was delivered to each recipient separately.
+ * The results of delivering a message to each recipient separately.
  *
- * @param reply for every recipient that is not in {@code refused}
+ * @param reply the reply for every recipient that is not in {@code refused}
  */
 public record RecipientResults(SmtpReply reply, Map<MailAddress, Refusal> refused) {}
