@@ -3,6 +3,7 @@ package dev.staffetta.sharing;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class AccessResolver {
   CompletionStage<List<Access>> sharedWith(AccountId user) {
     return notes
         .cached(user)
-        .thenCompose(note -> Stages.map(note.owners(), owner -> inForce(owner, user)))
+        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> inForce(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
@@ -66,7 +67,7 @@ final class AccessResolver {
   CompletionStage<List<Access>> grantsTo(AccountId user) {
     return notes
         .cached(user)
-        .thenCompose(note -> Stages.map(note.owners(), owner -> inForceOrNot(owner, user)))
+        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> inForceOrNot(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
@@ -74,7 +75,8 @@ final class AccessResolver {
   CompletionStage<List<Access>> grantsBy(AccountId owner) {
     return notes
         .cached(owner)
-        .thenCompose(note -> Stages.map(note.grantees(), user -> inForceOrNot(owner, user)))
+        .thenCompose(
+            note -> Stages.mapInBatches(note.grantees(), user -> inForceOrNot(owner, user)))
         .thenApply(all -> sorted(all, Access::user));
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.sharing;
 
 import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -122,7 +123,7 @@ record GrantWriter(
     boolean isFull =
         note.folderGrantCount() >= Sharing.MAX_FOLDER_GRANTS
             || (!note.hasGrantee(grantee) && note.grantees().size() >= Sharing.MAX_GRANTEES);
-    return Stages.map(
+    return Stages.mapInBatches(
             isFull ? note.grantees() : List.of(),
             user ->
                 principals

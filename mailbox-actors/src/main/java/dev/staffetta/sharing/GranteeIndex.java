@@ -1,5 +1,6 @@
 package dev.staffetta.sharing;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Sharing;
@@ -24,7 +25,7 @@ record GranteeIndex(SharingNoteStore notes, Principals principals) {
   CompletionStage<SharingNote> add(AccountId owner, AccountId grantee, SharingNote known) {
     CompletionStage<?> room =
         isFull(known, owner)
-            ? Stages.map(known.owners(), other -> removeIfUnused(other, grantee))
+            ? Stages.mapInBatches(known.owners(), other -> removeIfUnused(other, grantee))
             : Stages.done();
     return room.thenCompose(
             made ->

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
@@ -91,7 +92,7 @@ final class Principals {
   }
 
   CompletionStage<Boolean> isSuspended(String domain) {
-    return Stages.unlessNonexistent(settings.current(domain))
+    return Stages.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
         .thenApply(found -> found.flatMap(all -> all.get(DomainSettings.SUSPENSION)).isPresent());
   }
 
@@ -103,7 +104,7 @@ final class Principals {
 
   /** Cached settings are too old for a revocation within five seconds. */
   private CompletionStage<Optional<String>> group(String domain) {
-    return Stages.unlessNonexistent(settings.current(domain))
+    return Stages.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
         .thenApply(found -> found.flatMap(all -> all.get(DomainSettings.SHARING_GROUP)));
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.sharing;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;

@@ -1,5 +1,6 @@
 package dev.staffetta.sharing;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.mailbox.ForwardingMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
@@ -71,7 +72,7 @@ final class DeletedFolders {
         .thenCompose(
             retention ->
                 retention.isEmpty()
-                    ? RecordStore.done()
+                    ? Stages.done()
                     : folders
                         .tree(account)
                         .thenCompose(
@@ -81,7 +82,7 @@ final class DeletedFolders {
                                     .filter(id -> id.number() != MailboxId.INBOX)
                                     .flatMap(id -> describe(tree, id.number(), retention.get()))
                                     .map(folder -> write(account, folder))
-                                    .orElseGet(RecordStore::done)));
+                                    .orElseGet(Stages::done)));
   }
 
   /** The retention of the messages of a deleted mailbox; empty: they are not kept. */
@@ -96,12 +97,12 @@ final class DeletedFolders {
 
   /** Completes when all messages of a deleted folder have their records, which may take a while. */
   CompletionStage<?> awaitRecords(AccountId account, DeletedFolder folder) {
-    return RecordStore.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenCompose(
             tree ->
                 tree.filter(now -> !names(now).containsKey(folder.getMailbox())).isPresent()
                     ? mailboxes.completeDeletion(new MailboxId(account, folder.getMailbox()))
-                    : RecordStore.done());
+                    : Stages.done());
   }
 
   /** Creates a folder again, unless there is one of its name; then its messages join that one. */
@@ -120,7 +121,7 @@ final class DeletedFolders {
                             arranged ->
                                 folder.getSubscribed()
                                     ? folders.subscribe(account, name)
-                                    : RecordStore.done())
+                                    : Stages.done())
                         .thenCompose(
                             subscribed ->
                                 records.write(
@@ -161,7 +162,7 @@ final class DeletedFolders {
               .write(account.key(), batch)
               .thenCompose(
                   erased ->
-                      RecordStore.each(
+                      Stages.each(
                           page,
                           pair ->
                               awaitRecords(account, parse(pair.value()))
@@ -210,7 +211,7 @@ final class DeletedFolders {
   }
 
   private CompletionStage<MailboxId> create(AccountId account, String name) {
-    return RecordStore.unless(
+    return Stages.unless(
             Refusal.Code.ALREADYEXISTS, folders.create(account, name, Optional.empty()))
         .thenCompose(created -> folders.tree(account))
         .thenApply(
@@ -231,7 +232,7 @@ final class DeletedFolders {
             tree -> {
               FolderTree.Folder now = tree.folders().get(tree.nameOf(folder.getName()));
               if (now == null || now.use().isPresent() || now.sortOrder().isPresent()) {
-                return RecordStore.done();
+                return Stages.done();
               }
               Optional<SpecialUse> use =
                   Optional.of(folder.getUse())

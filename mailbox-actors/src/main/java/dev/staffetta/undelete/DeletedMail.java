@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -168,7 +169,7 @@ public final class DeletedMail {
     return policy
         .whenUpgraded(
             () ->
-                RecordStore.repeat(
+                Stages.repeat(
                     Cursor.parse(start),
                     position ->
                         step.apply(position)
@@ -199,7 +200,7 @@ public final class DeletedMail {
     List<DeletedItem> items = new ArrayList<>();
     page.folders().forEach(folder -> items.add(DeletedItem.of(folder)));
     // The content store may answer for only the first of those that it is asked for.
-    return RecordStore.repeat(
+    return Stages.repeat(
             page.messages(),
             rest ->
                 rest.isEmpty()

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -23,7 +24,7 @@ record DomainListings(
         .save(account, record)
         .thenCompose(
             done ->
-                RecordStore.unless(
+                Stages.unless(
                     Refusal.Code.NONEXISTENT, directory.identities().suspensions().of(account)))
         .thenApply(
             found -> {
@@ -65,6 +66,6 @@ record DomainListings(
             .identities()
             .suspensions()
             .suspend(account, new Suspension(saved.getDefersMail(), saved.getByOperator()))
-        : RecordStore.done();
+        : Stages.done();
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.undelete;
 
 import com.google.common.collect.Streams;
+import dev.staffetta.async.Stages;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.keys.KeyRange;
@@ -78,7 +79,7 @@ final class DueTaskRunner {
   }
 
   private void run(int partition) {
-    RecordStore.repeat(DueTask.dueBefore(policy.now()), rest -> runPage(partition, rest))
+    Stages.repeat(DueTask.dueBefore(policy.now()), rest -> runPage(partition, rest))
         .whenComplete(
             (done, failure) -> {
               running.remove(partition);
@@ -112,7 +113,7 @@ final class DueTaskRunner {
   }
 
   private CompletionStage<List<DueTask>> attempt(List<DueTask> tasks) {
-    return RecordStore.done()
+    return Stages.done()
         .thenCompose(start -> handler.run(tasks))
         .thenApply(done -> tasks)
         .exceptionally(
@@ -130,7 +131,7 @@ final class DueTaskRunner {
   private CompletionStage<Void> delete(int partition, List<DueTask> tasks) {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     tasks.forEach(task -> batch.delete(task.key()));
-    return tasks.isEmpty() ? RecordStore.done() : store.write(partition, batch.build());
+    return tasks.isEmpty() ? Stages.done() : store.write(partition, batch.build());
   }
 
   private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {

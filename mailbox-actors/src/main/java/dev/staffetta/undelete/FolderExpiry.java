@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSetting;
 import dev.staffetta.model.DomainSettings;
@@ -69,7 +70,7 @@ final class FolderExpiry {
     return expiringFolders(account)
         .thenCompose(
             periods ->
-                RecordStore.each(
+                Stages.each(
                     periods.entrySet(),
                     folder ->
                         expire(
@@ -82,7 +83,7 @@ final class FolderExpiry {
   CompletionStage<Void> onSettingsChanged(String domain, Set<String> changedNames) {
     return SETTINGS.values().stream().anyMatch(setting -> changedNames.contains(setting.name()))
         ? scheduleScan(domain, "", policy.now().plus(SETTINGS_DELAY))
-        : RecordStore.done();
+        : Stages.done();
   }
 
   /** Scans a page of a domain's accounts, and schedules the next page. */
@@ -95,12 +96,12 @@ final class FolderExpiry {
                 .withLimit(ACCOUNTS_PER_TASK))
         .thenCompose(
             page ->
-                RecordStore.each(page.items(), this::scanAccount)
+                Stages.each(page.items(), this::scanAccount)
                     .thenCompose(
                         done ->
                             page.next()
                                 .map(next -> scheduleScan(domain, next, policy.now()))
-                                .orElseGet(RecordStore::done)));
+                                .orElseGet(Stages::done)));
   }
 
   /** Schedules the expiry of what is in an account's Trash and Junk, counting from now. */
@@ -108,7 +109,7 @@ final class FolderExpiry {
     return expiringFolders(account)
         .thenCompose(
             periods ->
-                RecordStore.each(
+                Stages.each(
                     periods.entrySet(), folder -> scanFolder(folder.getKey(), folder.getValue())));
   }
 
@@ -126,7 +127,7 @@ final class FolderExpiry {
         .thenCompose(
             status ->
                 status.messages() == 0
-                    ? RecordStore.done()
+                    ? Stages.done()
                     : expire(
                         mailbox,
                         period,
@@ -156,7 +157,7 @@ final class FolderExpiry {
                           .ifPresent(period -> periods.put(use, period)));
               return periods.isEmpty()
                   ? CompletableFuture.completedStage(Map.of())
-                  : RecordStore.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+                  : Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
                       .thenApply(tree -> tree.map(t -> byMailbox(t, periods)).orElse(Map.of()));
             });
   }
@@ -184,8 +185,8 @@ final class FolderExpiry {
     String key = mailbox.account().key();
     CompletionStage<?> expunged =
         byIsRecent.get(false).isEmpty()
-            ? RecordStore.done()
-            : RecordStore.unless(
+            ? Stages.done()
+            : Stages.unless(
                 Refusal.Code.NONEXISTENT,
                 mailboxes.expunge(mailbox, upTo(byIsRecent.get(false).get().uid())));
     return expunged.thenCompose(
@@ -197,7 +198,7 @@ final class FolderExpiry {
                         records
                             .schedule(recent.task(key, recent.time().plus(period)))
                             .thenAccept(written -> {}))
-                .orElseGet(RecordStore::done));
+                .orElseGet(Stages::done));
   }
 
   /** Never has a message expire early. */

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.content.ContentBatchWriter;
 import dev.staffetta.store.deleted.DeletedMessage;
@@ -71,11 +72,11 @@ final class MessageEraser {
         .thenCompose(
             usage ->
                 usage == 0
-                    ? RecordStore.done()
+                    ? Stages.done()
                     : policy
                         .limitInBytes(account)
                         .thenCompose(
-                            limit -> usage <= limit ? RecordStore.done() : trim(account, limit)));
+                            limit -> usage <= limit ? Stages.done() : trim(account, limit)));
   }
 
   private CompletionStage<Void> trim(AccountId account, long limit) {
@@ -105,7 +106,7 @@ final class MessageEraser {
   /** Tries again with those that are left if a restore or another erasure comes in between. */
   private CompletionStage<Void> erase(
       AccountId account, List<DeletedMessage> messages, Duration grace) {
-    return RecordStore.repeat(
+    return Stages.repeat(
         messages,
         left ->
             left.isEmpty()

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -82,14 +83,14 @@ final class MessageRestorer {
         .thenCompose(
             value ->
                 value.isEmpty()
-                    ? RecordStore.done()
+                    ? Stages.done()
                     : complete(account, value.get())
                         .thenAccept(restored -> {})
                         .exceptionallyCompose(
                             failure ->
                                 isTemporary(failure)
                                     ? CompletableFuture.failedStage(failure)
-                                    : RecordStore.done()));
+                                    : Stages.done()));
   }
 
   private CompletionStage<List<DeletedMessage>> complete(AccountId account, byte[] value) {

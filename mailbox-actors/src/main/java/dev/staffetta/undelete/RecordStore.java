@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import com.google.common.base.Throwables;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
@@ -26,55 +27,10 @@ final class RecordStore {
     this.store = store;
   }
 
-  /** Runs a step again and again, each time on the state that it gave, until it gives none. */
-  static <S> CompletionStage<Void> repeat(S first, Function<S, CompletionStage<Optional<S>>> step) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    repeat(first, step, done);
-    return done;
-  }
 
-  private static <S> void repeat(
-      S state, Function<S, CompletionStage<Optional<S>>> step, CompletableFuture<Void> done) {
-    CompletableFuture.completedStage(state)
-        .thenCompose(step)
-        // On another thread, so that steps which complete at once do not deepen the stack.
-        .whenCompleteAsync(
-            (next, failure) -> {
-              if (failure != null) {
-                done.completeExceptionally(failure);
-              } else if (next.isPresent()) {
-                repeat(next.get(), step, done);
-              } else {
-                done.complete(null);
-              }
-            },
-            ForkJoinPool.commonPool());
-  }
 
-  /** Runs a step for each item, one after the other. */
-  static <T> CompletionStage<Void> each(Iterable<T> items, Function<T, CompletionStage<?>> step) {
-    return repeat(
-        items.iterator(),
-        rest ->
-            rest.hasNext()
-                ? step.apply(rest.next()).thenApply(done -> Optional.of(rest))
-                : CompletableFuture.completedStage(Optional.empty()));
-  }
 
-  /** Empty if the stage is refused with a code. */
-  static <T> CompletionStage<Optional<T>> unless(Refusal.Code code, CompletionStage<T> stage) {
-    return stage
-        .thenApply(Optional::ofNullable)
-        .exceptionallyCompose(
-            failure ->
-                Refusal.of(failure).code() == code
-                    ? CompletableFuture.completedStage(Optional.empty())
-                    : CompletableFuture.failedStage(failure));
-  }
 
-  static CompletionStage<Void> done() {
-    return CompletableFuture.completedStage(null);
-  }
 
   CompletionStage<Optional<byte[]>> get(String name, byte[] key) {
     return get(name, List.of(key)).thenApply(values -> values.get(0));
@@ -100,7 +56,7 @@ final class RecordStore {
   /** Runs a step for each page of a range. */
   CompletionStage<Void> eachPage(
       String name, KeyRange range, Function<List<KeyValueScan.Pair>, CompletionStage<?>> step) {
-    return repeat(
+    return Stages.repeat(
         range,
         rest ->
             scan(name, rest)

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Folders;
@@ -37,7 +38,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
   }
 
   CompletionStage<Boolean> isActive(AccountId account) {
-    return RecordStore.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+    return Stages.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
         .thenApply(Optional::isPresent);
   }
 
@@ -99,7 +100,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
             address,
             KeyRange.beginningWith(UndeleteKeys.removedAccounts(address)),
             page ->
-                RecordStore.each(
+                Stages.each(
                     page,
                     pair ->
                         findRemoved(UndeleteKeys.removedAccountOf(pair.key()))

@@ -2,6 +2,7 @@ package dev.staffetta.undelete;
 
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.AccountRetention;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -123,7 +124,7 @@ public final class RemovedAccounts {
                 restorable(address, generation, isOperator)
                     .thenCompose(
                         all ->
-                            RecordStore.each(
+                            Stages.each(
                                 all, one -> describe(one, generation).thenAccept(shown::add))))
         .thenApply(done -> shown);
   }
@@ -193,7 +194,7 @@ public final class RemovedAccounts {
                     .thenCompose(
                         found ->
                             found.filter(this::hasExpired).isEmpty()
-                                ? RecordStore.done()
+                                ? Stages.done()
                                 : isActive ? dropIfStale(found.get()) : erase(found.get())));
   }
 
@@ -352,7 +353,7 @@ public final class RemovedAccounts {
   }
 
   private CompletionStage<Void> erase(Stored removal) {
-    return RecordStore.repeat(
+    return Stages.repeat(
         removal,
         same -> eraseSome(same).thenApply(some -> Optional.of(same).filter(s -> some.hasMore())));
   }

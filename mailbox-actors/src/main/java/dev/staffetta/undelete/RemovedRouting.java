@@ -1,6 +1,7 @@
 package dev.staffetta.undelete;
 
 import com.google.common.collect.Streams;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -68,7 +69,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     return restoreForward(account, record, omissions)
         .thenCompose(
             done ->
-                RecordStore.each(
+                Stages.each(
                     record.getAliasesList(),
                     name -> {
                       MailAddress alias = new MailAddress(name, account.domain());
@@ -79,7 +80,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
                     }))
         .thenCompose(
             done ->
-                RecordStore.each(
+                Stages.each(
                     record.getSenderOfList(),
                     name -> restoreSender(name, account, record, omissions)))
         .thenApply(done -> omissions);
@@ -116,7 +117,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
 
   private CompletionStage<Void> saveAliases(
       Predicate<MailAddress> isOwn, DirectoryListing.Query first, RemovedAccount.Builder record) {
-    return RecordStore.repeat(
+    return Stages.repeat(
         first,
         query ->
             directory
@@ -177,7 +178,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     Set<String> named = new HashSet<>(record.getForwardTargetsList());
     record.getMembershipsMap().values().forEach(it -> named.addAll(it.getList().getSendersList()));
     named.removeIf(text -> isOwn.test(address(text)));
-    return RecordStore.each(named, text -> saveHolder(address(text), account.domain(), record));
+    return Stages.each(named, text -> saveHolder(address(text), account.domain(), record));
   }
 
   /** The holder of a plus-address is saved under the address without its detail. */
@@ -197,7 +198,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
               } else if (address.domain().equals(ownDomain)) {
                 record.putHolders(text(address), NO_ACCOUNT);
               }
-              return RecordStore.done();
+              return Stages.done();
             });
   }
 
@@ -207,7 +208,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
         .thenCompose(
             targets ->
                 targets.isEmpty()
-                    ? RecordStore.done()
+                    ? Stages.done()
                     : ifPossible(
                         "the forwarding",
                         directory.forward(
@@ -281,7 +282,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
   private CompletionStage<List<MailAddress>> current(
       List<String> saved, RemovedAccount record, String what, List<String> omissions) {
     List<MailAddress> found = new ArrayList<>();
-    return RecordStore.each(
+    return Stages.each(
             saved,
             text ->
                 current(text, record)

@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Quotas;
@@ -48,7 +49,7 @@ final class RestoreRun {
 
   /** Restores a page, and says whether that was all of it; if not, it has to be read again. */
   CompletionStage<Boolean> restore(Page page) {
-    return RecordStore.each(
+    return Stages.each(
             page.folders(),
             folder ->
                 folders
@@ -101,7 +102,7 @@ final class RestoreRun {
         entry ->
             byMailbox.computeIfAbsent(entry.record().mailbox(), n -> new ArrayList<>()).add(entry));
     long expected = messages + entries.size();
-    return RecordStore.each(byMailbox.values(), this::restoreToOneFolder)
+    return Stages.each(byMailbox.values(), this::restoreToOneFolder)
         .thenApply(done -> messages == expected);
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.undelete;
 
 import com.google.common.math.LongMath;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
@@ -84,7 +85,7 @@ final class RetentionPolicy {
   /** Refuses during a rolling upgrade, when there are no records and old nodes cannot scan. */
   <T> CompletionStage<T> whenUpgraded(Supplier<CompletionStage<T>> work) {
     return isUpgraded.getAsBoolean()
-        ? RecordStore.done().thenCompose(start -> work.get())
+        ? Stages.done().thenCompose(start -> work.get())
         : CompletableFuture.failedStage(
             new Refusal(
                 Refusal.Code.UNAVAILABLE,

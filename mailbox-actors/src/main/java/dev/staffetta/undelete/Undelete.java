@@ -1,6 +1,7 @@
 package dev.staffetta.undelete;
 
 import dev.staffetta.account.AccountRetention;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.journal.StoreExtension;
@@ -135,9 +136,9 @@ public final class Undelete {
     DueTask first = tasks.get(0);
     return switch (first.kind()) {
       case ERASE_MESSAGES ->
-          RecordStore.each(tasks, task -> eraser.eraseDeletion(task.account(), task.argument()));
+          Stages.each(tasks, task -> eraser.eraseDeletion(task.account(), task.argument()));
       case ERASE_FOLDER ->
-          RecordStore.each(
+          Stages.each(
               tasks,
               task -> folders.eraseIfExpired(task.account(), Long.parseLong(task.argument())));
       case ERASE_ACCOUNT -> accounts.eraseIfExpired(first.account());
@@ -147,7 +148,7 @@ public final class Undelete {
               .thenCompose(done -> eraser.enforceLimit(first.account()));
       case EXPIRE_FOLDER -> expiry.expire(first.account(), tasks);
       case SCAN_DOMAIN ->
-          RecordStore.each(tasks, task -> expiry.scanDomain(task.name(), task.argument()));
+          Stages.each(tasks, task -> expiry.scanDomain(task.name(), task.argument()));
     };
   }
 }

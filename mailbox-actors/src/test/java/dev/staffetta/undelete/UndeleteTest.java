@@ -5,6 +5,7 @@ import static dev.staffetta.undelete.UndeleteFixture.assertRefused;
 import static dev.staffetta.undelete.UndeleteFixture.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
@@ -296,7 +297,7 @@ class UndeleteTest {
               fixture.running.store().clock());
 
       assertThat(await(mixed.retention(alice))).isEmpty();
-      assertRefused(mixed.whenUpgraded(RecordStore::done), Refusal.Code.UNAVAILABLE);
+      assertRefused(mixed.whenUpgraded(Stages::done), Refusal.Code.UNAVAILABLE);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.Arrays;
 class LayersTest {
   private static final String[] CLUSTER_CONFIG = {"dev.staffetta.config.."};
   private static final String[] PROTOCOL_STREAMS = {
+    "dev.staffetta.async..",
     "dev.staffetta.wire..",
     "dev.staffetta.sasl..",
     "dev.staffetta.smtp..",

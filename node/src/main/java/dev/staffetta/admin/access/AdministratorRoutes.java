@@ -6,7 +6,7 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Role;
-import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.time.Instant;

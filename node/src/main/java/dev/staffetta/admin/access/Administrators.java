@@ -1,8 +1,8 @@
 package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.AdminRecords;
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AccountNoteStore;
@@ -70,8 +70,7 @@ final class Administrators {
   /** A domain's administrators. */
   CompletionStage<List<Administrator>> list(Tenancy tenancy) {
     return indexed(tenancy)
-        .thenCompose(accounts -> Stages.map(accounts, account -> entry(account, tenancy)))
-        .thenApply(Stages::flatten);
+        .thenCompose(accounts -> Stages.flatMap(accounts, account -> entry(account, tenancy)));
   }
 
   /** Appoints an account. Repeating it can extend a grant, but never shortens one. */

@@ -1,7 +1,7 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.DomainRemovals;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;

@@ -2,8 +2,8 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.endpoint.Caller;
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import java.security.SecureRandom;
 import java.time.Instant;

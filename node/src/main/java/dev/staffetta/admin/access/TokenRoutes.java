@@ -7,9 +7,9 @@ import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -74,10 +74,11 @@ public final class TokenRoutes {
     TokenStore tokens = access.get().tokens;
     // A domain's index is read whole, since it has at most one page.
     return indexes(caller, domain)
-        .thenCompose(all -> Stages.map(all, index -> tokens.list(index, prefix, after, PAGE_SIZE)))
+        .thenCompose(
+            all -> Stages.flatMap(all, index -> tokens.list(index, prefix, after, PAGE_SIZE)))
         .thenApply(
             found ->
-                Stages.flatten(found).stream()
+                found.stream()
                     .filter(token -> token.isWithin(caller))
                     .distinct()
                     .sorted(Comparator.comparing(StoredToken::position))

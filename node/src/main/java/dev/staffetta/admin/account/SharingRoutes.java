@@ -9,7 +9,7 @@ import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Role;
-import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;

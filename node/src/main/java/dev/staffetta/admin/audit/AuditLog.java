@@ -1,8 +1,8 @@
 package dev.staffetta.admin.audit;
 
+import dev.staffetta.async.Stages;
 import com.google.common.primitives.Longs;
 import dev.staffetta.admin.endpoint.AdminRecords;
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -61,12 +61,12 @@ final class AuditLog {
    * @param before a {@link AuditRecord#position}, exclusive
    */
   CompletionStage<Page> query(Map<String, Instant> since, String before, int limit) {
-    return Stages.map(
+    return Stages.flatMap(
             since.keySet(), index -> positions(index, since.get(index), before, limit + 1))
         .thenCompose(
             found -> {
               List<String> newest =
-                  Stages.flatten(found).stream()
+                  found.stream()
                       .distinct()
                       .sorted(Comparator.reverseOrder())
                       .toList();

@@ -1,12 +1,12 @@
 package dev.staffetta.admin.audit;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
-import dev.staffetta.admin.endpoint.Stages;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.AccountId;

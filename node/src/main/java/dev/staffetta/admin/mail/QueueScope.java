@@ -1,7 +1,7 @@
 package dev.staffetta.admin.mail;
 
 import dev.staffetta.admin.endpoint.Caller;
-import dev.staffetta.admin.endpoint.Stages;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.ports.Directory;
