@@ -157,9 +157,8 @@ final class DirectoryKeysMigration {
     if (isComplete(last)) {
       return Optional.empty();
     }
-    WriteBatch.Builder progress = WriteBatch.builder().markFreesSpace();
-    last.ifPresentOrElse(
-        value -> progress.requireEquals(PROGRESS, value), () -> progress.requireAbsent(PROGRESS));
+    WriteBatch.Builder progress =
+        WriteBatch.builder().markFreesSpace().requireUnchanged(PROGRESS, last);
     // Removed domains too: they may have left keys behind.
     List<String> domains =
         StoreJournal.idsAfter(

@@ -1,11 +1,10 @@
 package dev.staffetta.limits;
 
-import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
 import dev.staffetta.account.SentRecipientCounts;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +42,9 @@ final class DomainRecipientCounter {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     return Optional.ofNullable(last.put(domain, turn))
         .orElseGet(() -> CompletableFuture.completedFuture(null))
-        .thenCompose(before -> count(domain, perHour, perDay, MAX_ATTEMPTS))
+        .thenCompose(
+            before -> CompareAndSet.retry(MAX_ATTEMPTS, () -> tryCount(domain, perHour, perDay)))
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(Refusal.of(failure)))
         .whenCompleteAsync(
             (done, failure) -> {
               last.remove(domain, turn);
@@ -51,7 +52,7 @@ final class DomainRecipientCounter {
             });
   }
 
-  private CompletionStage<Void> count(String domain, int perHour, int perDay, int attempts) {
+  private CompletionStage<Void> tryCount(String domain, int perHour, int perDay) {
     int partition = store.partitionOf(domain);
     byte[] key = key(domain);
     return store
@@ -67,17 +68,13 @@ final class DomainRecipientCounter {
                       .plus(slot, 1);
               require(counts.lastHour(slot), perHour, domain, "hour");
               require(counts.lastDay(slot), perDay, domain, "day");
-              WriteBatch.Builder batch = WriteBatch.builder().put(key, encode(counts));
-              stored.ifPresentOrElse(
-                  value -> batch.requireEquals(key, value), () -> batch.requireAbsent(key));
-              return store.writeAtLeader(partition, batch.build());
-            })
-        .exceptionallyCompose(
-            failure ->
-                Throwables.getRootCause(failure) instanceof RequirementNotMetException
-                        && attempts > 1
-                    ? count(domain, perHour, perDay, attempts - 1)
-                    : CompletableFuture.failedStage(Refusal.of(failure)));
+              return store.writeAtLeader(
+                  partition,
+                  WriteBatch.builder()
+                      .requireUnchanged(key, stored)
+                      .put(key, encode(counts))
+                      .build());
+            });
   }
 
   /** The domain is removed. */

@@ -1,19 +1,16 @@
 package dev.staffetta.undelete;
 
 import dev.staffetta.async.Stages;
-import com.google.common.base.Throwables;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 
 /** Reads and writes keys at the leader of a name's partition, from any node. Thread-safe. */
@@ -26,11 +23,6 @@ final class RecordStore {
   RecordStore(Store store) {
     this.store = store;
   }
-
-
-
-
-
 
   CompletionStage<Optional<byte[]>> get(String name, byte[] key) {
     return get(name, List.of(key)).thenApply(values -> values.get(0));
@@ -72,15 +64,7 @@ final class RecordStore {
 
   /** Writes a batch, and says whether its requirements were met. */
   CompletionStage<Boolean> write(String name, WriteBatch.Builder batch) {
-    return store
-        .writeAtLeader(store.partitionOf(name), batch.build())
-        .thenApply(written -> true)
-        .exceptionallyCompose(
-            failure ->
-                Throwables.getCausalChain(failure).stream()
-                        .anyMatch(RequirementNotMetException.class::isInstance)
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(failure));
+    return CompareAndSet.isApplied(store.writeAtLeader(store.partitionOf(name), batch.build()));
   }
 
   CompletionStage<Boolean> schedule(DueTask task) {

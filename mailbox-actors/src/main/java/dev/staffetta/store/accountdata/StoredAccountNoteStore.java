@@ -4,7 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
@@ -70,14 +70,13 @@ public final class StoredAccountNoteStore {
       AccountId account,
       String name,
       Function<Optional<ByteString>, AccountNoteStore.Change<R>> change) {
-    return change(account, name, change, ATTEMPTS);
+    return CompareAndSet.retry(ATTEMPTS, () -> tryChange(account, name, change));
   }
 
-  private <R> CompletionStage<R> change(
+  private <R> CompletionStage<R> tryChange(
       AccountId account,
       String name,
-      Function<Optional<ByteString>, AccountNoteStore.Change<R>> change,
-      int attempts) {
+      Function<Optional<ByteString>, AccountNoteStore.Change<R>> change) {
     return read(account, name)
         .thenCompose(
             before -> {
@@ -87,12 +86,7 @@ public final class StoredAccountNoteStore {
               }
               return store
                   .writeAtLeader(partition(account), batch(account, name, before, wanted))
-                  .thenApply(written -> wanted.answer())
-                  .exceptionallyCompose(
-                      failure ->
-                          wasChanged(failure) && attempts > 1
-                              ? change(account, name, change, attempts - 1)
-                              : CompletableFuture.failedStage(Refusal.of(failure)));
+                  .thenApply(written -> wanted.answer());
             });
   }
 
@@ -102,9 +96,8 @@ public final class StoredAccountNoteStore {
       Optional<ByteString> before,
       AccountNoteStore.Change<?> wanted) {
     byte[] key = StoreKeys.note(account.key(), name);
-    WriteBatch.Builder batch = WriteBatch.builder();
-    before.ifPresentOrElse(
-        bytes -> batch.requireEquals(key, bytes.toArray()), () -> batch.requireAbsent(key));
+    WriteBatch.Builder batch =
+        WriteBatch.builder().requireUnchanged(key, before.map(ByteString::toArray));
     wanted
         .note()
         .ifPresentOrElse(
@@ -133,11 +126,6 @@ public final class StoredAccountNoteStore {
       throw new Refusal(Refusal.Code.LIMIT, "too much is remembered already");
     }
     return note;
-  }
-
-  private static boolean wasChanged(Throwable failure) {
-    return failure instanceof RequirementNotMetException
-        || failure.getCause() instanceof RequirementNotMetException;
   }
 
   /** See {@link AccountNoteStore#onDue}. */

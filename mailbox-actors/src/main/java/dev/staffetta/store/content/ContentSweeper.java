@@ -5,10 +5,10 @@ import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
@@ -172,22 +172,13 @@ public final class ContentSweeper implements AutoCloseable {
       batch.delete(StoreKeys.content(content)).delete(StoreKeys.header(content));
       chunks(reader, content).forEach(batch::delete);
     }
-    return orLater(store.write(partition, batch.build()));
+    // A reference or a mark that came in between leaves the content for the next sweep.
+    return CompareAndSet.isApplied(store.write(partition, batch.build()))
+        .thenAccept(isApplied -> {});
   }
 
   private static WriteBatch.Builder unmark(byte[] mark) {
     return WriteBatch.builder().markFreesSpace().delete(mark);
-  }
-
-  /** A reference or a mark that came in between leaves the content for the next sweep. */
-  private static CompletionStage<Void> orLater(CompletionStage<Void> written) {
-    return written.exceptionallyCompose(
-        failure -> {
-          Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-          return cause instanceof RequirementNotMetException
-              ? CompletableFuture.completedFuture(null)
-              : CompletableFuture.failedFuture(cause);
-        });
   }
 
   private static List<byte[]> chunks(ReplicaReader reader, ContentId content) {

@@ -1,10 +1,9 @@
 package dev.staffetta.store.content;
 
-import com.google.common.base.Throwables;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
@@ -90,7 +89,7 @@ final class ContentUpload {
         ? keep()
             .exceptionallyCompose(
                 failure ->
-                    unmetRequirement(failure).isPresent()
+                    CompareAndSet.unmetRequirement(failure).isPresent()
                         ? write(materializer)
                         : CompletableFuture.failedStage(failure))
         : write(materializer);
@@ -116,7 +115,7 @@ final class ContentUpload {
         .thenAccept(this::requireSize)
         .exceptionallyCompose(
             failure -> {
-              if (unmetRequirement(failure).equals(Optional.of(NOT_YET_STORED))) {
+              if (CompareAndSet.unmetRequirement(failure).equals(Optional.of(NOT_YET_STORED))) {
                 return keep();
               }
               sweepRemains();
@@ -185,11 +184,5 @@ final class ContentUpload {
 
   private ContentBatchWriter changes(WriteBatch.Builder batch) {
     return new ContentBatchWriter(batch, store.clock().latest().instant(), grace);
-  }
-
-  private static Optional<Integer> unmetRequirement(Throwable failure) {
-    return Throwables.getRootCause(failure) instanceof RequirementNotMetException unmet
-        ? Optional.of(unmet.requirement())
-        : Optional.empty();
   }
 }

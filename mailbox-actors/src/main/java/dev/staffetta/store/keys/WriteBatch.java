@@ -10,6 +10,7 @@ import dev.staffetta.store.proto.Requirement.Kind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An atomic set of changes to one partition, with the preconditions (requirements) for applying
@@ -110,6 +111,11 @@ public final class WriteBatch {
     /** The key must have no value. */
     public Builder requireAbsent(byte[] key) {
       return require(Kind.ABSENT, key, new byte[0]);
+    }
+
+    /** The key must still have the value that was read, or still have none. */
+    public Builder requireUnchanged(byte[] key, Optional<byte[]> read) {
+      return read.isPresent() ? requireEquals(key, read.get()) : requireAbsent(key);
     }
 
     /** The key must have a value, whatever it is. */

@@ -1,6 +1,5 @@
 package dev.staffetta.store.replica;
 
-import com.google.common.base.Throwables;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.PartitionStatus;
@@ -10,11 +9,11 @@ import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.api.StoreTraffic;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leader.PartitionGroup;
@@ -358,13 +357,9 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
               VerificationRequest last = VerificationRequest.of(stored.get(0));
               VerificationRequest next = last.next(options.clock().instant(), true);
               // If another request came in between, it is at least as new and serves as well.
-              return writeAtLeader(next.replacing(last).routedAmong(ANY_LAYOUT))
-                  .thenApply(written -> next.round())
-                  .exceptionallyCompose(
-                      failure ->
-                          Throwables.getRootCause(failure) instanceof RequirementNotMetException
-                              ? CompletableFuture.completedStage(last.round() + 1)
-                              : CompletableFuture.failedStage(failure));
+              return CompareAndSet.isApplied(
+                      writeAtLeader(next.replacing(last).routedAmong(ANY_LAYOUT)))
+                  .thenApply(isApplied -> isApplied ? next.round() : last.round() + 1);
             });
   }
 

@@ -4,9 +4,9 @@ import com.google.common.primitives.Bytes;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -81,15 +81,7 @@ public final class AdminRecords {
    * @return false if a requirement of the batch did not hold
    */
   public CompletionStage<Boolean> write(WriteBatch.Builder batch) {
-    return store
-        .writeAtLeader(PARTITION, batch.markFreesSpace().build())
-        .thenApply(written -> true)
-        .exceptionallyCompose(
-            failure ->
-                failure instanceof RequirementNotMetException
-                        || failure.getCause() instanceof RequirementNotMetException
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(failure));
+    return CompareAndSet.isApplied(store.writeAtLeader(PARTITION, batch.markFreesSpace().build()));
   }
 
   /** Whether this node is the one to do maintenance. */

@@ -1,16 +1,13 @@
 package dev.staffetta.backup.source;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.BackupStatus;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -43,24 +40,13 @@ public final class BackupStatusStore {
       if (after.isEmpty()) {
         return false;
       }
-      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-      before.ifPresentOrElse(
-          value -> batch.requireEquals(key(), value), () -> batch.requireAbsent(key()));
+      WriteBatch.Builder batch =
+          WriteBatch.builder().markFreesSpace().requireUnchanged(key(), before);
       batch.put(key(), after.get().build().toByteArray());
-      if (Blocking.await(
-          store
-              .writeAtLeader(0, batch.build())
-              .thenApply(written -> true)
-              .exceptionallyCompose(BackupStatusStore::falseIfOutdated))) {
+      if (Blocking.await(CompareAndSet.isApplied(store.writeAtLeader(0, batch.build())))) {
         return true;
       }
     }
-  }
-
-  private static CompletionStage<Boolean> falseIfOutdated(Throwable failure) {
-    return Throwables.getRootCause(failure) instanceof RequirementNotMetException
-        ? CompletableFuture.completedStage(false)
-        : CompletableFuture.failedStage(failure);
   }
 
   private Optional<byte[]> stored() {

@@ -1,0 +1,50 @@
+package dev.staffetta.store.keys;
+
+import com.google.common.base.Throwables;
+import dev.staffetta.model.Refusal;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Handles the failure of a write whose {@link WriteBatch} has requirements. */
+public final class CompareAndSet {
+  private CompareAndSet() {}
+
+  /** False if a requirement of the write did not hold. Any other failure remains one. */
+  public static CompletionStage<Boolean> isApplied(CompletionStage<Void> write) {
+    return write
+        .thenApply(written -> true)
+        .exceptionallyCompose(
+            failure ->
+                unmetRequirement(failure).isPresent()
+                    ? CompletableFuture.completedStage(false)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /**
+   * Repeats a read followed by a conditional write while other writers get in between. Refused with
+   * {@link Refusal.Code#UNAVAILABLE} if that happens in every attempt.
+   */
+  public static <T> CompletionStage<T> retry(
+      int attempts, Supplier<CompletionStage<T>> readAndWrite) {
+    return readAndWrite
+        .get()
+        .exceptionallyCompose(
+            failure -> {
+              if (unmetRequirement(failure).isEmpty()) {
+                return CompletableFuture.failedStage(failure);
+              }
+              return attempts > 1
+                  ? retry(attempts - 1, readAndWrite)
+                  : CompletableFuture.failedStage(Refusal.of(failure));
+            });
+  }
+
+  /** The {@link RequirementNotMetException#requirement} that caused a failure, if one did. */
+  public static Optional<Integer> unmetRequirement(Throwable failure) {
+    return Throwables.getRootCause(failure) instanceof RequirementNotMetException unmet
+        ? Optional.of(unmet.requirement())
+        : Optional.empty();
+  }
+}
