@@ -9,6 +9,7 @@ import dev.staffetta.domain.DirectoryKeys.Kind;
 import dev.staffetta.domain.proto.DomainProto;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.store.Store;
@@ -114,7 +115,7 @@ final class StoredDirectoryListing implements DirectoryListing {
   private <T> CompletionStage<Page<T>> page(Kind kind, Query query, Function<Entry, T> item) {
     Optional<KeyRange> range = DirectoryKeys.range(kind, query);
     if (range.isEmpty() || !query.domain().stream().allMatch(AccountAddressValidator::isDomain)) {
-      return CompletableFuture.completedStage(new Page<>(List.of(), Optional.empty()));
+      return CompletableFuture.completedStage(Page.last(List.of()));
     }
     // One more tells whether there is another page.
     int limit = query.limit();
@@ -125,13 +126,7 @@ final class StoredDirectoryListing implements DirectoryListing {
                 isComplete
                     ? store.retryOnSplit(() -> first(kind, query, range.get(), limit + 1))
                     : legacy.first(kind, query, range.get(), limit + 1))
-        .thenApply(
-            entries ->
-                new Page<>(
-                    entries.stream().limit(limit).map(item).toList(),
-                    entries.size() > limit
-                        ? Optional.of(entries.get(limit - 1).name())
-                        : Optional.empty()));
+        .thenApply(entries -> Page.of(entries, limit, Entry::name).map(item));
   }
 
   private CompletionStage<List<Entry>> first(Kind kind, Query query, KeyRange range, int limit) {

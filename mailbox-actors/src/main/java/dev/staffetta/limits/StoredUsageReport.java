@@ -1,6 +1,7 @@
 package dev.staffetta.limits;
 
 import dev.staffetta.account.StoredQuotas;
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.UsageReport;
@@ -37,8 +38,7 @@ public final class StoredUsageReport implements UsageReport {
   }
 
   @Override
-  public CompletionStage<DirectoryListing.Page<UsageReport.AccountUsage>> accounts(
-      DirectoryListing.Query query) {
+  public CompletionStage<Page<UsageReport.AccountUsage>> accounts(DirectoryListing.Query query) {
     return listing
         .get()
         .accounts(query)
@@ -54,8 +54,7 @@ public final class StoredUsageReport implements UsageReport {
   }
 
   @Override
-  public CompletionStage<DirectoryListing.Page<UsageReport.DomainUsage>> domains(
-      DirectoryListing.Query query) {
+  public CompletionStage<Page<UsageReport.DomainUsage>> domains(DirectoryListing.Query query) {
     return listing
         .get()
         .domains(query)
@@ -64,7 +63,7 @@ public final class StoredUsageReport implements UsageReport {
                 Source.from(page.items())
                     .mapAsync(PARALLEL_DOMAINS, this::usage)
                     .runWith(Sink.seq(), materializer)
-                    .thenApply(all -> new DirectoryListing.Page<>(all, page.next())));
+                    .thenApply(all -> new Page<>(all, page.next())));
   }
 
   CompletionStage<Totals> totals(String domain) {

@@ -7,6 +7,7 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.ShareNotification;
@@ -176,7 +177,7 @@ public final class StoredSharing implements Sharing {
     DirectoryListing.Query query = DirectoryListing.Query.ALL.withPrefix(prefix).withLimit(limit);
     return require(user)
         .thenCompose(current -> listing.get().accounts(query.withDomain(current.domain())))
-        .thenApply(DirectoryListing.Page::items);
+        .thenApply(Page::items);
   }
 
   @Override

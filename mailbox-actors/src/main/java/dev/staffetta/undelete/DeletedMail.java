@@ -3,12 +3,13 @@ package dev.staffetta.undelete;
 import dev.staffetta.async.Stages;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.undelete.DeletedMailReader.Batch;
 import dev.staffetta.undelete.DeletedMailReader.Entry;
-import dev.staffetta.undelete.DeletedMailReader.Page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,13 +38,6 @@ public final class DeletedMail {
   private final MessageEraser eraser;
   private final ContentStore contents;
   private final Quotas quotas;
-
-  /**
-   * A page of a list: folders first, then messages, the most recently deleted first.
-   *
-   * @param next the cursor of the next page; empty: this is the last
-   */
-  public record Listing(List<DeletedItem> items, Optional<String> next) {}
 
   /**
    * What one call restored.
@@ -87,7 +81,7 @@ public final class DeletedMail {
   }
 
   /** Lists at most {@code limit} items. A page may be short, or empty, although more follows. */
-  public CompletionStage<Listing> list(
+  public CompletionStage<Page<DeletedItem>> list(
       AccountId account, Selection selection, Optional<String> cursor, int limit) {
     if (limit < 1 || limit > MAX_LISTED) {
       return CompletableFuture.failedStage(
@@ -107,7 +101,7 @@ public final class DeletedMail {
                             describe(account, page)
                                 .thenAccept(items::addAll)
                                 .thenApply(added -> page.next())))
-        .thenApply(next -> new Listing(List.copyOf(items), next.map(Cursor::text)));
+        .thenApply(next -> new Page<>(items, next.map(Cursor::text)));
   }
 
   /**
@@ -182,21 +176,21 @@ public final class DeletedMail {
         .thenApply(done -> rest.get());
   }
 
-  private static Page first(Page page, int count) {
+  private static Batch first(Batch page, int count) {
     if (page.folders().size() > count) {
       long last = page.folders().get(count - 1).getMailbox();
-      return new Page(
+      return new Batch(
           page.folders().subList(0, count), List.of(), Optional.of(Cursor.afterFolder(last)));
     }
     if (page.messages().size() > count) {
       DeletedMessage last = page.messages().get(count - 1).record();
-      return new Page(
+      return new Batch(
           List.of(), page.messages().subList(0, count), Optional.of(Cursor.afterMessage(last)));
     }
     return page;
   }
 
-  private CompletionStage<List<DeletedItem>> describe(AccountId account, Page page) {
+  private CompletionStage<List<DeletedItem>> describe(AccountId account, Batch page) {
     List<DeletedItem> items = new ArrayList<>();
     page.folders().forEach(folder -> items.add(DeletedItem.of(folder)));
     // The content store may answer for only the first of those that it is asked for.

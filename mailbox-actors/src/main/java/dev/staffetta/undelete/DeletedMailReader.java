@@ -38,7 +38,7 @@ final class DeletedMailReader {
   record Entry(DeletedMessage record, String folder, Optional<DeletedFolder> deletedFolder) {}
 
   /** Either list, or both, may be empty although more follows. */
-  record Page(List<DeletedFolder> folders, List<Entry> messages, Optional<Cursor> next) {}
+  record Batch(List<DeletedFolder> folders, List<Entry> messages, Optional<Cursor> next) {}
 
   DeletedMailReader(RecordStore records, RetentionPolicy policy, Folders folders) {
     this.records = records;
@@ -46,7 +46,7 @@ final class DeletedMailReader {
     this.folders = folders;
   }
 
-  CompletionStage<Page> read(AccountId account, Selection selection, Cursor cursor) {
+  CompletionStage<Batch> read(AccountId account, Selection selection, Cursor cursor) {
     return folders
         .tree(account)
         .thenCompose(
@@ -95,7 +95,7 @@ final class DeletedMailReader {
     return pairs.stream().map(pair -> DeletedMessage.parse(pair.value())).toList();
   }
 
-  private CompletionStage<Page> readFolders(
+  private CompletionStage<Batch> readFolders(
       AccountId account, FolderTree tree, Selection selection, Cursor cursor) {
     Set<Long> existing = DeletedFolders.names(tree).keySet();
     return records
@@ -113,11 +113,11 @@ final class DeletedMailReader {
                   all.isEmpty()
                       ? Cursor.MESSAGES
                       : Cursor.afterFolder(all.get(all.size() - 1).getMailbox());
-              return new Page(selected, List.of(), Optional.of(next));
+              return new Batch(selected, List.of(), Optional.of(next));
             });
   }
 
-  private CompletionStage<Page> readMessages(
+  private CompletionStage<Batch> readMessages(
       AccountId account, FolderTree tree, Selection selection, Cursor cursor) {
     return records
         .scan(account.key(), cursor.rest(account))
@@ -135,11 +135,12 @@ final class DeletedMailReader {
                                   .isEmpty())
                       .map(Cursor::afterMessage);
               return select(account, tree, selection, all)
-                  .thenApply(entries -> new Page(List.of(), entries, next));
+                  .thenApply(entries -> new Batch(List.of(), entries, next));
             });
   }
 
-  private CompletionStage<Page> readByIds(AccountId account, FolderTree tree, Selection selection) {
+  private CompletionStage<Batch> readByIds(
+      AccountId account, FolderTree tree, Selection selection) {
     List<byte[]> keys =
         selection.ids().stream()
             .map(id -> UndeleteKeys.message(account, HexFormat.of().parseHex(id)))
@@ -149,7 +150,7 @@ final class DeletedMailReader {
         .thenApply(
             values -> values.stream().flatMap(Optional::stream).map(DeletedMessage::parse).toList())
         .thenCompose(found -> select(account, tree, selection, found))
-        .thenApply(entries -> new Page(List.of(), entries, Optional.empty()));
+        .thenApply(entries -> new Batch(List.of(), entries, Optional.empty()));
   }
 
   private CompletionStage<List<Entry>> select(

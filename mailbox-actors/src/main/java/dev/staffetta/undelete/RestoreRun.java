@@ -5,8 +5,8 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.undelete.DeletedMailReader.Batch;
 import dev.staffetta.undelete.DeletedMailReader.Entry;
-import dev.staffetta.undelete.DeletedMailReader.Page;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ final class RestoreRun {
   }
 
   /** Restores a page, and says whether that was all of it; if not, it has to be read again. */
-  CompletionStage<Boolean> restore(Page page) {
+  CompletionStage<Boolean> restore(Batch page) {
     return Stages.each(
             page.folders(),
             folder ->

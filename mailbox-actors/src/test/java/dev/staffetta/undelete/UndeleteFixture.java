@@ -9,6 +9,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
@@ -84,7 +85,7 @@ final class UndeleteFixture implements AutoCloseable {
     List<DeletedItem> items = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
-      DeletedMail.Listing page =
+      Page<DeletedItem> page =
           await(mail.undelete().mail().list(account, selection, cursor, pageSize));
       assertThat(page.items()).hasSizeLessThanOrEqualTo(pageSize);
       items.addAll(page.items());

@@ -1,5 +1,6 @@
 package dev.staffetta.dnsrecords;
 
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.DirectoryListing;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -36,8 +37,7 @@ public final class DomainDnsMonitor {
   static final int DOMAINS_PER_ROUND = 200;
 
   private final DomainDnsAdvisor advice;
-  private final Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>>
-      domains;
+  private final Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains;
   private final BooleanSupplier isMine;
   private final MultiGauge gauge;
   private final MultiGauge deprecatedGauge;
@@ -55,7 +55,7 @@ public final class DomainDnsMonitor {
    */
   DomainDnsMonitor(
       DomainDnsAdvisor advice,
-      Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>> domains,
+      Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains,
       BooleanSupplier isMine,
       MeterRegistry meters) {
     this.advice = advice;
@@ -76,7 +76,7 @@ public final class DomainDnsMonitor {
       ActorSystem<?> system,
       Duration interval,
       DomainDnsAdvisor advice,
-      Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>> domains,
+      Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains,
       BooleanSupplier isMine,
       MeterRegistry meters) {
     if (!interval.isZero()) {

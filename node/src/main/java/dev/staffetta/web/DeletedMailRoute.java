@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.undelete.DeletedItem;
 import dev.staffetta.undelete.DeletedMail;
 import dev.staffetta.undelete.Selection;
 import java.time.Duration;
@@ -66,7 +68,7 @@ final class DeletedMailRoute extends JmapRoute {
                         .thenApply(done -> JmapHttpResponses.json(StatusCodes.OK, tree(done)))));
   }
 
-  private static HttpResponse listing(DeletedMail.Listing page, Duration retention) {
+  private static HttpResponse listing(Page<DeletedItem> page, Duration retention) {
     return JmapHttpResponses.json(
         StatusCodes.OK, tree(page).put("retentionSeconds", retention.toSeconds()));
   }

@@ -2,6 +2,7 @@ package dev.staffetta.dnsrecords;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.DirectoryListing;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -27,7 +28,7 @@ class DomainDnsMonitorTest {
 
   private final List<String> checked = new ArrayList<>();
 
-  private CompletionStage<DirectoryListing.Page<String>> page(DirectoryListing.Query query) {
+  private CompletionStage<Page<String>> page(DirectoryListing.Query query) {
     List<String> names =
         states.keySet().stream()
             .filter(name -> name.compareTo(query.after()) > 0)
@@ -35,7 +36,7 @@ class DomainDnsMonitorTest {
             .limit(query.limit())
             .toList();
     return CompletableFuture.completedStage(
-        new DirectoryListing.Page<>(
+        new Page<>(
             names,
             names.size() < query.limit()
                 ? Optional.empty()

@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.config.DomainName;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Page;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -93,22 +94,6 @@ public interface DirectoryListing {
 
     public Query withLimit(int items) {
       return new Query(domain, prefix, after, items);
-    }
-  }
-
-  /**
-   * Some items of a list.
-   *
-   * @param next the cursor of the next page, which is the last item's name or address; empty: this
-   *     is the last page
-   */
-  record Page<T>(List<T> items, Optional<String> next) {
-    public Page {
-      items = List.copyOf(items);
-    }
-
-    public <U> Page<U> map(Function<T, U> convert) {
-      return new Page<>(items.stream().map(convert).toList(), next);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Page;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -9,9 +10,9 @@ import java.util.concurrent.CompletionStage;
  * figures cost as much as that domain has accounts and aliases.
  */
 public interface UsageReport {
-  CompletionStage<DirectoryListing.Page<AccountUsage>> accounts(DirectoryListing.Query query);
+  CompletionStage<Page<AccountUsage>> accounts(DirectoryListing.Query query);
 
-  CompletionStage<DirectoryListing.Page<DomainUsage>> domains(DirectoryListing.Query query);
+  CompletionStage<Page<DomainUsage>> domains(DirectoryListing.Query query);
 
   /** An account's storage. */
   record AccountUsage(AccountId account, Quotas.Quota quota) {}

@@ -9,9 +9,9 @@ import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.TimeInput;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.undelete.DeletedItem;
-import dev.staffetta.undelete.DeletedMail;
 import dev.staffetta.undelete.RemovedAccounts;
 import dev.staffetta.undelete.Selection;
 import dev.staffetta.undelete.Undelete;
@@ -153,9 +153,7 @@ public final class UndeleteRoutes {
                           return account
                               .map(id -> undelete.get().mail().list(id, selection, after, limit))
                               .orElseGet(
-                                  () ->
-                                      CompletableFuture.completedStage(
-                                          new DeletedMail.Listing(List.of(), Optional.empty())));
+                                  () -> CompletableFuture.completedStage(Page.last(List.of())));
                         })
                     .thenApply(
                         page ->

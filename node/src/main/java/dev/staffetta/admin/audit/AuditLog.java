@@ -1,9 +1,10 @@
 package dev.staffetta.admin.audit;
 
-import dev.staffetta.async.Stages;
 import com.google.common.primitives.Longs;
 import dev.staffetta.admin.endpoint.AdminRecords;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.AdminSettings;
+import dev.staffetta.model.Page;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
@@ -12,7 +13,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -30,9 +30,6 @@ final class AuditLog {
 
   private final AdminRecords records;
   private final AdminSettings.Audit limits;
-
-  /** Some records, newest first; {@code next} is empty on the last page. */
-  record Page(List<AuditRecord> records, Optional<String> next) {}
 
   AuditLog(AdminRecords records, AdminSettings.Audit limits) {
     this.records = records;
@@ -60,23 +57,18 @@ final class AuditLog {
    * @param since the earliest time, inclusive, by index
    * @param before a {@link AuditRecord#position}, exclusive
    */
-  CompletionStage<Page> query(Map<String, Instant> since, String before, int limit) {
+  CompletionStage<Page<AuditRecord>> query(Map<String, Instant> since, String before, int limit) {
     return Stages.flatMap(
             since.keySet(), index -> positions(index, since.get(index), before, limit + 1))
         .thenCompose(
             found -> {
               List<String> newest =
-                  found.stream()
-                      .distinct()
-                      .sorted(Comparator.reverseOrder())
-                      .toList();
-              Optional<String> next =
-                  newest.size() > limit ? Optional.of(newest.get(limit - 1)) : Optional.empty();
+                  found.stream().distinct().sorted(Comparator.reverseOrder()).toList();
+              Page<byte[]> keys =
+                  Page.of(newest, limit, position -> position).map(AuditLog::recordKey);
               return records
-                  .get(
-                      newest.stream().limit(limit).map(AuditLog::recordKey).toList(),
-                      AuditRecord.class)
-                  .thenApply(page -> new Page(page, next));
+                  .get(keys.items(), AuditRecord.class)
+                  .thenApply(items -> new Page<>(items, keys.next()));
             });
   }
 

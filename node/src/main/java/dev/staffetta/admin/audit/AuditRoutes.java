@@ -1,6 +1,5 @@
 package dev.staffetta.admin.audit;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
@@ -9,6 +8,7 @@ import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.time.Instant;
@@ -70,7 +70,7 @@ public final class AuditRoutes {
         .query(since, after.compareTo(until) < 0 ? after : until, Math.min(limit, MAX_PAGE_SIZE))
         .thenCompose(
             page ->
-                Stages.map(page.records(), record -> show(record, request.caller()))
+                Stages.map(page.items(), record -> show(record, request.caller()))
                     .thenApply(entries -> new AuditPage(entries, page.next())));
   }
 

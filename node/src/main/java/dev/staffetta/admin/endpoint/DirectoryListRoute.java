@@ -1,8 +1,8 @@
 package dev.staffetta.admin.endpoint;
 
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DirectoryListing;
-import dev.staffetta.ports.DirectoryListing.Page;
 import dev.staffetta.ports.DirectoryListing.Query;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -120,7 +120,7 @@ public record DirectoryListRoute<T>(
   /** Fills a page from one domain after another. */
   private CompletionStage<Page<T>> inTurn(Iterator<String> domains, Query query, List<T> found) {
     if (!domains.hasNext()) {
-      return CompletableFuture.completedStage(new Page<>(found, Optional.empty()));
+      return CompletableFuture.completedStage(Page.last(found));
     }
     return page(query.withDomain(domains.next()))
         .thenCompose(

@@ -36,7 +36,7 @@ class AuditLogTest {
 
       await(log.prune(now));
 
-      assertThat(await(log.query(Map.of("a.example", Instant.EPOCH), "f".repeat(32), 10)).records())
+      assertThat(await(log.query(Map.of("a.example", Instant.EPOCH), "f".repeat(32), 10)).items())
           .extracting(one -> one.id() + " " + one.result())
           .containsExactly("5 unknown", "4 ok", "3 ok");
       await(log.prune(now.plus(Duration.ofDays(2))));

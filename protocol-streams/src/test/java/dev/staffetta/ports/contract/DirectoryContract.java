@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Page;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
@@ -175,10 +176,10 @@ public interface DirectoryContract extends PortsUnderTest {
     DirectoryListing listing = directory().listing();
     DirectoryListing.Query query = DirectoryListing.Query.ALL.withDomain(domain).withLimit(2);
 
-    DirectoryListing.Page<AccountId> first = await(listing.accounts(query));
+    Page<AccountId> first = await(listing.accounts(query));
     assertThat(first.items()).isEqualTo(accounts.subList(0, 2));
     assertThat(await(listing.accounts(query.withAfter(first.next().orElseThrow()))))
-        .isEqualTo(new DirectoryListing.Page<>(accounts.subList(2, 3), Optional.empty()));
+        .isEqualTo(new Page<>(accounts.subList(2, 3), Optional.empty()));
     assertThat(await(listing.accounts(query.withPrefix("PA"))).items())
         .isEqualTo(accounts.subList(0, 2));
     assertThat(await(listing.accounts(query.withPrefix("pa@"))).items())

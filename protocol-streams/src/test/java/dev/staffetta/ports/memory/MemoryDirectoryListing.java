@@ -1,6 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Page;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.DirectoryListing;
 import java.util.Comparator;
@@ -67,7 +68,7 @@ record MemoryDirectoryListing(MemoryMailSystem mail) implements DirectoryListing
                   .sorted(Comparator.comparing(name, order))
                   .toList();
           return rest.size() <= query.limit()
-              ? new Page<>(rest, Optional.empty())
+              ? Page.last(rest)
               : new Page<>(
                   rest.subList(0, query.limit()),
                   Optional.of(name.apply(rest.get(query.limit() - 1))));
