@@ -332,7 +332,8 @@ public final class Authenticator {
                 return verifyElsewhere(visitor, known, tried, standing);
               }
               hash.filter(passwords::isOutdated)
-                  .ifPresent(old -> stored.upgradeHash(account, old, passwords.hash(tried)));
+                  .ifPresent(
+                      old -> stored.upgradeHash(account, old, passwords.rehash(account, tried)));
               return CompletableFuture.completedStage(
                   new PasswordMatch(account, known.orElseThrow(), false));
             });

@@ -74,6 +74,19 @@ public final class PasswordVerifier implements AutoCloseable {
     return run(turns, Requester.OWN, () -> PasswordHash.of(password, settings));
   }
 
+  /**
+   * Hashes a verified password again, to replace an outdated hash. The cache entry of the old hash
+   * does not match the new one, so this adds another.
+   */
+  public CompletionStage<PasswordHash> rehash(AccountId account, String password) {
+    return hash(password)
+        .thenApply(
+            hash -> {
+              cache.add(account, password, hash);
+              return hash;
+            });
+  }
+
   /** Wraps a hash that is quick to try. */
   public CompletionStage<PasswordHash> wrap(SaltedDigest hash) {
     return run(turns, Requester.OWN, () -> hash.wrapped(settings));

@@ -98,6 +98,15 @@ class PasswordVerifierTest {
     awaitHashes(4);
   }
 
+  @Test
+  void aPasswordStaysCachedWhenItsHashIsUpgraded() throws Exception {
+    PasswordHash upgraded =
+        verifier.rehash(ALICE, "right").toCompletableFuture().get(30, TimeUnit.SECONDS);
+
+    assertThat(verifier.cache().contains(ALICE, "right", upgraded)).isTrue();
+    assertThat(verifier.cache().contains(ALICE, "wrong", upgraded)).isFalse();
+  }
+
   /** The queue holds three, so the slow hashes would have filled it if they shared it. */
   @Test
   void slowHashesDelayNoOtherLoginAndDomainsTakeTurns() throws Exception {
