@@ -10,6 +10,7 @@ import dev.staffetta.ports.DeliveryService;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,9 @@ public final class AdmissionControl {
   private static final long MAX_WRITE_BYTES = 1 << 20;
 
   private static final long MAX_SMALL_WRITE_BYTES = 128 << 10;
+
+  /** A small write that takes longer has waited behind too many others. */
+  private static final Duration SLOW_WRITE = Duration.ofMillis(200);
 
   /** The capacity of a partition's write queue, in shares. */
   private static final int WRITE_SHARES = 4;
@@ -114,8 +118,12 @@ public final class AdmissionControl {
   public <T> CompletionStage<T> write(
       AccountId account, int partition, long sizeInBytes, Supplier<CompletionStage<T>> work) {
     long cost = Math.max(MIN_WRITE_BYTES, Math.min(sizeInBytes, MAX_WRITE_BYTES));
+    WriteQueueKey key = new WriteQueueKey(partition, sizeInBytes > MAX_SMALL_WRITE_BYTES);
     return writes.run(
-        new WriteQueueKey(partition, sizeInBytes > MAX_SMALL_WRITE_BYTES), account, cost, work);
+        key,
+        account,
+        cost,
+        key.isLarge() ? work : () -> timed(writes.of(key), account, cost, work));
   }
 
   /** Runs a search through an account's contents in its turn. */
@@ -172,6 +180,14 @@ public final class AdmissionControl {
       activity.of(account).countRefusal();
       throw tooMany;
     }
+  }
+
+  private <T> CompletionStage<T> timed(
+      FairQueue queue, AccountId account, long cost, Supplier<CompletionStage<T>> work) {
+    long slowAtNanos = nanoTime.getAsLong() + SLOW_WRITE.toNanos();
+    return work.get()
+        .whenComplete(
+            (value, failure) -> queue.adapt(account, cost, nanoTime.getAsLong() - slowAtNanos > 0));
   }
 
   private boolean hasWriteBacklog(AccountId account) {

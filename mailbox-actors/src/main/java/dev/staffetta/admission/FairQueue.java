@@ -24,10 +24,15 @@ import java.util.function.Predicate;
  * account does not have to wait for it. Waiting work is served round-robin by domain, then by
  * account, and in order within an account. Work that has waited too long is refused when its turn
  * comes or by {@link #refuseOverdue}, and until then the account's new work is refused at once.
+ *
+ * <p>Behind this queue, work is served in order of arrival. So the capacity shrinks while turns are
+ * slow ({@link #adapt}), which keeps the backlog here, where others can pass it.
  */
 final class FairQueue {
   /** A backlog begins at this fraction of the maximum wait. */
   private static final int BACKLOG_DIVISOR = 4;
+
+  private static final int MAX_SHRINK_FACTOR = 16;
 
   /** The share and the capacity are in the unit of the costs. */
   record Limits(long share, long capacity, Duration maxWait) {}
@@ -63,6 +68,7 @@ final class FairQueue {
   private final Map<String, Set<Member>> ready = new LinkedHashMap<>();
 
   private long inProgress;
+  private long capacity;
 
   /**
    * @param isAlone whether no other account is active; called with this queue's lock held
@@ -70,6 +76,8 @@ final class FairQueue {
    */
   FairQueue(Limits limits, Predicate<AccountId> isAlone, Executor executor, LongSupplier nanoTime) {
     this.limits = limits;
+    this.capacity = limits.capacity();
+
     this.isAlone = isAlone;
     this.executor = executor;
     this.nanoTime = nanoTime;
@@ -85,8 +93,8 @@ final class FairQueue {
     List<Decision> decisions;
     synchronized (this) {
       Member member = members.computeIfAbsent(account, Member::new);
-      // With free capacity nobody is ready, so this overtakes nobody.
-      if (member.waiters.isEmpty() && inProgress < limits.capacity() && hasRoom(member)) {
+
+      if (member.waiters.isEmpty() && ready.isEmpty() && inProgress < capacity && hasRoom(member)) {
         charge(member, cost);
         admitted.complete(true);
         return admitted;
@@ -101,6 +109,17 @@ final class FairQueue {
     }
     announce(decisions);
     return admitted;
+  }
+
+  /**
+   * Adjusts the capacity after a turn, before its {@link #release}. A round of slow turns halves
+   * it; a round of fast ones, or those of an account that is alone, adds an eighth.
+   */
+  synchronized void adapt(AccountId account, long cost, boolean wasSlow) {
+    capacity =
+        wasSlow && !isAlone.test(account)
+            ? Math.max(limits.capacity() / MAX_SHRINK_FACTOR, capacity - cost / 2)
+            : Math.min(limits.capacity(), capacity + cost / 8);
   }
 
   /** Ends work that was admitted with this cost. */
@@ -187,7 +206,7 @@ final class FairQueue {
 
   private List<Decision> decide() {
     List<Decision> decisions = new ArrayList<>();
-    while (inProgress < limits.capacity() && !ready.isEmpty()) {
+    while (inProgress < capacity && !ready.isEmpty()) {
       Member member = nextInRotation();
       if (hasRoom(member)) {
         Waiter waiter = member.waiters.removeFirst();

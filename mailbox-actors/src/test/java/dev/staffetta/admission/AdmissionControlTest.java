@@ -70,6 +70,33 @@ class AdmissionControlTest {
   }
 
   @Test
+  void slowWritesKeepTheBacklogInTheQueueWhereAnotherDomainPassesIt() {
+    for (int i = 0; i < 3_000; i++) {
+      AccountId account = new AccountId("user" + i % 30 + "@one.example");
+      admission.write(account, 4_000, work(account));
+    }
+    assertThat(running).hasSize(128);
+
+    times(6, () -> finishRound(Duration.ofMillis(300)));
+    assertThat(running).hasSize(8);
+    admission.write(OTHER_TENANT, 4_000, work(OTHER_TENANT));
+    times(2, this::finishOldest);
+    assertThat(runningOf(OTHER_TENANT)).isEqualTo(1);
+
+    times(26, () -> finishRound(Duration.ofMillis(10)));
+    assertThat(running).hasSize(128);
+  }
+
+  @Test
+  void slowWritesOfAnAccountThatIsAloneAreNotHeldBack() {
+    times(1_000, () -> admission.write(NOISY, 4_000, work(NOISY)));
+
+    times(6, () -> finishRound(Duration.ofMillis(300)));
+
+    assertThat(running).hasSize(96);
+  }
+
+  @Test
   void smallMessagesAreWrittenManyAtATimeAndLargeOnesSingly() {
     times(100, () -> admission.write(QUIET, 4_000, work(QUIET)));
     times(60, () -> admission.write(NOISY, LARGE, work(NOISY)));
@@ -320,6 +347,11 @@ class AdmissionControlTest {
   private long runningOf(AccountId account) {
     drain();
     return running.stream().filter(work -> work.account().equals(account)).count();
+  }
+
+  private void finishRound(Duration time) {
+    nowNanos += time.toNanos();
+    times(running.size(), this::finishOldest);
   }
 
   private void finishOldest() {
