@@ -17,6 +17,7 @@ final class CloseSignal {
 
   private final List<Listener> listeners = new ArrayList<>(1);
   private boolean isSaid;
+  private volatile boolean hasConnectionEnded;
 
   /** Equal to itself only. */
   private static final class Listener {
@@ -61,6 +62,16 @@ final class CloseSignal {
       listeners.clear();
     }
     all.forEach(listener -> listener.end.run());
+  }
+
+  /** Fires because the connection is gone, so that no response can be sent any more. */
+  void connectionEnded() {
+    hasConnectionEnded = true;
+    fire();
+  }
+
+  boolean hasConnectionEnded() {
+    return hasConnectionEnded;
   }
 
   /** Whether anybody waits for it. */

@@ -54,7 +54,10 @@ final class JmapApiRoute extends JmapRoute {
       HttpRequest request, WebLogin login, Runnable taken) {
     return JmapHttpResponses.read(
             request.entity(), context().settings().jmap().maxRequestSizeInBytes(), context())
-        .thenCompose(json -> context().process(processor, JmapRequest.read(json), login))
+        .thenCompose(
+            json ->
+                context()
+                    .process(processor, JmapRequest.read(json), login, CloseSignal.of(request)))
         .thenApply(
             response -> JmapHttpResponses.json(response.json(), CloseSignal.of(request), taken));
   }

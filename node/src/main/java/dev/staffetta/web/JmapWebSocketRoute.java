@@ -187,7 +187,7 @@ final class JmapWebSocketRoute extends JmapRoute {
         account,
         taken ->
             context()
-                .process(processor, JmapRequest.read(json), login)
+                .process(processor, JmapRequest.read(json), login, connection)
                 .thenApply(
                     response -> {
                       ObjectNode said = response.json().put("@type", "Response");

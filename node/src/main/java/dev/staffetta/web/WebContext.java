@@ -99,9 +99,9 @@ public record WebContext(
    * @throws dev.staffetta.jmap.JmapRequestException if the request as a whole is refused
    */
   CompletionStage<JmapResponse> process(
-      JmapProcessor processor, JmapRequest request, WebLogin login) {
+      JmapProcessor processor, JmapRequest request, WebLogin login, CloseSignal connection) {
     return processor
-        .process(request, login.account(), login.credential(), "")
+        .process(request, login.account(), login.credential(), "", connection::hasConnectionEnded)
         .thenCompose(
             response ->
 

@@ -119,7 +119,7 @@ public final class WebService implements SessionFactory {
                 .onErrorComplete())
         .mapMaterializedValue(
             session -> {
-              session.ended().whenComplete((done, failure) -> farewell.fire());
+              session.ended().whenComplete((done, failure) -> farewell.connectionEnded());
               return session;
             });
   }

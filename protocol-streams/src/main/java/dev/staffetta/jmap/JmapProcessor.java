@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,7 @@ public final class JmapProcessor {
   /** Answers a request of a client that logged in by the account's own password. */
   public CompletionStage<JmapResponse> process(
       JmapRequest request, AccountId account, String sessionState) {
-    return process(request, account, AuthenticatedSession.OWN_PASSWORD, sessionState);
+    return process(request, account, AuthenticatedSession.OWN_PASSWORD, sessionState, () -> false);
   }
 
   /**
@@ -66,10 +67,16 @@ public final class JmapProcessor {
    * @param account who asks
    * @param credential what they logged in by, see {@link AuthenticatedSession#credential}
    * @param sessionState of his session object
+   * @param isClientGone once true, the calls after the last one that changes data are skipped. A
+   *     user who sends a message and closes the page at once still expects it to leave
    * @throws JmapRequestException when the request as a whole is refused
    */
   public CompletionStage<JmapResponse> process(
-      JmapRequest request, AccountId account, String credential, String sessionState) {
+      JmapRequest request,
+      AccountId account,
+      String credential,
+      String sessionState,
+      BooleanSupplier isClientGone) {
     for (String capability : request.using()) {
       if (!JmapCapabilities.isKnown(capability)) {
         throw JmapRequestException.unknownCapability("unsupported capability " + capability);
@@ -91,8 +98,16 @@ public final class JmapProcessor {
             credential,
             BlobReadBudget.of(settings));
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
-    for (JmapInvocation call : request.methodCalls()) {
-      responses = responses.thenCompose(before -> call(call, request.using(), before, context));
+    List<JmapInvocation> calls = request.methodCalls();
+    for (int i = 0; i < calls.size(); i++) {
+      JmapInvocation call = calls.get(i);
+      boolean isNeeded = calls.stream().skip(i).anyMatch(JmapProcessor::isMutating);
+      responses =
+          responses.thenCompose(
+              before ->
+                  isNeeded || !isClientGone.getAsBoolean()
+                      ? call(call, request.using(), before, context)
+                      : CompletableFuture.completedStage(before));
     }
     return responses.thenApply(
         all ->
@@ -100,6 +115,10 @@ public final class JmapProcessor {
                 List.copyOf(all.all),
                 request.createdIds().map(ids -> created.all()),
                 sessionState));
+  }
+
+  private static boolean isMutating(JmapInvocation call) {
+    return MUTATING_METHODS.matcher(call.name()).matches();
   }
 
   private CompletionStage<Responses> call(
@@ -116,7 +135,7 @@ public final class JmapProcessor {
                       call.name(), epoch.tag(call.name(), answer.arguments()), call.callId());
               long size =
                   JsonSizeEstimator.of(response.arguments(), settings.maxResponseSizeInBytes());
-              boolean isTold = MUTATING_METHODS.matcher(call.name()).matches();
+              boolean isTold = isMutating(call);
               if (!isTold && before.size + size > settings.maxResponseSizeInBytes()) {
                 before.all.add(error(call, tooMuch()));
                 return CompletableFuture.completedStage(before);

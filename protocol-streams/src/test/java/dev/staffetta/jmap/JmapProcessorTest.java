@@ -11,6 +11,7 @@ import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +47,11 @@ final class JmapProcessorTest {
   }
 
   private static JsonNode answer(String calls, JmapMethod... more) {
+    return answer(calls, () -> false, more);
+  }
+
+  private static JsonNode answer(String calls, BooleanSupplier isClientGone, JmapMethod... more) {
+
     JmapProcessor processor =
         new JmapProcessor(
             NO_PORTS,
@@ -58,7 +64,9 @@ final class JmapProcessorTest {
             JmapRequest.read(
                 json("{'using':['urn:ietf:params:jmap:core'],'methodCalls':" + calls + "}")),
             new AccountId("alice@example.com"),
-            "state")
+            "password",
+            "state",
+            isClientGone)
         .toCompletableFuture()
         .join()
         .json()
@@ -75,6 +83,17 @@ final class JmapProcessorTest {
     assertThat(responses.at("/1/1/type").asText()).isEqualTo("unknownMethod");
     assertThat(responses.at("/1/2").asText()).isEqualTo("c2");
     assertThat(responses.get(2)).isEqualTo(json("['Core/echo',{},'c3']"));
+  }
+
+  @Test
+  void theCallsOfAClientThatHasGoneStopAfterTheLastThatChangesData() {
+    JsonNode responses =
+        answer(
+            "[['Core/echo',{},'a'],['Foo/set',{},'b'],['Core/echo',{},'c']]",
+            () -> true,
+            new Fixed("Foo/set", arguments -> arguments));
+
+    assertThat(responses).isEqualTo(json("[['Core/echo',{},'a'],['Foo/set',{},'b']]"));
   }
 
   /** RFC 8620 3.6.2: who is told that the server is only unavailable tries again for ever. */
