@@ -153,7 +153,7 @@ final class DomainProvisioner {
       admin.domains().addDkimKey(domain, Optional.empty(), "rsa");
     }
     out.println();
-    out.println("; Every DNS record of " + domain + "; DNS records for ");
+    out.println("; DNS records to publish for " + domain + ":");
     DomainRecordsCommand.print(admin.domains().records(domain), out);
     out.println();
   }

@@ -121,6 +121,7 @@ public class SetupCommandTest {
     assertThat(out.toString())
         .contains(
             "alice@example.com (new)",
+            "\n; DNS records to publish for example.com:\n",
             "\nexample.com. IN MX 10 mail1.example.com.",
             "\nmail.example.com. IN A 192.0.2.1",
             "._domainkey.example.com. IN TXT ( \"v=DKIM1; k=rsa; p=",
