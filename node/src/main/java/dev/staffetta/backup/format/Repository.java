@@ -63,7 +63,10 @@ public final class Repository {
   public static void requireExists(ObjectStorage storage) {
     if (!exists(storage)) {
       requireNoBackups(storage);
-      throw new BackupException("there are no backups in " + storage);
+      throw new BackupException(
+          "there are no backups in "
+              + storage
+              + "; check the destination, or run 'staffetta backup create'");
     }
   }
 

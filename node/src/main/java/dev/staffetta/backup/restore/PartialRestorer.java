@@ -96,7 +96,7 @@ public final class PartialRestorer implements AutoCloseable {
     Manifest manifest = repository.manifest(backup);
     boolean isOfOtherCluster = !clusterName().equals(manifest.getCluster().getName());
     this.packs = new PackReader(repository);
-    this.saved = new SavedCluster(manifest, packs);
+    this.saved = new SavedCluster(backup, manifest, packs);
     this.origins = new SavedOrigins(saved, isOfOtherCluster);
     this.omissions = new Omissions(saved);
     if (isOfOtherCluster) {
@@ -137,10 +137,10 @@ public final class PartialRestorer implements AutoCloseable {
         domain
             .account(address.localPart())
             .filter(id -> saved.account(id).isPresent())
-            .orElseThrow(() -> new BackupException("the backup has no account " + address));
+            .orElseThrow(() -> saved.notFound("account " + address));
     if (folder.isPresent() && folders(account, folder).isEmpty()) {
-      throw new BackupException(
-          "the backup has no folder '%s' of %s; it has %s"
+      throw saved.notFound(
+          "folder '%s' of %s, only %s"
               .formatted(
                   folder.get(),
                   address,

@@ -2,6 +2,7 @@ package dev.staffetta.backup.restore;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.MailboxTable;
 import dev.staffetta.backup.format.PackReader;
@@ -24,6 +25,7 @@ final class SavedCluster {
   private static final int CACHED_PARTITIONS = 2;
   private static final int CACHED_DOMAINS = 64;
 
+  private final BackupId id;
   private final Manifest manifest;
   private final PackReader packs;
   private final Map<Integer, Tables> cache = new HashMap<>();
@@ -34,14 +36,21 @@ final class SavedCluster {
   /** The tables of one partition. */
   record Tables(RecordTable records, RecordTable contents, RecordTable mailboxes) {}
 
-  SavedCluster(Manifest manifest, PackReader packs) {
+  SavedCluster(BackupId id, Manifest manifest, PackReader packs) {
+    this.id = id;
     this.manifest = manifest;
     this.packs = packs;
   }
 
   SavedDomain domain(String name) {
-    return findDomain(name)
-        .orElseThrow(() -> new BackupException("the backup has no domain " + name));
+    return findDomain(name).orElseThrow(() -> notFound("domain " + name));
+  }
+
+  /** The error for something that this backup lacks, and another may have. */
+  BackupException notFound(String what) {
+    return new BackupException(
+        "backup %s has no %s; choose another backup with --at ('staffetta backup list' shows them)"
+            .formatted(id, what));
   }
 
   Optional<SavedDomain> findDomain(String name) {

@@ -71,7 +71,9 @@ final class StoreLoader {
       Blocking.retry(
           () -> {
             if (store.diskState() != DiskState.ROOMY) {
-              throw new BackupException("the disk of the data directory is full", e);
+              throw new BackupException(
+                  "the disk of the data directory is full; make room, and run the restore again",
+                  e);
             }
             return Blocking.await(store.write(write.partition(), write.batch()));
           });

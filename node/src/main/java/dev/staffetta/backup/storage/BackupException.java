@@ -12,6 +12,10 @@ import java.util.Objects;
 public class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** Ends the message about a destination that has no space or quota left. */
+  static final String FULL_DESTINATION_ADVICE =
+      "; make room there, or remove old backups with 'staffetta backup prune', and run the command again";
+
   public BackupException(String sentence) {
     super(sentence);
   }
@@ -29,7 +33,7 @@ public class BackupException extends RuntimeException {
     return new BackupException("cannot " + action + ": " + reason(cause), cause);
   }
 
-  private static String reason(IOException failure) {
+  static String reason(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied for user " + System.getProperty("user.name");
     }

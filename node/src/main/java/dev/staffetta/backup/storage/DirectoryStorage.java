@@ -114,8 +114,12 @@ final class DirectoryStorage implements ObjectStorage {
     return root.toString();
   }
 
-  private BackupException cannotWrite(IOException cause) {
-    return BackupException.cannot("write to " + root, cause);
+  BackupException cannotWrite(IOException cause) {
+    String reason = BackupException.reason(cause);
+    // Java reports ENOSPC and EDQUOT only by their text.
+    boolean isFull = reason.contains("No space left") || reason.contains("quota exceeded");
+    String advice = isFull ? BackupException.FULL_DESTINATION_ADVICE : "";
+    return new BackupException("cannot write to " + root + ": " + reason + advice, cause);
   }
 
   private static Path createDirectory(Path directory) throws IOException {

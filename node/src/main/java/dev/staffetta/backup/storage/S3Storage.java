@@ -221,7 +221,9 @@ final class S3Storage implements ObjectStorage {
                     Objects.requireNonNullElse(
                         refused.awsErrorDetails().errorCode(), "no S3 error code"),
                     refused.statusCode())
-            : cause.getMessage();
-    return new BackupException("cannot " + action + " " + this + ": " + reason, cause);
+            : String.valueOf(cause.getMessage());
+    boolean isFull = reason.contains("QuotaExceeded") || reason.endsWith("HTTP status 507)");
+    String advice = isFull ? BackupException.FULL_DESTINATION_ADVICE : "";
+    return new BackupException("cannot " + action + " " + this + ": " + reason + advice, cause);
   }
 }

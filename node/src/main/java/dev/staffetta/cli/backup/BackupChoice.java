@@ -43,7 +43,12 @@ final class BackupChoice {
     if (named.isPresent()) {
       return named
           .filter(backups::contains)
-          .orElseThrow(() -> new CommandFailedException("there is no backup " + at.get()));
+          .orElseThrow(
+              () ->
+                  new CommandFailedException(
+                      "there is no backup "
+                          + at.get()
+                          + "; 'staffetta backup list' shows the IDs"));
     }
     Instant limit = at.isPresent() ? endOf(at.get()) : Instant.MAX;
     return backups.stream()
@@ -56,7 +61,8 @@ final class BackupChoice {
   }
 
   private static CommandFailedException noBackup() {
-    return new CommandFailedException("the destination has no finished backup");
+    return new CommandFailedException(
+        "the destination has no finished backup; run 'staffetta backup create' to make or resume one");
   }
 
   /** The last moment of the day, minute or second that the text names. */

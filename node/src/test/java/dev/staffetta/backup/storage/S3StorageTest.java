@@ -81,6 +81,17 @@ class S3StorageTest {
     assertThat(uploads).hasValue(2);
   }
 
+  @ParameterizedTest
+  @CsvSource({"QuotaExceeded, true", "AccessDenied, false"})
+  void onlyAFullBucketSuggestsAPrune(String code, boolean isFull) throws IOException {
+    withService(
+        exchange -> respond(exchange, 403, "<Error><Code>%s</Code></Error>".formatted(code)),
+        storage ->
+            assertThatThrownBy(() -> storage.put("name", new byte[1]))
+                .hasMessageContaining(code)
+                .matches(e -> e.getMessage().contains("'staffetta backup prune'") == isFull));
+  }
+
   @Test
   void aListingContinuesWithThePageThatFailed() throws IOException {
     AtomicInteger firstPages = new AtomicInteger();

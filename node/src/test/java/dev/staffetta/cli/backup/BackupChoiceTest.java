@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,12 +32,18 @@ class BackupChoiceTest {
     assertThat(BackupChoice.choose(BACKUPS, Optional.of(time))).isEqualTo(BACKUPS.get(expected));
   }
 
+  @Test
+  void aDestinationWithoutAFinishedBackupNamesTheCommandThatResumesIt() {
+    assertThatThrownBy(() -> BackupChoice.choose(List.of(), Optional.empty()))
+        .hasMessageContaining("'staffetta backup create'");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "2026-01-29, no backup as old",
     "2026-02-30, neither",
     "yesterday, neither",
-    "20260131T020000.000Z-0000, there is no backup"
+    "20260131T020000.000Z-0000, staffetta backup list"
   })
   void anythingElseIsExplained(String time, String reason) {
     assertThatThrownBy(() -> BackupChoice.choose(BACKUPS, Optional.of(time)))

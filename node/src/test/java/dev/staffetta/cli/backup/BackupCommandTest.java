@@ -194,7 +194,13 @@ class BackupCommandTest {
     assertThat(live(restore, "Projects").json().path("messages").asInt()).isZero();
     assertThat(mail(node, TestNode.ALICE, beside)).hasSize(4).isEqualTo(before);
     assertThat(mail(node, TestNode.ALICE, "Projects/2026")).isEqualTo(before);
-    assertThat(live(restore, "Nope").failed()).contains("no folder 'Nope'", "INBOX");
+    String backup = "backup " + result.path("backup").asText();
+    assertThat(live(restore, "Nope").failed())
+        .contains(backup + " has no folder 'Nope'", "INBOX", "--at");
+    assertThat(live("restore", backups, "--key-file", key, "--account", "no@example.com").failed())
+        .contains(backup + " has no account no@example.com", "--at");
+    assertThat(live("restore", backups, "--key-file", key, "--domain", "no.example").failed())
+        .contains(backup + " has no domain no.example", "--at");
   }
 
   @Test
