@@ -7,16 +7,17 @@ import java.time.Duration;
  * Account settings: the section {@code staffetta.accounts}. {@code reference.conf} explains each
  * setting and its default.
  *
- * @param defaultDomain of a user name without one; empty: such a name is nobody's
- * @param quota octets of mail that an account may have unless it has a quota of its own; 0: as many
- *     as there is room for
- * @param maxFolders names in a folder tree, and subscriptions
- * @param maxFolderDepth levels of a name
- * @param maxFolderNameLength of a whole name, in bytes of UTF-8
- * @param snapshotEvery so many changes
- * @param idleTimeout after which an account or domain that nobody uses leaves memory
- * @param remindAfter before an entity that does not answer is asked again
- * @param maildropGrace for the POP3 session that had the maildrop before the account moved
+ * @param defaultDomain completes a user name without a domain; if empty, such names match no
+ *     account
+ * @param quota the default quota in octets; 0 for unlimited
+ * @param maxFolders the maximum number of folders per account, and of subscriptions
+ * @param maxFolderDepth the maximum number of levels in a folder name
+ * @param maxFolderNameLength the maximum length of a full folder name, in bytes of UTF-8
+ * @param snapshotEvery the number of changes between snapshots
+ * @param idleTimeout after which an unused account or domain is passivated
+ * @param remindAfter the wait before a request to an unresponsive entity is retried
+ * @param maildropGrace the grace period for the POP3 session that held the maildrop before the
+ *     account moved
  * @param pageLogin how long a browser stays logged in
  */
 public record AccountSettings(
@@ -35,7 +36,7 @@ public record AccountSettings(
     Submission submission,
     LdapSettings ldap) {
 
-  /** Also of keys of the store, in which names stand. */
+  /** The upper bound for the setting; folder names are also part of store keys. */
   private static final int MAX_FOLDER_NAME_LENGTH = 1000;
 
   public AccountSettings {
@@ -65,17 +66,17 @@ public record AccountSettings(
   }
 
   /**
-   * Section {@code passwords}: Argon2id (RFC 9106) for new passwords, and how many are verified at
-   * once.
+   * Section {@code passwords}: the Argon2id parameters (RFC 9106) for new passwords, and limits on
+   * verification.
    *
-   * @param memoryKib of one hash
-   * @param passes over that memory
-   * @param lanes of one hash
-   * @param threads hashes at once
-   * @param queue hashes that may wait
-   * @param cacheFor a password that was right is remembered
-   * @param cacheSize passwords remembered
-   * @param wrapInterval how often it is looked for imported passwords that are hashed otherwise
+   * @param memoryKib the memory per hash
+   * @param passes the passes over that memory
+   * @param lanes the lanes per hash
+   * @param threads the number of hashes computed concurrently
+   * @param queue the number of hashes that may wait
+   * @param cacheFor how long a verified password is cached
+   * @param cacheSize the number of cached passwords
+   * @param wrapInterval the interval between scans for imported passwords with other hash schemes
    */
   public record Passwords(
       int memoryKib,
@@ -103,13 +104,13 @@ public record AccountSettings(
   }
 
   /**
-   * Section {@code throttle}: what a client address that fails to log in has to bear.
+   * Section {@code throttle}: brute-force protection per client address.
    *
-   * @param failures of late that cost nothing
-   * @param forget one failure in this time
-   * @param delay before an attempt after more failures
-   * @param waiting attempts of one address that may be delayed at once
-   * @param addresses remembered
+   * @param failures the number of recent failures allowed without delay
+   * @param forget the time in which one failure expires
+   * @param delay the delay before an attempt after further failures
+   * @param waiting the maximum number of concurrently delayed attempts per address
+   * @param addresses the number of addresses tracked
    */
   public record Throttle(
       int failures, Duration forget, Duration delay, int waiting, int addresses) {
@@ -121,9 +122,9 @@ public record AccountSettings(
   }
 
   /**
-   * Section {@code submission}: to how many recipients an account may send.
+   * Section {@code submission}: limits on the recipients that an account may send to.
    *
-   * @param writeEvery so many recipients the count is written
+   * @param writeEvery the count is persisted after this many recipients
    */
   public record Submission(int recipientsPerHour, int recipientsPerDay, int writeEvery) {
     public Submission {
@@ -133,7 +134,7 @@ public record AccountSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code accounts} section. */
   public static AccountSettings from(Config section) {
     Config passwords = section.getConfig("passwords");
     Config throttle = section.getConfig("throttle");

@@ -9,11 +9,11 @@ import java.util.Optional;
  * Settings for certificates that the cluster obtains by ACME (RFC 8555): the section {@code
  * tls.acme}.
  *
- * @param directory of the authority; empty: none is asked
- * @param contact address that the authority may write to
- * @param challenge by which names are shown to be the cluster's
- * @param dnsHook program that writes records, for {@link Challenge#DNS_01}
- * @param ca file with who vouches for the authority's own server; empty: whom Java believes
+ * @param directory the CA's directory URL; if empty, ACME is off
+ * @param contact the address to which the CA may write
+ * @param challenge how control of the names is proven
+ * @param dnsHook the program that writes DNS records, for {@link Challenge#DNS_01}
+ * @param ca a file of CA certificates for verifying the ACME server; if empty, the JDK's defaults
  */
 public record AcmeSettings(
     Optional<URI> directory,
@@ -21,7 +21,7 @@ public record AcmeSettings(
     Challenge challenge,
     Optional<Path> dnsHook,
     Optional<Path> ca) {
-  /** RFC 8555 8.3, 8.4, RFC 8737. */
+  /** The ACME challenge type (RFC 8555 8.3, 8.4, RFC 8737). */
   public enum Challenge {
     HTTP_01,
     TLS_ALPN_01,
@@ -38,7 +38,7 @@ public record AcmeSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code tls.acme} section. */
   public static AcmeSettings from(Config section) {
     return new AcmeSettings(
         text(section, "directory").map(URI::create),

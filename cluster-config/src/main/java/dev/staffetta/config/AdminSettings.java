@@ -7,13 +7,11 @@ import java.time.Duration;
 /**
  * Administration over HTTP: the section {@code admin}.
  *
- * @param address to listen on
- * @param port 0: one that the system chooses
- * @param tokenFile holds the bearer token; made with a random one when it is missing
- * @param maxRequestSizeInBytes of any request
- * @param maxConnections open at a time
- * @param idleTimeout after which a silent connection is closed
- * @param metrics for monitoring
+ * @param address the address to listen on
+ * @param port 0 for an ephemeral port
+ * @param tokenFile holds the bearer token; created with a random token if missing
+ * @param maxConnections the maximum number of open connections
+ * @param idleTimeout after which an idle connection is closed
  * @param isOnHttps whether the web listener serves the console and the API too
  */
 public record AdminSettings(
@@ -28,9 +26,10 @@ public record AdminSettings(
     Audit audit) {
 
   /**
-   * The bounds of the audit log: the section {@code admin.audit}.
+   * The limits of the audit log: the section {@code admin.audit}.
    *
-   * @param maxDailyChanges of one domain's administrators, on one node
+   * @param maxDailyChanges the maximum number of changes per day by one domain's administrators, on
+   *     one node
    */
   public record Audit(Duration retention, int maxRecords, int maxDailyChanges) {
     public Audit {
@@ -51,10 +50,10 @@ public record AdminSettings(
   }
 
   /**
-   * What monitoring reads: the section {@code admin.metrics}.
+   * The metrics endpoint: the section {@code admin.metrics}.
    *
-   * @param tokenFile holds the bearer token; made with a random one when it is missing
-   * @param destinations of other servers that are told of by name
+   * @param tokenFile holds the bearer token; created with a random token if missing
+   * @param destinations the number of relay destinations that are reported by name
    */
   public record Metrics(Path tokenFile, int destinations) {
     public Metrics {
@@ -88,7 +87,7 @@ public record AdminSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code admin} section. */
   public static AdminSettings from(Config section) {
     return new AdminSettings(
         section.getString("address"),

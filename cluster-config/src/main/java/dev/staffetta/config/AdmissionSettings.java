@@ -9,10 +9,10 @@ import java.time.Duration;
  * @param maxSessionsPerAccount 0: no limit
  * @param maxSessionsPerDomain 0: no limit
  * @param readsPerAccount concurrent content reads while other accounts are active; 0: by CPU count
- * @param searchesPerAccount concurrent searches of contents while other accounts are active
- * @param searchesPerDomain concurrent searches of contents
- * @param writeBytesPerAccount of messages being stored while other accounts are active
- * @param maxWait in a queue, after which the work is refused
+ * @param searchesPerAccount concurrent content searches while other accounts are active
+ * @param searchesPerDomain concurrent content searches
+ * @param writeBytesPerAccount bytes of messages being stored while other accounts are active
+ * @param maxWait the longest wait in a queue, after which the work is refused
  */
 public record AdmissionSettings(
     int maxSessionsPerAccount,
@@ -44,7 +44,7 @@ public record AdmissionSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code admission} section. */
   public static AdmissionSettings from(Config section) {
     return new AdmissionSettings(
         section.getInt("max-sessions-per-account"),

@@ -39,7 +39,7 @@ public record BackupSettings(
     settingsFiles = List.copyOf(settingsFiles);
   }
 
-  /** Section {@code keep}: how many backups a prune leaves. */
+  /** Section {@code keep}: how many backups are kept when pruning. */
   public record Keep(int last, int daily, int weekly, int monthly) {
     public Keep {
       if (last < 0 || daily < 0 || weekly < 0 || monthly < 0) {
@@ -48,14 +48,14 @@ public record BackupSettings(
     }
   }
 
-  /** Section {@code s3}. */
+  /** Section {@code s3}: how to reach an S3 destination. */
   public record S3(
       Optional<String> endpoint,
       Optional<String> region,
       boolean usesVirtualHosts,
       Optional<Path> credentialsFile) {}
 
-  /** Reads the section from what is under {@code staffetta}. */
+  /** Reads the backup settings, given the whole {@code staffetta} configuration. */
   static BackupSettings from(Config staffetta) {
     Config section = staffetta.getConfig("backup");
     Config keep = section.getConfig("keep");

@@ -13,14 +13,16 @@ import java.util.Set;
  * connections are secured, and when a node is marked down. {@code reference.conf} explains each
  * setting.
  *
- * @param seedNodes where to ask first; the first of them may found a new cluster
- * @param actors where this node's actors are reached
- * @param tls what nodes prove to each other who they are with; empty: they do not
- * @param hasSharedKey whether nodes on several machines know each other by copies of one file
- * @param allowPlaintext whether it may be empty though addresses are not loopback
+ * @param seedNodes the nodes to contact first; the first of them may found a new cluster
+ * @param actors the address of this node's actor system
+ * @param tls the files for mutual TLS between nodes; empty if not configured
+ * @param hasSharedKey whether nodes on several machines authenticate each other with copies of one
+ *     key file
+ * @param allowPlaintext whether TLS may be off although addresses are not loopback
  * @param founding whether a node without data may found a cluster
- * @param foundingTimeout for which the first seed waits for others to answer
- * @param rejoinAfter without the leader of partition 0 in its cluster a node joins anew
+ * @param foundingTimeout how long the first seed waits for other nodes to answer
+ * @param rejoinAfter how long a node stays in a cluster without the leader of partition 0 before it
+ *     rejoins
  */
 public record ClusterSettings(
     List<NodeAddress> seedNodes,
@@ -46,28 +48,28 @@ public record ClusterSettings(
         "actors.port must not be 0 in a cluster of several nodes: the other nodes need a fixed port");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 
   /** Whether a node without data may found a cluster. */
   public enum Founding {
-    /** Unless something shows that its cluster exists. */
+    /** Found a cluster unless there is evidence that one already exists. */
     AUTO,
-    /** Whenever it is its turn and no cluster answers. */
+    /** Found a cluster whenever it is this node's turn and no cluster answers. */
     ALLOWED,
-    /** It waits for its cluster. */
+    /** Always wait for the existing cluster. */
     NEVER
   }
 
   /**
-   * Section {@code actors}.
+   * Section {@code actors}: the address of this node's actor system.
    *
-   * @param host under which other nodes reach this one
-   * @param port 0: any, for a node that stays alone
-   * @param bindAddress to listen on; empty: what {@code host} resolves to
+   * @param host the name or address at which other nodes reach this one
+   * @param port 0 for any port, on a single node
+   * @param bindAddress the address to listen on; if empty, what {@code host} resolves to
    */
   public record Actors(String host, int port, Optional<String> bindAddress) {
     public Actors {
@@ -82,31 +84,32 @@ public record ClusterSettings(
   }
 
   /**
-   * Section {@code tls}: files in PEM.
+   * Section {@code tls}: PEM files for mutual TLS between nodes.
    *
-   * @param certificate this node's, then those of its issuers
+   * @param certificate this node's certificate, followed by those of its issuers
    * @param key its private key, PKCS#8, not encrypted
-   * @param ca whose certificates are believed
+   * @param ca the trusted CA certificates
    */
   public record Tls(Path certificate, Path key, Path ca) {}
 
   /**
    * Section {@code discovery}.
    *
-   * @param method how nodes are found beside the seeds
-   * @param serviceName under which
-   * @param portName of the actors' port there; empty: the port of {@code actors.port}
-   * @param requiredNodes that must have been found before one of them may found a cluster
+   * @param method how nodes are found in addition to the seeds
+   * @param serviceName the service name to look up
+   * @param portName the name of the actor port in that service; if empty, {@code actors.port} is
+   *     used
+   * @param requiredNodes how many nodes must be found before one may found a cluster
    */
   public record Discovery(
       Method method, String serviceName, Optional<String> portName, int requiredNodes) {
     /** How nodes are found. */
     public enum Method {
-      /** They are not: seeds and known members only. */
+      /** No discovery: seeds and known members only. */
       NONE,
-      /** By the addresses, or SRV records, that a name has in DNS. */
+      /** By a DNS name's address or SRV records. */
       DNS,
-      /** By asking Kubernetes for pods. */
+      /** By querying Kubernetes for pods. */
       KUBERNETES
     }
 
@@ -119,12 +122,13 @@ public record ClusterSettings(
   }
 
   /**
-   * Section {@code failures}.
+   * Section {@code failures}: failure detection.
    *
-   * @param heartbeatInterval between two signs of life
-   * @param acceptablePause without one, before a node counts as unreachable
-   * @param stableAfter without change, before the smaller side of a cluster is given up
-   * @param handoverMargin between giving a node up and starting its entities elsewhere
+   * @param heartbeatInterval the time between heartbeats
+   * @param acceptablePause the time without a heartbeat before a node counts as unreachable
+   * @param stableAfter the time without changes before the minority side of the cluster is marked
+   *     down
+   * @param handoverMargin the time between marking a node down and starting its entities elsewhere
    */
   public record FailureDetection(
       Duration heartbeatInterval,
@@ -145,7 +149,7 @@ public record ClusterSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code cluster} section. */
   public static ClusterSettings from(Config section) {
     Config actors = section.getConfig("actors");
     Config failures = section.getConfig("failures");
@@ -167,17 +171,18 @@ public record ClusterSettings(
   }
 
   /**
-   * {@code staffetta setup} founds the cluster itself, so its settings are always those of an
-   * existing one. They are known by their file, or else by what it writes for the first machine.
+   * Turns AUTO into NEVER for settings written by {@code staffetta setup}, which founds the cluster
+   * itself. Such settings are recognized by their file name, or by the values that setup writes for
+   * the first machine.
    */
   private static Founding founding(Config section) {
-    Founding wanted = section.getEnum(Founding.class, "founding");
+    Founding configured = section.getEnum(Founding.class, "founding");
     String file = section.getValue("shared-key").origin().filename();
-    boolean isOfSetup =
+    boolean isFromSetup =
         section.getBoolean("shared-key")
             && (section.getStringList("seed-nodes").size() == 1
                 || (file != null && Path.of(file).endsWith("setup.conf")));
-    return wanted == Founding.AUTO && isOfSetup ? Founding.NEVER : wanted;
+    return configured == Founding.AUTO && isFromSetup ? Founding.NEVER : configured;
   }
 
   private static Optional<Tls> tls(Config section) {

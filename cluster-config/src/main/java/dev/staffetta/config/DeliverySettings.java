@@ -10,14 +10,16 @@ import java.util.Optional;
  * Delivery settings: the section {@code staffetta.delivery}. {@code reference.conf} explains each
  * setting and its default.
  *
- * @param postmaster account for mail to postmaster where a domain has none; empty: see there
- * @param attempt how long to wait for one answer of an entity
- * @param deadline for all attempts of one request
- * @param pause between two attempts
- * @param parallel mailboxes that one message is placed in at a time
- * @param finishing how long the rest is tried when some recipients have a message
- * @param forwardingKey by which senders of forwarded mail are rewritten; empty: they are not
- * @param maxReturnedBytes of a message that comes back whole with its report
+ * @param postmaster the account that gets postmaster mail for domains without one; see {@code
+ *     reference.conf} for the empty case
+ * @param attempt the timeout for one reply from an entity
+ * @param deadline the time limit for all attempts of one request
+ * @param pause the delay between attempts
+ * @param parallel the number of mailboxes that one message is delivered to concurrently
+ * @param finishing how long the remaining recipients are retried once some have the message
+ * @param forwardingKey the key for rewriting the senders of forwarded mail (SRS); if empty, they
+ *     are not rewritten
+ * @param maxReturnedBytes the largest message that is returned whole in a bounce
  */
 public record DeliverySettings(
     String postmaster,
@@ -61,16 +63,16 @@ public record DeliverySettings(
   /**
    * Section {@code spool}.
    *
-   * @param memoryBytes of a message up to which it waits in memory
-   * @param budgetBytes of memory for all messages that wait
+   * @param memoryBytes the size up to which a message is spooled in memory
+   * @param budgetBytes the total memory for all spooled messages
    */
   public record Spool(int memoryBytes, long budgetBytes) {}
 
   /**
    * Section {@code sieve}: the operator's scripts.
    *
-   * @param before run before the account's script, in order
-   * @param after run after it
+   * @param before scripts run before the account's script, in order
+   * @param after scripts run after it
    * @param globalDirectory holds the scripts for {@code include :global}
    */
   public record Sieve(List<Path> before, List<Path> after, Optional<Path> globalDirectory) {
@@ -92,7 +94,7 @@ public record DeliverySettings(
   /**
    * Section {@code trace}: what each node keeps for {@code staffetta trace}.
    *
-   * @param days 0: nothing is kept
+   * @param days the retention in days; 0 keeps nothing
    */
   public record Trace(int days, long maxDeliveryBytes, long maxRefusalBytes) {
     private static final long MIN_BYTES = 64 * 1024;
@@ -116,7 +118,7 @@ public record DeliverySettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code delivery} section. */
   public static DeliverySettings from(Config section) {
     Config spool = section.getConfig("spool");
     return new DeliverySettings(

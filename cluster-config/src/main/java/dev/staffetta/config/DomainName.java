@@ -8,53 +8,56 @@ import java.util.regex.Pattern;
  * domain (RFC 5890 2.3.2.1, A-label and U-label).
  */
 public final class DomainName {
-  /** Of at least two labels (RFC 1123 2.1); the last one tells it from an address. */
-  private static final Pattern HOST =
+  /**
+   * Matches a name of at least two labels whose last is not numeric, unlike an IP address (RFC 1123
+   * 2.1).
+   */
+  private static final Pattern HOST_NAME =
       Pattern.compile(
           "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)++"
               + "(?![0-9]+$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
-  /** Four times what DNS allows, for decomposed letters; conversion takes quadratic time. */
+  /**
+   * The longest name that is converted, since conversion takes quadratic time: four times the DNS
+   * limit, to allow for decomposed letters.
+   */
   private static final int MAX_CONVERTED_LENGTH = 1024;
 
   private DomainName() {}
 
-  /**
-   * Whether a name as {@link #normalize} gives it can be a host's in DNS, or a domain that has
-   * mail.
-   */
+  /** Whether a name returned by {@link #normalize} is a valid host name or mail domain. */
   public static boolean isHost(String name) {
-    return HOST.matcher(name).matches();
+    return HOST_NAME.matcher(name).matches();
   }
 
   /**
-   * The name as it is kept and compared: lower-case, in ASCII. What can be no name in ASCII stays
-   * as it is, but lower-case. A dot before it, as settings have it for what is below a domain,
-   * stays.
+   * The form in which names are stored and compared: lower-case ASCII. A name that cannot be
+   * converted is only lower-cased. Leading dots, which mark subdomain patterns in settings, are
+   * kept.
    */
-  public static String normalize(String written) {
-    if (isAscii(written)) {
-      return written.toLowerCase(Locale.ROOT);
+  public static String normalize(String name) {
+    if (isAscii(name)) {
+      return name.toLowerCase(Locale.ROOT);
     }
     int dots = 0;
-    while (written.charAt(dots) == '.') {
+    while (name.charAt(dots) == '.') {
       dots++;
     }
     if (dots > 0) {
-      return written.substring(0, dots) + normalize(written.substring(dots));
+      return name.substring(0, dots) + normalize(name.substring(dots));
     }
-    if (written.length() > MAX_CONVERTED_LENGTH) {
-      return Unicode.toLowerCase(written);
+    if (name.length() > MAX_CONVERTED_LENGTH) {
+      return Unicode.toLowerCase(name);
     }
     try {
-      return IdnaEncoder.toAscii(written).toLowerCase(Locale.ROOT);
+      return IdnaEncoder.toAscii(name).toLowerCase(Locale.ROOT);
     } catch (RuntimeException e) {
-      // Which one it is for a very long name differs between versions of Java.
-      return written.toLowerCase(Locale.ROOT);
+      // The exception type for a very long name differs between Java versions.
+      return name.toLowerCase(Locale.ROOT);
     }
   }
 
-  /** A loop, since it is asked several times of every mail. */
+  /** Uses a plain loop, since it runs several times per message. */
   private static boolean isAscii(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) >= 0x80) {

@@ -10,16 +10,15 @@ import java.util.Optional;
  * Settings for what the cluster's domains should publish in DNS and on the web: the section {@code
  * domains}.
  *
- * @param clientHost name under which people's mail programs reach the cluster; empty: the node's
- *     own
- * @param addresses that the world reaches this node under; none: those of the machine that are
- *     public
- * @param dmarc what others are asked to do with mail that a domain does not vouch for
- * @param mtaSts how much the MTA-STS policy is meant
- * @param reports who gets reports of other servers: an address, or the name before the @ in each
- *     domain; empty: nobody
- * @param authorities that may issue certificates for the domains (CAA); none: whichever
- * @param checkInterval between two looks at a domain's records; zero: none
+ * @param clientHost the name at which mail clients reach the cluster; if empty, the node's host
+ *     name
+ * @param addresses this node's public addresses; if empty, those of the machine that are public
+ * @param dmarc the DMARC policy to publish
+ * @param mtaSts the MTA-STS mode to publish
+ * @param reports the recipient of other servers' reports: an address, or a local part in each
+ *     domain; empty for none
+ * @param authorities the CAs that may issue certificates for the domains (CAA); if empty, any
+ * @param checkInterval the time between checks of a domain's DNS records; zero disables them
  */
 public record DomainsSettings(
     Optional<String> clientHost,
@@ -29,14 +28,14 @@ public record DomainsSettings(
     Optional<String> reports,
     List<String> authorities,
     Duration checkInterval) {
-  /** RFC 9989 4.7, p. */
+  /** The DMARC policy to publish (RFC 9989 4.7, p). */
   public enum Dmarc {
     NONE,
     QUARANTINE,
     REJECT
   }
 
-  /** RFC 8461 5. */
+  /** The MTA-STS policy mode (RFC 8461 5). */
   public enum MtaSts {
     NONE,
     TESTING,
@@ -51,27 +50,29 @@ public record DomainsSettings(
             require(
                 DomainName.isHost(host), "client-host must be a name such as mail.example.com"));
     reports.ifPresent(
-        who ->
+        recipient ->
             require(
-                who.matches("[^@\\s;,!]+(@[^@\\s;,!]+)?"),
-                "reports must be a name such as postmaster, or an address, not '" + who + "'"));
+                recipient.matches("[^@\\s;,!]+(@[^@\\s;,!]+)?"),
+                "reports must be a name such as postmaster, or an address, not '"
+                    + recipient
+                    + "'"));
     authorities.forEach(
-        one ->
+        authority ->
             require(
-                DomainName.isHost(one),
-                "authorities must be domains such as letsencrypt.org, not '" + one + "'"));
+                DomainName.isHost(authority),
+                "authorities must be domains such as letsencrypt.org, not '" + authority + "'"));
     require(
         checkInterval.isZero() || checkInterval.compareTo(Duration.ofMinutes(1)) >= 0,
         "check-interval must be at least 1m, or 0s for never, not " + checkInterval);
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code domains} section. */
   public static DomainsSettings from(Config section) {
     return new DomainsSettings(
         text(section, "client-host").map(DomainName::normalize),

@@ -12,14 +12,17 @@ import java.util.stream.Stream;
  * domain that belongs to somebody else.
  */
 final class IdnaEncoder {
-  /** A letter that was another one in 2003. Between ASCII letters a joiner joins nothing. */
+  /**
+   * Matches the characters that IDNA2003 maps differently. A joiner counts only after a non-ASCII
+   * character, since it has no effect between ASCII letters.
+   */
   private static final Pattern IDNA2003_DEVIATION =
       Pattern.compile("[ßẞς]|(?<=[^\\x00-\\x7f])[\\u200c\\u200d]");
 
-  /** RFC 1035 2.3.4. */
+  /** The maximum length of a label (RFC 1035 2.3.4). */
   private static final int MAX_LABEL_LENGTH = 63;
 
-  // RFC 3492 5.
+  // The Punycode parameters (RFC 3492 5).
   private static final int BASE = 36;
   private static final int T_MIN = 1;
   private static final int T_MAX = 26;
@@ -31,13 +34,13 @@ final class IdnaEncoder {
   private IdnaEncoder() {}
 
   /**
-   * The domain in ASCII.
+   * Converts a domain to ASCII.
    *
-   * @throws IllegalArgumentException if it has none
+   * @throws IllegalArgumentException if it has no ASCII form
    */
   static String toAscii(String domain) {
-    // RFC 3490 3.1: what divides labels.
-    String known =
+    // Split at the label separators of RFC 3490 3.1.
+    String preEncoded =
         Stream.of(domain.split("[.\u3002\uff0e\uff61]", -1))
             .map(
                 label ->
@@ -45,16 +48,16 @@ final class IdnaEncoder {
                         ? "xn--" + punycode(mapped(label))
                         : label)
             .collect(Collectors.joining("."));
-    return IDN.toASCII(known, IDN.ALLOW_UNASSIGNED);
+    return IDN.toASCII(preEncoded, IDN.ALLOW_UNASSIGNED);
   }
 
-  /** Lower-case and composed (RFC 5895 2). */
+  /** Lower-cases and normalizes a label (RFC 5895 2). */
   private static String mapped(String label) {
-    int[] small = label.codePoints().map(Character::toLowerCase).toArray();
-    return Normalizer.normalize(new String(small, 0, small.length), Normalizer.Form.NFKC);
+    int[] lowerCase = label.codePoints().map(Character::toLowerCase).toArray();
+    return Normalizer.normalize(new String(lowerCase, 0, lowerCase.length), Normalizer.Form.NFKC);
   }
 
-  /** RFC 3492 6.3. */
+  /** Encodes a label in Punycode (RFC 3492 6.3). */
   static String punycode(String label) {
     int[] letters = label.codePoints().toArray();
     if (letters.length > MAX_LABEL_LENGTH) {
@@ -66,24 +69,24 @@ final class IdnaEncoder {
     if (ascii > 0) {
       code.append('-');
     }
-    int done = ascii;
+    int handled = ascii;
     int letter = FIRST_NON_ASCII;
     int delta = 0;
     int bias = INITIAL_BIAS;
-    while (done < letters.length) {
+    while (handled < letters.length) {
       int next = Integer.MAX_VALUE;
-      for (int one : letters) {
-        next = one >= letter ? Math.min(next, one) : next;
+      for (int codePoint : letters) {
+        next = codePoint >= letter ? Math.min(next, codePoint) : next;
       }
-      delta += (next - letter) * (done + 1);
+      delta += (next - letter) * (handled + 1);
       letter = next;
-      for (int one : letters) {
-        if (one < letter) {
+      for (int codePoint : letters) {
+        if (codePoint < letter) {
           delta++;
-        } else if (one == letter) {
+        } else if (codePoint == letter) {
           appendNumber(code, delta, bias);
-          done++;
-          bias = bias(delta / (done == ascii + 1 ? DAMP : 2), done);
+          handled++;
+          bias = bias(delta / (handled == ascii + 1 ? DAMP : 2), handled);
           delta = 0;
         }
       }
@@ -93,7 +96,7 @@ final class IdnaEncoder {
     return code.toString();
   }
 
-  /** RFC 3492 3.3. */
+  /** Appends a generalized variable-length integer (RFC 3492 3.3). */
   private static void appendNumber(StringBuilder code, int number, int bias) {
     int rest = number;
     int place = BASE;
@@ -115,7 +118,7 @@ final class IdnaEncoder {
     return (char) (value < 26 ? 'a' + value : '0' + value - 26);
   }
 
-  /** RFC 3492 6.1. */
+  /** Adapts the bias (RFC 3492 6.1). */
   private static int bias(int damped, int letters) {
     int delta = damped + damped / letters;
     int places = 0;

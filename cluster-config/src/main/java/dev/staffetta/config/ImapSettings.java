@@ -7,15 +7,15 @@ import java.time.Duration;
  * IMAP's limits: the section {@code imap}.
  *
  * @param maxLineInBytes the longest line of a command, without its line end
- * @param maxCommandInBytes the longest command with its literals, but for APPEND's message
- * @param maxCommandBeforeLoginInBytes the same for a client that has not logged in
- * @param maxMessageInBytes the largest message that APPEND takes
- * @param maxBadCommands how many commands in a row may be no IMAP before the connection is closed
+ * @param maxCommandInBytes the longest command with its literals, excluding APPEND's message
+ * @param maxCommandBeforeLoginInBytes the same limit before login
+ * @param maxMessageInBytes the largest message that APPEND accepts
+ * @param maxBadCommands how many consecutive invalid commands close the connection
  * @param maxFailedLogins how many logins may fail before the connection is closed
  * @param loginTimeout how long a client may take to log in
- * @param autologout how long a client may say nothing (RFC 9051 5.4)
+ * @param autologout how long a client may be inactive (RFC 9051 5.4)
  * @param idleTimeout how long an IDLE may last (RFC 2177 3)
- * @param viewTimeout how long a reply waits for the session to hear of its own change
+ * @param viewTimeout how long a reply waits for the session's view to reflect its own change
  * @param offersUnauthenticate whether one connection may serve several accounts (RFC 8437)
  */
 public record ImapSettings(
@@ -73,7 +73,7 @@ public record ImapSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code imap} section. */
   public static ImapSettings from(Config section) {
     return new ImapSettings(
         Math.toIntExact(section.getBytes("max-line-size")),

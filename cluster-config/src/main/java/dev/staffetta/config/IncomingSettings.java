@@ -11,16 +11,17 @@ import java.util.Optional;
 /**
  * Settings for the checks on inbound mail: the section {@code incoming}.
  *
- * @param timeout of all checks of a mail together
- * @param trusted whose mail is not judged; empty: by {@code relay.dns}, see reference.conf
- * @param forwarders domains that may pass on what others wrote
- * @param junkFrom the weight from which a mail goes to Junk
- * @param refuseFrom the weight from which it is refused
- * @param longestWait of a client that behaves badly; zero: none waits
- * @param isDeferring whether mail of such a client has to come again, once
- * @param reports in whose name domains are told of the mail in theirs; empty: they are not
- * @param learning from what readers do with their mail
- * @param rspamd empty: it is not asked
+ * @param timeout the time limit for all checks of one message
+ * @param trusted the networks whose mail is not checked; if empty, derived from {@code relay.dns},
+ *     see reference.conf
+ * @param forwarders the domains trusted to forward other domains' mail
+ * @param junkFrom the score from which a message goes to Junk
+ * @param refuseFrom the score from which a message is rejected
+ * @param longestWait the maximum tarpit delay for a misbehaving client; zero disables tarpitting
+ * @param isDeferring whether a misbehaving client is greylisted
+ * @param reports the sender of DMARC aggregate reports; if empty, none are sent
+ * @param learning how the spam filter is trained from users' actions
+ * @param rspamd empty if Rspamd is not used
  */
 public record IncomingSettings(
     boolean isChecked,
@@ -36,25 +37,25 @@ public record IncomingSettings(
     Optional<RelayTlsSettings.Report> reports,
     SpamTraining learning,
     Optional<Rspamd> rspamd) {
-  /** What is done with mail that its author's domain does not vouch for. */
+  /** How mail that fails DMARC is handled. */
   public enum Dmarc {
-    /** What the domain asks for. */
+    /** Apply the domain's published policy. */
     FOLLOW,
-    /** It is marked. */
+    /** Only mark the message. */
     MARK
   }
 
-  /** What a list in DNS has entries of. */
+  /** Whether a DNS list contains IP addresses or domains. */
   public enum DnsListType {
     ADDRESSES,
     DOMAINS
   }
 
   /**
-   * A list in DNS (RFC 5782).
+   * A DNS blocklist or allowlist (RFC 5782).
    *
-   * @param weight negative: who is on it is good
-   * @param answers of which an entry must have one to count; empty: any will do
+   * @param weight negative for an allowlist
+   * @param answers the answers that count as a listing; if empty, all do
    */
   public record DnsList(String zone, DnsListType entries, int weight, List<String> answers) {
     public DnsList {
@@ -63,10 +64,10 @@ public record IncomingSettings(
   }
 
   /**
-   * How it is learnt what is junk.
+   * Settings for training the spam filter.
    *
-   * @param isShared whether what one teaches counts a little for others of his domain
-   * @param notShared domains for which it does not
+   * @param isShared whether a user's training also counts a little for other users of the domain
+   * @param notShared the domains excluded from sharing
    */
   public record SpamTraining(boolean isOn, boolean isShared, List<String> notShared) {
     public SpamTraining {
@@ -77,19 +78,22 @@ public record IncomingSettings(
   /**
    * How Rspamd is reached.
    *
-   * @param url of a worker that judges: {@code http://127.0.0.1:11333}
-   * @param learnUrl of its controller, which learns
-   * @param password empty: it wants none
-   * @param maxBytes a larger message is not shown to it
-   * @param isNeeded whether mail that it does not judge has to come again
+   * @param url the URL of a scanning worker, such as {@code http://127.0.0.1:11333}
+   * @param learnUrl the URL of the controller, for training
+   * @param password empty if none is required
+   * @param maxBytes larger messages are not scanned
+   * @param isNeeded whether mail is deferred if Rspamd does not scan it
    */
   public record Rspamd(
       URI url, URI learnUrl, String password, Duration timeout, long maxBytes, boolean isNeeded) {
     public Rspamd {
-      for (URI one : List.of(url, learnUrl)) {
-        if (one.getHost() == null || !List.of("http", "https").contains(one.getScheme())) {
+      for (URI endpoint : List.of(url, learnUrl)) {
+        if (endpoint.getHost() == null
+            || !List.of("http", "https").contains(endpoint.getScheme())) {
           throw new IllegalArgumentException(
-              "url and learn-url must be URLs such as http://127.0.0.1:11333, not '" + one + "'");
+              "url and learn-url must be URLs such as http://127.0.0.1:11333, not '"
+                  + endpoint
+                  + "'");
         }
       }
       if (timeout.toMillis() < 1 || timeout.compareTo(Duration.ofMinutes(2)) > 0) {
@@ -97,7 +101,7 @@ public record IncomingSettings(
       }
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "Rspamd[" + url + "]";
@@ -120,7 +124,7 @@ public record IncomingSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code incoming} section. */
   public static IncomingSettings from(Config section) {
     return new IncomingSettings(
         section.getBoolean("checks"),

@@ -14,7 +14,7 @@ public final class InvalidSettingsException extends Exception {
     this.problems = List.copyOf(problems);
   }
 
-  /** At least one, in the order of the file. */
+  /** The problems, at least one, in file order. */
   public List<SettingsProblem> problems() {
     return problems;
   }

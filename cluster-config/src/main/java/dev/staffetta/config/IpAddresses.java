@@ -8,26 +8,29 @@ import java.net.UnknownHostException;
 public final class IpAddresses {
   private IpAddresses() {}
 
-  /** Whether it is an address and not a name. */
+  /** Whether the text looks like an IP address rather than a host name. */
   public static boolean isAddress(String text) {
     return text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")
         || (text.indexOf(':') != text.lastIndexOf(':') && text.matches("[0-9A-Fa-f:.]{2,45}"));
   }
 
-  /** {@code 192.0.2.1} or {@code 2001:db8::1}. */
+  /** Parses an address such as {@code 192.0.2.1} or {@code 2001:db8::1}. */
   public static InetAddress parse(String text) {
     try {
       if (isAddress(text)) {
         return InetAddress.getByName(text);
       }
     } catch (UnknownHostException e) {
-      // Said below.
+      // Reported by the exception below.
     }
     throw new IllegalArgumentException(
         "must be an address such as 192.0.2.1 or 2001:db8::1, not '" + text + "'");
   }
 
-  /** {@code 192.0.2.1}, {@code 192.0.2.1:5353}, {@code 2001:db8::1}, {@code [2001:db8::1]:5353}. */
+  /**
+   * Parses an address with an optional port: {@code 192.0.2.1}, {@code 192.0.2.1:5353}, {@code
+   * 2001:db8::1}, {@code [2001:db8::1]:5353}.
+   */
   public static InetSocketAddress parse(String text, int defaultPort) {
     if (isAddress(text)) {
       return new InetSocketAddress(parse(text), defaultPort);

@@ -16,7 +16,10 @@ public record IpNetwork(InetAddress address, int prefixLength) {
     }
   }
 
-  /** {@code 10.0.0.0/8}, {@code fd00::/8}; without the slash, one address. */
+  /**
+   * Parses a network such as {@code 10.0.0.0/8} or {@code fd00::/8}; without a slash, a single
+   * address.
+   */
   public static IpNetwork parse(String text) {
     int slash = text.indexOf('/');
     InetAddress address = IpAddresses.parse(slash < 0 ? text : text.substring(0, slash));
@@ -29,16 +32,16 @@ public record IpNetwork(InetAddress address, int prefixLength) {
         address, slash < 0 ? address.getAddress().length * 8 : Integer.parseInt(bits));
   }
 
-  /** Whether an address is in it. */
+  /** Whether the address is in this network. */
   public boolean contains(InetAddress other) {
-    byte[] own = address.getAddress();
-    byte[] its = other.getAddress();
-    if (own.length != its.length) {
+    byte[] networkOctets = address.getAddress();
+    byte[] otherOctets = other.getAddress();
+    if (networkOctets.length != otherOctets.length) {
       return false;
     }
     for (int bit = 0; bit < prefixLength; bit++) {
       int mask = 0x80 >> (bit % 8);
-      if ((own[bit / 8] & mask) != (its[bit / 8] & mask)) {
+      if ((networkOctets[bit / 8] & mask) != (otherOctets[bit / 8] & mask)) {
         return false;
       }
     }

@@ -6,17 +6,16 @@ import com.typesafe.config.Config;
  * JMAP settings: the section {@code jmap}. All of them are advertised to clients in the session
  * object (RFC 8620 2).
  *
- * @param maxRequestSizeInBytes of a request without uploads
- * @param maxResponseSizeInBytes of the response to a request
- * @param maxConcurrentRequests of one account on one node at a time
+ * @param maxRequestSizeInBytes excluding uploads
+ * @param maxConcurrentRequests per account and node
  * @param maxCallsInRequest method calls in one request
- * @param maxObjectsInGet that one call may ask for by their ids
- * @param maxObjectsInSet that one call may create, change and destroy together
- * @param maxUploadSizeInBytes of one file
- * @param maxConcurrentUploads of one account on one node at a time
- * @param maxUploadedInBytes by one account on one node within an hour
- * @param maxMailboxDepth levels of an account's folders, whatever made them
- * @param maxMessageSizeInBytes of a message that is sent
+ * @param maxObjectsInGet objects that one call may request by id
+ * @param maxObjectsInSet objects that one call may create, update and destroy in total
+ * @param maxUploadSizeInBytes per file
+ * @param maxConcurrentUploads per account and node
+ * @param maxUploadedInBytes per account, node and hour
+ * @param maxMailboxDepth the maximum folder depth, for every protocol
+ * @param maxMessageSizeInBytes the largest message that can be sent
  */
 public record JmapSettings(
     int maxRequestSizeInBytes,
@@ -33,7 +32,7 @@ public record JmapSettings(
   private static final int MIN_REQUEST_IN_BYTES = 64 * 1024;
   private static final int MAX_REQUEST_IN_BYTES = 100 << 20;
 
-  /** Of a message, the room that is kept for its header and text. */
+  /** The part of a message's size that is reserved for its header and text. */
   private static final long TEXT_RESERVE_IN_BYTES = 2 << 20;
 
   public JmapSettings {
@@ -66,9 +65,9 @@ public record JmapSettings(
   }
 
   /**
-   * Reads the section.
+   * Reads the settings from the {@code jmap} section.
    *
-   * @param maxMailboxDepth what the section {@code accounts} says of it
+   * @param maxMailboxDepth from the section {@code accounts}
    * @param maxMessageSizeInBytes from the section {@code smtp}
    */
   public static JmapSettings from(Config section, int maxMailboxDepth, long maxMessageSizeInBytes) {

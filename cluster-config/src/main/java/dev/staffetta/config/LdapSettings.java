@@ -11,15 +11,15 @@ import java.util.Optional;
  * Settings for an external LDAP directory that verifies users' passwords (RFC 4511): the section
  * {@code accounts.ldap}.
  *
- * @param servers asked in this order; none: there is no such directory
- * @param ca file with who vouches for the servers' certificates; empty: whom Java believes
- * @param base below which people are
- * @param filter that finds one, with {@code {address}} or {@code {name}}
- * @param bindDn who looks for them; empty: nobody by name
- * @param timeout for the whole answer
- * @param remember how long a password that was right counts while the directory is silent
- * @param loginLasts how long who was let in stays so without showing the password again
- * @param createAccounts whether who has no account here gets one at the first login
+ * @param servers tried in this order; if empty, LDAP is off
+ * @param ca a file of CA certificates for verifying the servers; if empty, the JDK's defaults
+ * @param base the search base for users
+ * @param filter the search filter for one user, with {@code {address}} or {@code {name}}
+ * @param bindDn the DN used for searching; empty for an anonymous bind
+ * @param timeout the time limit for one verification
+ * @param remember how long a verified password stays valid while the directory is unreachable
+ * @param loginLasts how long a login lasts before the password is required again
+ * @param createAccounts whether a user without an account gets one at the first login
  */
 public record LdapSettings(
     List<URI> servers,
@@ -58,13 +58,13 @@ public record LdapSettings(
         "session-lifetime must be from 1s to 100d, not " + loginLasts);
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code accounts.ldap} section. */
   public static LdapSettings from(Config section) {
     return new LdapSettings(
         section.getStringList("servers").stream().map(URI::create).toList(),
@@ -79,7 +79,7 @@ public record LdapSettings(
         section.getBoolean("create-accounts"));
   }
 
-  /** Without the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "Ldap" + servers;

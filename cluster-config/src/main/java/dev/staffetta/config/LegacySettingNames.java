@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class LegacySettingNames {
   private static final Logger log = LoggerFactory.getLogger(LegacySettingNames.class);
 
-  /** A star stands for names that an operator chooses. */
+  /** The path segment that stands for a name chosen by the operator. */
   private static final String WILDCARD = ".*.";
 
   private static final Map<String, String> CURRENT_NAMES =
@@ -67,53 +67,60 @@ final class LegacySettingNames {
 
   private LegacySettingNames() {}
 
-  /** The same settings under today's names; where both are there, today's counts. */
-  static Config migrate(Config own) {
-    Config result = own;
-    for (Map.Entry<String, String> name : in(own).entrySet()) {
+  /**
+   * Moves settings from legacy to current names, with a warning; if both are set, the current name
+   * wins.
+   */
+  static Config migrate(Config config) {
+    Config result = config;
+    for (Map.Entry<String, String> name : legacyPathsIn(config).entrySet()) {
       log.warn(
           "{}: {} is deprecated; use {}{}",
-          own.getValue(name.getKey()).origin().description(),
+          config.getValue(name.getKey()).origin().description(),
           name.getKey(),
           name.getValue(),
-          own.hasPath(name.getValue()) ? ", which is also set and takes precedence" : "");
+          config.hasPath(name.getValue()) ? ", which is also set and takes precedence" : "");
       result = result.withoutPath(name.getKey());
     }
-    return result.withFallback(translateLegacyKeys(own));
+    return result.withFallback(translateLegacyKeys(config));
   }
 
-  /** What a file says under former names, under today's. */
-  static Config translateLegacyKeys(Config own) {
+  /** Only the settings that use legacy names, under their current names. */
+  static Config translateLegacyKeys(Config config) {
     Config result = ConfigFactory.empty();
-    for (Map.Entry<String, String> name : in(own).entrySet()) {
-      result = result.withValue(name.getValue(), own.getValue(name.getKey()));
+    for (Map.Entry<String, String> name : legacyPathsIn(config).entrySet()) {
+      result = result.withValue(name.getValue(), config.getValue(name.getKey()));
     }
     return result;
   }
 
-  /** The former names that stand in a file, with today's: both are whole paths. */
-  private static Map<String, String> in(Config own) {
+  /** Maps the full path of each legacy name in a configuration to its current path. */
+  private static Map<String, String> legacyPathsIn(Config config) {
     Map<String, String> names = new TreeMap<>();
     CURRENT_NAMES.forEach(
-        (before, now) -> {
-          int star = before.indexOf(WILDCARD);
-          String section = Settings.ROOT + "." + before.substring(0, Math.max(0, star));
+        (legacyName, currentName) -> {
+          int star = legacyName.indexOf(WILDCARD);
+          String section = Settings.ROOT + "." + legacyName.substring(0, Math.max(0, star));
           if (star < 0) {
-            names.put(Settings.ROOT + "." + before, Settings.ROOT + "." + now);
-          } else if (own.hasPath(section) && own.getValue(section) instanceof ConfigObject all) {
+            names.put(Settings.ROOT + "." + legacyName, Settings.ROOT + "." + currentName);
+          } else if (config.hasPath(section)
+              && config.getValue(section) instanceof ConfigObject all) {
             for (String key : all.keySet()) {
               String chosen = "." + ConfigUtil.joinPath(key) + ".";
               names.put(
-                  Settings.ROOT + "." + before.replace(WILDCARD, chosen),
-                  Settings.ROOT + "." + now.replace(WILDCARD, chosen));
+                  Settings.ROOT + "." + legacyName.replace(WILDCARD, chosen),
+                  Settings.ROOT + "." + currentName.replace(WILDCARD, chosen));
             }
           }
         });
-    names.keySet().removeIf(before -> !own.hasPath(before));
+    names.keySet().removeIf(legacyName -> !config.hasPath(legacyName));
     return names;
   }
 
-  /** What {@code ${staffetta.admin.host}} and the like stand for in a file. */
+  /**
+   * Aliases that let substitutions of legacy names, such as {@code ${staffetta.admin.host}},
+   * resolve.
+   */
   static Config references() {
     return ConfigFactory.parseString(
         CURRENT_NAMES.entrySet().stream()

@@ -12,19 +12,22 @@ public enum ListenerService {
   SUBMISSION(Tls.BY_COMMAND),
   /** Mail from users, TLS from the first byte (RFC 8314 7.3). */
   SUBMISSIONS(Tls.FROM_THE_START),
-  /** With STLS (RFC 1939, 2595). */
+  /** POP3 with STLS (RFC 1939, 2595). */
   POP3(Tls.BY_COMMAND),
-  /** TLS from the first byte (RFC 8314 3.1). */
+  /** POP3 with TLS from the first byte (RFC 8314 3.1). */
   POP3S(Tls.FROM_THE_START),
-  /** With STARTTLS (RFC 9051). */
+  /** IMAP with STARTTLS (RFC 9051). */
   IMAP(Tls.BY_COMMAND),
-  /** TLS from the first byte (RFC 8314 3.2). */
+  /** IMAP with TLS from the first byte (RFC 8314 3.2). */
   IMAPS(Tls.FROM_THE_START),
-  /** Rules that sort mail, with STARTTLS (ManageSieve, RFC 5804). */
+  /** ManageSieve with STARTTLS (RFC 5804). */
   SIEVE(Tls.BY_COMMAND),
-  /** JMAP and all else that is asked for by HTTPS (RFC 8620, 9110 4.2.2). */
+  /** JMAP and everything else served over HTTPS (RFC 8620, 9110 4.2.2). */
   WEB(Tls.FROM_THE_START),
-  /** HTTP without TLS: the way to {@link #WEB}, and what must be seen without a certificate. */
+  /**
+   * HTTP without TLS: redirects to {@link #WEB}, and serves what must be reachable without a
+   * certificate.
+   */
   HTTP(Tls.NEVER);
 
   private enum Tls {
@@ -49,7 +52,7 @@ public enum ListenerService {
     return tls == Tls.BY_COMMAND;
   }
 
-  /** How TLS comes to a connection, in a word: {@code implicit}, {@code starttls}, {@code none}. */
+  /** The TLS mode as a word: {@code implicit}, {@code starttls} or {@code none}. */
   public String tls() {
     return switch (tls) {
       case FROM_THE_START -> "implicit";
@@ -58,7 +61,7 @@ public enum ListenerService {
     };
   }
 
-  /** Whether it is spoken in HTTP. */
+  /** Whether the service uses HTTP. */
   public boolean isWeb() {
     return this == WEB || this == HTTP;
   }

@@ -5,10 +5,9 @@ import com.typesafe.config.Config;
 /**
  * One listener: a section below {@code listeners}.
  *
- * @param enabled whether it listens at all
- * @param address an address of this machine; {@code 0.0.0.0}: all, IPv6 included
- * @param port 0: one that the system chooses
- * @param maxConnections open at a time; one more is refused
+ * @param address an address of this machine; {@code 0.0.0.0} for all, IPv6 included
+ * @param port 0 for an ephemeral port
+ * @param maxConnections the maximum number of open connections; more are refused
  */
 public record ListenerSettings(boolean enabled, String address, int port, int maxConnections) {
   public ListenerSettings {
@@ -23,7 +22,7 @@ public record ListenerSettings(boolean enabled, String address, int port, int ma
     }
   }
 
-  /** Reads the section. */
+  /** Reads one listener's section. */
   public static ListenerSettings from(Config section) {
     return new ListenerSettings(
         section.getBoolean("enabled"),

@@ -10,15 +10,15 @@ import java.util.Map;
 /**
  * What the node listens on: the section {@code listeners}.
  *
- * @param services every service has its listener, be it disabled
- * @param maxConnections open at a time on all listeners together
- * @param maxConnectionsPerAddress open at a time from one address (of IPv6, one /64 network);
- *     loopback is not counted
+ * @param services a listener for every service, even if disabled
+ * @param maxConnections the maximum number of open connections on all listeners together
+ * @param maxConnectionsPerAddress the maximum per client address (per /64 for IPv6); loopback is
+ *     exempt
  * @param backlog connections that the operating system holds until they are accepted
- * @param sendBufferInBytes what the operating system holds for a client that does not read
+ * @param sendBufferInBytes the socket send buffer size
  * @param writeTimeout after which a client that does not read is disconnected
  * @param lingerTimeout how long a client may take to close after the server did
- * @param proxies balancers, which say with a PROXY header whose connection it is
+ * @param proxies the load balancers that pass the client's address in a PROXY header
  */
 public record ListenersSettings(
     Map<ListenerService, ListenerSettings> services,
@@ -53,16 +53,17 @@ public record ListenersSettings(
     }
   }
 
-  /** The same with every service off. */
+  /** Returns a copy with every listener disabled. */
   public ListenersSettings withAllDisabled() {
-    Map<ListenerService, ListenerSettings> off = new EnumMap<>(ListenerService.class);
+    Map<ListenerService, ListenerSettings> disabled = new EnumMap<>(ListenerService.class);
     services.forEach(
-        (service, one) ->
-            off.put(
+        (service, listener) ->
+            disabled.put(
                 service,
-                new ListenerSettings(false, one.address(), one.port(), one.maxConnections())));
+                new ListenerSettings(
+                    false, listener.address(), listener.port(), listener.maxConnections())));
     return new ListenersSettings(
-        off,
+        disabled,
         maxConnections,
         maxConnectionsPerAddress,
         backlog,
@@ -72,7 +73,7 @@ public record ListenersSettings(
         proxies);
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code listeners} section. */
   public static ListenersSettings from(Config section) {
     Map<ListenerService, ListenerSettings> services = new EnumMap<>(ListenerService.class);
     for (ListenerService service : ListenerService.values()) {

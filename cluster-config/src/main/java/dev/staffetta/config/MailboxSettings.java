@@ -7,16 +7,15 @@ import java.time.Duration;
  * Mailbox settings: the section {@code staffetta.mailboxes}. {@code reference.conf} explains each
  * setting and its default.
  *
- * @param maxMessages in one mailbox
- * @param maxCopied messages in one COPY
- * @param removedAtATime messages that an expunge or move takes in one write
- * @param flaggedAtATime messages whose flags change in one write
- * @param batchBytes about how much is gathered into one write
- * @param snapshotEvery so many changes
- * @param idleTimeout after which a mailbox that nobody uses leaves memory
- * @param remindAfter before an entity that does not answer is asked again
- * @param renewAfter before a session's subscription is renewed although nothing seems to have
- *     happened
+ * @param maxMessages per mailbox
+ * @param maxCopied the maximum number of messages in one COPY
+ * @param removedAtATime the messages that an expunge or move removes per write
+ * @param flaggedAtATime the messages whose flags change per write
+ * @param batchBytes the approximate size of one batched write
+ * @param snapshotEvery the number of changes between snapshots
+ * @param idleTimeout after which an unused mailbox is passivated
+ * @param remindAfter the wait before a request to an unresponsive entity is retried
+ * @param renewAfter the interval at which a session's subscription is renewed even without activity
  * @param undelete how deleted mail is kept
  */
 public record MailboxSettings(
@@ -43,7 +42,7 @@ public record MailboxSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code mailboxes} section. */
   public static MailboxSettings from(Config section) {
     return new MailboxSettings(
         section.getInt("max-messages"),

@@ -21,11 +21,11 @@ public record NodeAddress(String host, int port) implements Comparable<NodeAddre
   }
 
   /** Reads what {@link #toString} writes. */
-  public static NodeAddress parse(String written) {
-    Matcher parts = SYNTAX.matcher(written);
+  public static NodeAddress parse(String text) {
+    Matcher parts = SYNTAX.matcher(text);
     if (!parts.matches() || !isPort(Integer.parseInt(parts.group(3)))) {
       throw new IllegalArgumentException(
-          "must be host:port, such as mail1.example.com:10071, not '" + written + "'");
+          "must be host:port, such as mail1.example.com:10071, not '" + text + "'");
     }
     String host = parts.group(1) == null ? parts.group(2) : parts.group(1);
     return new NodeAddress(host, Integer.parseInt(parts.group(3)));

@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
  * A node's identity and data directory: the section {@code node}.
  *
  * @param name unique in the cluster; names the node's own directory
- * @param dataDirectory holds a directory a node, and the admin API's token
- * @param hostName the node's name in greetings and trace fields; empty: the machine's
+ * @param dataDirectory holds one directory per node, and the admin API's token
+ * @param hostName the node's name in greetings and trace fields; if empty, the machine's
  * @param shutdownDeadline how long an orderly stop may take
- * @param zone its rack or site; empty: none
- * @param isTiebreaker it holds replicas, but neither leads nor serves clients
+ * @param zone the node's rack or site; may be empty
+ * @param isTiebreaker whether the node holds replicas but neither leads partitions nor serves
+ *     clients
  * @param warmsUp whether it exercises the mail protocols on synthetic mail after its start
  */
 public record NodeSettings(
@@ -26,15 +27,15 @@ public record NodeSettings(
     String zone,
     boolean isTiebreaker,
     boolean warmsUp) {
-  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
+  private static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
 
-  /** RFC 5321 4.1.2, Domain. */
+  /** Matches a Domain (RFC 5321 4.1.2). */
   private static final Pattern HOST_NAME =
       Pattern.compile(
           "(?=.{1,253}$)[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"
               + "(\\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*+");
 
-  private static final Pattern ZONE = Pattern.compile("[a-zA-Z0-9._-]{0,63}");
+  private static final Pattern ZONE_NAME = Pattern.compile("[a-zA-Z0-9._-]{0,63}");
 
   /** How log lines are written. */
   public enum LogFormat {
@@ -44,7 +45,7 @@ public record NodeSettings(
 
   public NodeSettings {
     requireName(name);
-    if (!ZONE.matcher(zone).matches()) {
+    if (!ZONE_NAME.matcher(zone).matches()) {
       throw new IllegalArgumentException(
           "must be at most 63 letters, digits, dots, hyphens and underscores, not '" + zone + "'");
     }
@@ -57,15 +58,15 @@ public record NodeSettings(
     }
   }
 
-  /** Fails where no node can be called so. */
+  /** Throws unless the name is a valid node name. */
   public static void requireName(String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!NODE_NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "must be 1 to 32 lower-case letters, digits and inner hyphens, not '" + name + "'");
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code node} section. */
   public static NodeSettings from(Config section) {
     return new NodeSettings(
         section.getString("name"),

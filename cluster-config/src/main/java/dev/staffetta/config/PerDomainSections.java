@@ -17,26 +17,26 @@ final class PerDomainSections {
   private PerDomainSections() {}
 
   /**
-   * The sections by domain, lower-case.
+   * Returns the sections by normalized domain.
    *
-   * @param what one of them is called
-   * @param keys allowed in each, divided by a comma and a space
+   * @param sectionNoun the noun for one section in error messages
+   * @param keys the keys allowed in each, separated by a comma and a space
    */
-  static Map<String, Config> of(ConfigObject all, String what, String keys) {
+  static Map<String, Config> of(ConfigObject all, String sectionNoun, String keys) {
     List<String> allowed = List.of(keys.split(", ", -1));
     Map<String, Config> sections = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
       String domain = entry.getKey();
       if (!(entry.getValue() instanceof ConfigObject section)) {
         throw new IllegalArgumentException(
-            "the %s of '%s' must be a section in { } with %s".formatted(what, domain, keys));
+            "the %s of '%s' must be a section in { } with %s".formatted(sectionNoun, domain, keys));
       }
       Optional<String> unknown =
           section.keySet().stream().filter(key -> !allowed.contains(key)).findFirst();
       if (unknown.isPresent()) {
         throw new IllegalArgumentException(
             "the %s of '%s' must have %s only (a domain name with dots must be quoted), not '%s'"
-                .formatted(what, domain, keys, unknown.get()));
+                .formatted(sectionNoun, domain, keys, unknown.get()));
       }
       try {
         sections.put(DomainName.normalize(domain), section.toConfig());
@@ -47,22 +47,22 @@ final class PerDomainSections {
     return sections;
   }
 
-  /** What is said of a domain, or of the nearest {@code .example.net} that it is below. */
+  /** The value for a domain, or else for the nearest parent pattern, which has a leading dot. */
   static <T> Optional<T> find(Map<String, T> byDomain, String domain) {
-    T own = byDomain.get(domain);
-    if (own != null) {
-      return Optional.of(own);
+    T exact = byDomain.get(domain);
+    if (exact != null) {
+      return Optional.of(exact);
     }
     for (int dot = domain.indexOf('.'); dot >= 0; dot = domain.indexOf('.', dot + 1)) {
-      T above = byDomain.get(domain.substring(dot));
-      if (above != null) {
-        return Optional.of(above);
+      T inherited = byDomain.get(domain.substring(dot));
+      if (inherited != null) {
+        return Optional.of(inherited);
       }
     }
     return Optional.empty();
   }
 
-  /** One of an enumeration's names, in lower case. */
+  /** Reads an enum setting, written in lower case with hyphens. */
   static <E extends Enum<E>> E choice(Config section, String key, E ifMissing) {
     if (!section.hasPath(key)) {
       return ifMissing;
@@ -70,7 +70,7 @@ final class PerDomainSections {
     String name = section.getString(key);
     E[] all = ifMissing.getDeclaringClass().getEnumConstants();
     return Arrays.stream(all)
-        .filter(value -> written(value).equals(name))
+        .filter(value -> settingName(value).equals(name))
         .findFirst()
         .orElseThrow(
             () ->
@@ -79,12 +79,12 @@ final class PerDomainSections {
                         .formatted(
                             key,
                             Arrays.stream(all)
-                                .map(PerDomainSections::written)
+                                .map(PerDomainSections::settingName)
                                 .collect(Collectors.joining(", ")),
                             name)));
   }
 
-  private static String written(Enum<?> value) {
+  private static String settingName(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -6,11 +6,11 @@ import java.time.Duration;
 /**
  * POP3: the section {@code pop3}.
  *
- * @param maxLineLength of a command or SASL response, in bytes with its CRLF
- * @param maxErrors commands that are none, after which a session is closed
- * @param maxFailedLogins wrong passwords, after which a session is closed
+ * @param maxLineLength the longest command or SASL response, in bytes with its CRLF
+ * @param maxErrors the number of invalid commands that closes a session
+ * @param maxFailedLogins the number of failed logins that closes a session
  * @param loginTimeout how long a client may take to log in
- * @param idleTimeout how long a client that has logged in may say nothing
+ * @param idleTimeout how long a logged-in client may be inactive
  */
 public record Pop3Settings(
     int maxLineLength,
@@ -39,7 +39,7 @@ public record Pop3Settings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code pop3} section. */
   public static Pop3Settings from(Config section) {
     return new Pop3Settings(
         Math.toIntExact(section.getBytes("max-line-size")),

@@ -8,19 +8,19 @@ import java.util.List;
  * Timeouts for each step of an outbound connection, and size limits for the remote server's
  * replies: the section {@code relay.client}.
  *
- * @param connect for the connection
- * @param handshake for TLS, from its start to its end
+ * @param connect for establishing the connection
+ * @param handshake for the whole TLS handshake
  * @param greeting for the greeting
- * @param hello for the answers to EHLO, STARTTLS and AUTH
- * @param mail for the answer to MAIL, and to RSET
- * @param recipient for the answer to RCPT
- * @param dataInitiation for the answer to DATA
- * @param dataBlock for the server to take the next piece of the message
- * @param dataTermination for the answer to the end of the message
+ * @param hello for the replies to EHLO, STARTTLS and AUTH
+ * @param mail for the replies to MAIL and RSET
+ * @param recipient for the reply to RCPT
+ * @param dataInitiation for the reply to DATA
+ * @param dataBlock for the server to accept the next block of the message
+ * @param dataTermination for the reply to the end of the message
  * @param idle between two messages
- * @param quit for the answer to QUIT
- * @param maxReplyLineInOctets of one line of an answer, without its end
- * @param maxReplyLines of one answer
+ * @param quit for the reply to QUIT
+ * @param maxReplyLineInOctets the longest reply line, without its line end
+ * @param maxReplyLines the maximum number of lines in one reply
  */
 public record RelayClientSettings(
     Duration connect,
@@ -36,7 +36,7 @@ public record RelayClientSettings(
     Duration quit,
     int maxReplyLineInOctets,
     int maxReplyLines) {
-  /** RFC 5321 4.5.3.1.5. */
+  /** The reply line length that every client must accept (RFC 5321 4.5.3.1.5). */
   private static final int MIN_REPLY_LINE_LENGTH = 512;
 
   public RelayClientSettings {
@@ -66,7 +66,7 @@ public record RelayClientSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code relay.client} section. */
   public static RelayClientSettings from(Config section) {
     return new RelayClientSettings(
         section.getDuration("connect-timeout"),

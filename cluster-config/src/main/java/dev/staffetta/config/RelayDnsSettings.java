@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 /**
  * DNS resolver settings: the section {@code relay.dns}.
  *
- * @param servers to ask; empty: the operating system's
- * @param timeout of one question to one server
- * @param rounds in which each server is asked once
- * @param cacheMinTtl the shortest time that an answer is kept
- * @param cacheMaxTtl the longest
- * @param cacheSize answers kept
- * @param trustAnchors digests of keys that validation begins at: name, key tag, algorithm, type of
- *     the digest, digest (RFC 4034 5.3)
- * @param families of addresses that are used, the preferred first
- * @param allowedNetworks loopback, private and other special ones that DNS may lead to
+ * @param servers the servers to query; if empty, the operating system's
+ * @param timeout for one query to one server
+ * @param rounds how many times each server is tried
+ * @param cacheMinTtl the shortest time that an answer is cached
+ * @param cacheMaxTtl the longest time that an answer is cached
+ * @param cacheSize the number of cached answers
+ * @param trustAnchors the DS records at which validation starts: name, key tag, algorithm, digest
+ *     type, digest (RFC 4034 5.3)
+ * @param families the address families to use, the preferred first
+ * @param allowedNetworks the loopback, private and other special networks that DNS answers may
+ *     point to
  */
 public record RelayDnsSettings(
     List<InetSocketAddress> servers,
@@ -36,17 +37,17 @@ public record RelayDnsSettings(
   private static final Pattern TRUST_ANCHOR =
       Pattern.compile("(\\S+)?\\. +[0-9]{1,5} +[0-9]{1,3} +[0-9]{1,3} +([0-9A-Fa-f]{2}){20,64}");
 
-  /** Whether answers can be known to be genuine. */
+  /** How DNS answers are authenticated. */
   public enum Dnssec {
-    /** None is. */
+    /** No answer counts as authenticated. */
     OFF,
-    /** Those that the server says it has validated (RFC 6840 5.8). */
+    /** Trust the AD bit of a validating resolver (RFC 6840 5.8). */
     TRUST_AD,
-    /** Those that are validated here, from the trust anchors on (RFC 4035 5). */
+    /** Validate answers locally, starting from the trust anchors (RFC 4035 5). */
     VALIDATE
   }
 
-  /** Of addresses. */
+  /** An IP address family. */
   public enum AddressFamily {
     IPV6,
     IPV4
@@ -97,7 +98,7 @@ public record RelayDnsSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code relay.dns} section. */
   public static RelayDnsSettings from(Config section) {
     return new RelayDnsSettings(
         section.getStringList("servers").stream()

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 /**
  * Limits on how much outbound mail is sent at a time: the section {@code relay.limits}.
  *
- * @param connections of a node to all servers
- * @param usual of all destinations that have none of their own
- * @param byDomain by domain, lower-case; {@code .example.net}: all below it
+ * @param connections the maximum number of a node's connections to all servers
+ * @param usual the limits for destinations without their own
+ * @param byDomain by lower-case domain; a leading dot matches all subdomains
  * @param idle how long a connection stays open without a message
  */
 public record RelayLimitsSettings(
@@ -19,7 +19,7 @@ public record RelayLimitsSettings(
     DestinationLimits usual,
     Map<String, DestinationLimits> byDomain,
     Duration idle) {
-  private static final String KEYS =
+  private static final String DOMAIN_KEYS =
       "connections-to-hosts, messages-per-connection, messages-per-minute";
 
   public RelayLimitsSettings {
@@ -33,11 +33,11 @@ public record RelayLimitsSettings(
   }
 
   /**
-   * For a destination.
+   * The limits for one destination.
    *
-   * @param connectionsToHosts to the hosts that serve it
-   * @param messagesPerConnection before it is closed
-   * @param messagesPerMinute over all connections; 0: any number
+   * @param connectionsToHosts the maximum number of connections to its hosts
+   * @param messagesPerConnection the messages sent before a connection is closed
+   * @param messagesPerMinute over all connections; 0 for unlimited
    */
   public record DestinationLimits(
       int connectionsToHosts, int messagesPerConnection, int messagesPerMinute) {
@@ -57,15 +57,17 @@ public record RelayLimitsSettings(
     }
   }
 
-  /** What a destination is sent. */
+  /** The limits that apply to a destination. */
   public DestinationLimits of(String destination) {
     return PerDomainSections.find(byDomain, destination).orElse(usual);
   }
 
   static RelayLimitsSettings from(Config section) {
     Map<String, DestinationLimits> byDomain = new TreeMap<>();
-    PerDomainSections.of(section.getObject("by-domain"), "limits", KEYS)
-        .forEach((domain, own) -> byDomain.put(domain, own(domain, own, section)));
+    PerDomainSections.of(section.getObject("by-domain"), "limits", DOMAIN_KEYS)
+        .forEach(
+            (domain, domainSection) ->
+                byDomain.put(domain, domainLimits(domain, domainSection, section)));
     return new RelayLimitsSettings(
         section.getInt("connections"),
         limits(section),
@@ -80,10 +82,11 @@ public record RelayLimitsSettings(
         section.getInt("messages-per-minute"));
   }
 
-  /** What it does not have is the usual. */
-  private static DestinationLimits own(String domain, Config own, Config usual) {
+  /** Reads a domain's limits, taking missing values from the defaults. */
+  private static DestinationLimits domainLimits(
+      String domain, Config domainSection, Config defaults) {
     try {
-      return limits(own.withFallback(usual));
+      return limits(domainSection.withFallback(defaults));
     } catch (IllegalArgumentException | ConfigException e) {
       throw new IllegalArgumentException(
           "the limits of '" + domain + "' are invalid: " + e.getMessage(), e);
