@@ -13,18 +13,18 @@ import java.util.Optional;
 /**
  * The result of one authentication method (RFC 8601 2.2, resinfo).
  *
- * @param method {@code dkim}
- * @param result {@code pass}
- * @param reason in words; left out where it can stand in no header
+ * @param method such as {@code dkim}
+ * @param result such as {@code pass}
+ * @param reason a description; omitted when written if it is not valid in a header field
  * @param properties what was checked
  */
 public record AuthMethodResult(
     String method, String result, Optional<String> reason, List<Property> properties) {
   /**
-   * A fact about the message.
+   * A property of the message that was checked.
    *
-   * @param name with its type: {@code header.d}
-   * @param value may be untrusted; left out where it can stand in no header
+   * @param name with its type, such as {@code header.d}
+   * @param value may be untrusted; omitted when written if it is not valid in a header field
    */
   public record Property(String name, String value) {}
 
@@ -32,7 +32,7 @@ public record AuthMethodResult(
     properties = List.copyOf(properties);
   }
 
-  /** Of the client and whom it sends for. */
+  /** Converts an SPF verdict. */
   public static AuthMethodResult of(SpfVerdict verdict) {
     return new AuthMethodResult(
         "spf",
@@ -42,7 +42,7 @@ public record AuthMethodResult(
             new Property(verdict.identity().property(), DomainName.normalize(verdict.domain()))));
   }
 
-  /** Of one signature. */
+  /** Converts the result of one DKIM signature. */
   public static AuthMethodResult of(DkimResult result) {
     List<Property> properties = new ArrayList<>();
     result
@@ -61,14 +61,14 @@ public record AuthMethodResult(
         properties);
   }
 
-  /** Of each signature, or that there is none. */
+  /** Converts the results of all DKIM signatures; {@code dkim=none} if there are none. */
   public static List<AuthMethodResult> of(List<DkimResult> results) {
     return results.isEmpty()
         ? List.of(new AuthMethodResult("dkim", "none", Optional.empty(), List.of()))
         : results.stream().map(AuthMethodResult::of).toList();
   }
 
-  /** Of the author. */
+  /** Converts a DMARC result. */
   public static AuthMethodResult of(DmarcResult result) {
     List<Property> properties = new ArrayList<>();
     result.authorDomain().ifPresent(from -> properties.add(new Property("header.from", from)));

@@ -13,94 +13,102 @@ import java.util.Set;
  * version. Anything that another parser could read as the name is treated as the name.
  */
 final class AuthServIdMatcher {
-  /** None of a name (RFC 5322 3.2.3, specials, but the dot). */
+  /**
+   * The characters that cannot be part of a name: white space and the specials of RFC 5322 3.2.3,
+   * except the dot.
+   */
   private static final String SEPARATORS = " \t\r\n()<>[]:;@\\,\"=/";
 
-  /** Who needs more to say who he is hides something. */
+  /**
+   * The maximum input before the first semicolon; anything longer is suspicious and treated as a
+   * match.
+   */
   private static final int MAX_ID_LENGTH = 8 * 1024;
 
-  /** A name in more pieces is none to anybody. */
+  /** The maximum number of words joined and compared; no parser would read more as one name. */
   private static final int MAX_WORDS = 16;
 
-  private final Set<String> wanted;
+  private final Set<String> expectedIds;
 
-  /** The words so far, as one. */
-  private final ByteArrayOutputStream name = new ByteArrayOutputStream();
+  /** The words read so far, concatenated. */
+  private final ByteArrayOutputStream idSoFar = new ByteArrayOutputStream();
 
-  /** How much of the name was compared. */
-  private int compared;
+  /** The length of the name at the last comparison. */
+  private int comparedLength;
 
-  private int words;
-  private int size;
-  private int comments;
+  private int wordCount;
+  private int octetsRead;
+  private int commentDepth;
   private boolean isQuoted;
   private boolean isEscaped;
-  private boolean isWanted;
+  private boolean hasMatched;
 
   /**
-   * @param wanted names as {@link #normalize} gives them
+   * Creates a matcher.
+   *
+   * @param expectedIds the ids to match, normalized by {@link #normalize}
    */
-  AuthServIdMatcher(Set<String> wanted) {
-    this.wanted = wanted;
+  AuthServIdMatcher(Set<String> expectedIds) {
+    this.expectedIds = expectedIds;
   }
 
-  /** The form in which names are compared. */
+  /** Normalizes a name for comparison. */
   static String normalize(String written) {
-    String name = DomainName.normalize(written.strip());
-    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+    String idSoFar = DomainName.normalize(written.strip());
+    return idSoFar.endsWith(".") ? idSoFar.substring(0, idSoFar.length() - 1) : idSoFar;
   }
 
-  /** Takes more of the field's value; true: nothing that follows is of the name. */
+  /** Consumes more of the field's value, and returns true once the result is decided. */
   boolean offer(byte[] bytes, int from, int to) {
     for (int i = from; i < to; i++) {
-      if (bytes[i] == ';' && comments == 0 && !isQuoted) {
+      if (bytes[i] == ';' && commentDepth == 0 && !isQuoted) {
         endWord();
         return true;
       }
-      size++;
-      if (size > MAX_ID_LENGTH) {
-        isWanted = true;
+      octetsRead++;
+      if (octetsRead > MAX_ID_LENGTH) {
+        hasMatched = true;
         return true;
       }
-      take(bytes[i]);
+      consume(bytes[i]);
     }
-    return isWanted;
+    return hasMatched;
   }
 
-  private void take(byte octet) {
+  private void consume(byte octet) {
     if (isEscaped) {
       isEscaped = false;
-      if (comments == 0) {
-        name.write(octet);
+      if (commentDepth == 0) {
+        idSoFar.write(octet);
       }
-    } else if (octet == '\\' && (isQuoted || comments > 0)) {
+    } else if (octet == '\\' && (isQuoted || commentDepth > 0)) {
       isEscaped = true;
-    } else if (comments > 0) {
-      comments += octet == '(' ? 1 : octet == ')' ? -1 : 0;
+    } else if (commentDepth > 0) {
+      commentDepth += octet == '(' ? 1 : octet == ')' ? -1 : 0;
     } else if (octet == '"') {
       isQuoted = !isQuoted;
     } else if (isQuoted || SEPARATORS.indexOf(octet) < 0) {
-      name.write(octet);
+      idSoFar.write(octet);
     } else {
-      comments += octet == '(' ? 1 : 0;
+      commentDepth += octet == '(' ? 1 : 0;
       endWord();
     }
   }
 
   private void endWord() {
-    if (name.size() > compared && words < MAX_WORDS) {
-      words++;
-      compared = name.size();
-      isWanted |= wanted.contains(normalize(name.toString(StandardCharsets.UTF_8)));
+    if (idSoFar.size() > comparedLength && wordCount < MAX_WORDS) {
+      wordCount++;
+      comparedLength = idSoFar.size();
+      hasMatched |= expectedIds.contains(normalize(idSoFar.toString(StandardCharsets.UTF_8)));
     }
   }
 
   /**
-   * Whether it is a wanted one. Who does not end what he began is taken for one: others may read
-   * him otherwise.
+   * Whether the id matches. An unclosed comment or quote counts as a match, since other parsers may
+   * read it differently.
    */
   boolean isMatch() {
     endWord();
-    return isWanted || comments > 0 || isQuoted;
+    return hasMatched || commentDepth > 0 || isQuoted;
   }
 }

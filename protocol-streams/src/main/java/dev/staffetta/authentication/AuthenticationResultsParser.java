@@ -24,7 +24,7 @@ final class AuthenticationResultsParser {
 
   /** The field's content; empty if it is malformed. */
   Optional<ParsedAuthenticationResults> parse() {
-    String server = value();
+    String authServId = value();
     skipCfws();
     skipDigits();
     List<AuthMethodResult> results = new ArrayList<>();
@@ -35,15 +35,15 @@ final class AuthenticationResultsParser {
         break;
       }
       results.add(result(method));
-    } while (!isMalformed && take(';'));
+    } while (!isMalformed && skip(';'));
     return atEnd() && !isMalformed
-        ? Optional.of(new ParsedAuthenticationResults(server, results))
+        ? Optional.of(new ParsedAuthenticationResults(authServId, results))
         : Optional.empty();
   }
 
-  /** What follows the method's name in a resinfo. */
+  /** Parses the rest of a resinfo after the method name. */
   private AuthMethodResult result(String method) {
-    if (take('/')) {
+    if (skip('/')) {
       skipCfws();
       skipDigits();
     }
@@ -53,7 +53,7 @@ final class AuthenticationResultsParser {
     List<Property> properties = new ArrayList<>();
     while (!isMalformed && !atEnd() && text.charAt(position) != ';') {
       String name = keyword();
-      if (take('.')) {
+      if (skip('.')) {
         name += "." + keyword();
       }
       expect('=');
@@ -80,7 +80,7 @@ final class AuthenticationResultsParser {
     return c == '-' || (c < 0x80 && Character.isLetterOrDigit(c));
   }
 
-  /** A token, a quoted string, or an address, whose local part may be quoted (pvalue). */
+  /** Parses a pvalue: a token, a quoted string, or an address whose local part may be quoted. */
   private String value() {
     skipCfws();
     int start = position;
@@ -112,14 +112,14 @@ final class AuthenticationResultsParser {
     }
   }
 
-  private void expect(char wanted) {
-    if (!take(wanted)) {
+  private void expect(char expected) {
+    if (!skip(expected)) {
       isMalformed = true;
     }
   }
 
-  private boolean take(char wanted) {
-    if (atEnd() || text.charAt(position) != wanted) {
+  private boolean skip(char expected) {
+    if (atEnd() || text.charAt(position) != expected) {
       return false;
     }
     position++;

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
  * server that made them (RFC 8601 2.2).
  */
 public final class AuthenticationResultsWriter {
-  /** Where lines are folded (RFC 5322 2.1.1). */
-  private static final int FOLD = 78;
+  /** The column at which lines are folded (RFC 5322 2.1.1). */
+  private static final int FOLD_COLUMN = 78;
 
-  /** A longer text is no value, but an attempt at something. */
+  /** Longer values are omitted as probably malicious. */
   private static final int MAX_VALUE_LENGTH = 600;
 
   /** RFC 2045 5.1, token. */
@@ -24,20 +24,21 @@ public final class AuthenticationResultsWriter {
   private AuthenticationResultsWriter() {}
 
   /**
-   * The whole field, with CRLF, in ASCII.
+   * Formats the whole field in ASCII, with CRLF.
    *
-   * @param server who checked (authserv-id): a domain
+   * @param authServId the authserv-id, a domain
    */
-  public static String field(String server, List<AuthMethodResult> results) {
+  public static String field(String authServId, List<AuthMethodResult> results) {
     StringBuilder field = new StringBuilder("Authentication-Results: ");
-    field.append(value(DomainName.normalize(server)).orElseThrow(() -> noServer(server)));
+    field.append(
+        value(DomainName.normalize(authServId)).orElseThrow(() -> invalidAuthServId(authServId)));
     if (results.isEmpty()) {
       return field.append("; none\r\n").toString();
     }
-    int column = FOLD;
+    int column = FOLD_COLUMN;
     for (AuthMethodResult result : results) {
       field.append(';');
-      column = append(field, FOLD, result.method() + "=" + result.result());
+      column = append(field, FOLD_COLUMN, result.method() + "=" + result.result());
       Optional<String> reason = result.reason().flatMap(AuthenticationResultsWriter::value);
       if (reason.isPresent()) {
         column = append(field, column, "reason=" + reason.get());
@@ -53,8 +54,8 @@ public final class AuthenticationResultsWriter {
   }
 
   /**
-   * A quoted local part can spell out a result, which readers that only split at semicolons would
-   * believe. The domain alone is a valid value too (RFC 8601 2.7.2).
+   * Drops a quoted local part, which could spell out a result that parsers splitting only at
+   * semicolons would believe. The domain alone is a valid value too (RFC 8601 2.7.2).
    */
   private static String withoutQuotedLocalPart(AuthMethodResult.Property property) {
     String value = property.value();
@@ -63,18 +64,18 @@ public final class AuthenticationResultsWriter {
         : value;
   }
 
-  private static IllegalArgumentException noServer(String server) {
-    return new IllegalArgumentException("'" + server + "' is not a valid authserv-id");
+  private static IllegalArgumentException invalidAuthServId(String authServId) {
+    return new IllegalArgumentException("'" + authServId + "' is not a valid authserv-id");
   }
 
-  /** Puts a word behind a space or on a line of its own; returns where the line stands. */
+  /** Appends a word after a space or on a new line, and returns the new column. */
   private static int append(StringBuilder field, int column, String word) {
-    boolean isFolded = column + 1 + word.length() > FOLD;
+    boolean isFolded = column + 1 + word.length() > FOLD_COLUMN;
     field.append(isFolded ? "\r\n  " : " ").append(word);
     return (isFolded ? 2 : column + 1) + word.length();
   }
 
-  /** As it can stand in the field; empty: it cannot. */
+  /** Formats a value as a token or quoted string; empty if it cannot be represented. */
   private static Optional<String> value(String text) {
     if (TOKEN.matcher(text).matches() && text.length() <= MAX_VALUE_LENGTH) {
       return Optional.of(text);

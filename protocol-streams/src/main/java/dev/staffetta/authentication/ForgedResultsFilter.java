@@ -12,65 +12,72 @@ import org.apache.pekko.util.ByteString;
  * one field. Used by one thread at a time.
  */
 public final class ForgedResultsFilter implements HeaderReader.Listener {
-  /** A message passes a few servers; of more such fields none is read, and none stays. */
+  /**
+   * The maximum number of Authentication-Results fields examined; any further ones are removed
+   * unread.
+   */
   private static final int MAX_FIELDS = 100;
 
   private enum Field {
     KEPT,
     REMOVED,
-    /** So far nobody knows who it says it is of. */
+    /** Buffered, because its authserv-id is not known yet. */
     HELD
   }
 
-  private final Set<String> ours;
+  private final Set<String> localAuthServIds;
   private final HeaderReader reader = new HeaderReader(this);
-  private Field field = Field.KEPT;
-  private int fields;
-  private AuthServIdMatcher server;
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+  private Field currentFieldAction = Field.KEPT;
+  private int resultsFieldCount;
+  private AuthServIdMatcher idMatcher;
+  private final ByteArrayOutputStream bufferedField = new ByteArrayOutputStream();
 
-  /** What the message leaves so far. */
+  /** Filtered octets not yet returned. */
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   /**
-   * @param ours names by which we say what we checked
+   * Creates a filter.
+   *
+   * @param localAuthServIds this server's authserv-ids
    */
-  public ForgedResultsFilter(Set<String> ours) {
-    this.ours =
-        ours.stream().map(AuthServIdMatcher::normalize).collect(Collectors.toUnmodifiableSet());
-    this.server = new AuthServIdMatcher(this.ours);
+  public ForgedResultsFilter(Set<String> localAuthServIds) {
+    this.localAuthServIds =
+        localAuthServIds.stream()
+            .map(AuthServIdMatcher::normalize)
+            .collect(Collectors.toUnmodifiableSet());
+    this.idMatcher = new AuthServIdMatcher(this.localAuthServIds);
   }
 
-  /** What the next octets of the message leave. */
+  /** Filters the next octets of the message. */
   public ByteString filter(ByteString octets) {
     if (reader.isInBody()) {
       return octets;
     }
     byte[] bytes = octets.toArrayUnsafe();
     reader.offer(bytes, 0, bytes.length);
-    return taken();
+    return drainOutput();
   }
 
-  /** What was held back; the message has ended. */
+  /** Ends the message, and returns any buffered octets. */
   public ByteString finish() {
     reader.finish();
     endField();
-    return taken();
+    return drainOutput();
   }
 
-  private ByteString taken() {
-    ByteString taken = ByteString.fromArrayUnsafe(out.toByteArray());
+  private ByteString drainOutput() {
+    ByteString output = ByteString.fromArrayUnsafe(out.toByteArray());
     out = new ByteArrayOutputStream();
-    return taken;
+    return output;
   }
 
   @Override
   public void field(String name, byte[] bytes, int from, int to) {
     endField();
     if (name.equals("authentication-results")) {
-      fields++;
-      field = fields > MAX_FIELDS ? Field.REMOVED : Field.HELD;
-      server = new AuthServIdMatcher(ours);
+      resultsFieldCount++;
+      currentFieldAction = resultsFieldCount > MAX_FIELDS ? Field.REMOVED : Field.HELD;
+      idMatcher = new AuthServIdMatcher(localAuthServIds);
     }
     write(bytes, from, to);
   }
@@ -78,32 +85,32 @@ public final class ForgedResultsFilter implements HeaderReader.Listener {
   @Override
   public void more(byte[] bytes, int from, int to) {
     write(bytes, from, to);
-    if (field == Field.HELD && server.offer(bytes, from, to)) {
-      decide(server.isMatch());
+    if (currentFieldAction == Field.HELD && idMatcher.offer(bytes, from, to)) {
+      decide(idMatcher.isMatch());
     }
   }
 
   private void write(byte[] bytes, int from, int to) {
-    if (field == Field.HELD) {
-      held.write(bytes, from, to - from);
-    } else if (field == Field.KEPT) {
+    if (currentFieldAction == Field.HELD) {
+      bufferedField.write(bytes, from, to - from);
+    } else if (currentFieldAction == Field.KEPT) {
       out.write(bytes, from, to - from);
     }
   }
 
-  private void decide(boolean isOurs) {
-    field = isOurs ? Field.REMOVED : Field.KEPT;
-    if (!isOurs) {
-      out.writeBytes(held.toByteArray());
+  private void decide(boolean isForged) {
+    currentFieldAction = isForged ? Field.REMOVED : Field.KEPT;
+    if (!isForged) {
+      out.writeBytes(bufferedField.toByteArray());
     }
-    held.reset();
+    bufferedField.reset();
   }
 
   private void endField() {
-    if (field == Field.HELD) {
-      decide(server.isMatch());
+    if (currentFieldAction == Field.HELD) {
+      decide(idMatcher.isMatch());
     }
-    field = Field.KEPT;
+    currentFieldAction = Field.KEPT;
   }
 
   @Override

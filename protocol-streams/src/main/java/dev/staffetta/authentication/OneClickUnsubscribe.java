@@ -18,7 +18,7 @@ public final class OneClickUnsubscribe {
 
   private static final String URL_FIELD = "list-unsubscribe";
   private static final String POST_FIELD = "list-unsubscribe-post";
-  private static final Pattern IN_ANGLES = Pattern.compile("<([^<>]{1,8000}+)>");
+  private static final Pattern BRACKETED_URL = Pattern.compile("<([^<>]{1,8000}+)>");
   private static final int MAX_PORT = 65_535;
 
   private OneClickUnsubscribe() {}
@@ -37,7 +37,7 @@ public final class OneClickUnsubscribe {
       return Optional.empty();
     }
     // RFC 2369 2: white space within the brackets is ignored.
-    return IN_ANGLES
+    return BRACKETED_URL
         .matcher(withoutSpace(urls.get(0)))
         .results()
         .flatMap(match -> httpsUrl(match.group(1)).stream())
@@ -55,10 +55,11 @@ public final class OneClickUnsubscribe {
   }
 
   /**
-   * A result names only the start of a signature, which a forged one can repeat: all must cover.
+   * Whether every signature that matches the result covers both fields. A result names only a
+   * prefix of its signature, which a forged one can repeat.
    */
   private static boolean coversBoth(AuthMethodResult result, List<DkimCoverage> signatures) {
-    List<DkimCoverage> named =
+    List<DkimCoverage> matching =
         signatures.stream()
             .filter(
                 signature ->
@@ -69,8 +70,8 @@ public final class OneClickUnsubscribe {
                                 new Property("header.d", signature.signer().domain()),
                                 new Property("header.b", signature.signer().start()))))
             .toList();
-    return !named.isEmpty()
-        && named.stream()
+    return !matching.isEmpty()
+        && matching.stream()
             .allMatch(each -> each.fields().containsAll(Set.of(URL_FIELD, POST_FIELD)));
   }
 

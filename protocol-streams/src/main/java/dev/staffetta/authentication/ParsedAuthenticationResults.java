@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The content of an Authentication-Results field (RFC 8601 2.2).
  *
- * @param server who checked (authserv-id)
+ * @param server the authserv-id of the server that checked
  * @param results with lower-case method, result and property names, and unquoted values
  */
 record ParsedAuthenticationResults(String server, List<AuthMethodResult> results) {

@@ -12,8 +12,8 @@ import java.util.Set;
  * never treated as a token.
  */
 public final class PassedDomainsParser {
-  /** What names the domain, by method. */
-  private static final Map<String, Set<String>> PROPERTIES =
+  /** The properties that name the authenticated domain, by method and result. */
+  private static final Map<String, Set<String>> DOMAIN_PROPERTIES =
       Map.of(
           "spf=pass", Set.of("smtp.mailfrom", "smtp.helo"),
           "dkim=pass", Set.of("header.d"),
@@ -22,9 +22,9 @@ public final class PassedDomainsParser {
   private PassedDomainsParser() {}
 
   /**
-   * Those that passed SPF, DKIM or DMARC.
+   * Returns the domains that passed SPF, DKIM or DMARC.
    *
-   * @param value of the field, unfolded
+   * @param value the unfolded field value
    */
   public static Set<String> of(String value) {
     Set<String> domains = new LinkedHashSet<>();
@@ -33,11 +33,11 @@ public final class PassedDomainsParser {
             .map(ParsedAuthenticationResults::results)
             .orElse(List.of())) {
       Set<String> properties =
-          PROPERTIES.getOrDefault(result.method() + "=" + result.result(), Set.of());
+          DOMAIN_PROPERTIES.getOrDefault(result.method() + "=" + result.result(), Set.of());
       for (AuthMethodResult.Property property : result.properties()) {
         if (properties.contains(property.name())) {
-          String named = property.value();
-          domains.add(DomainName.normalize(named.substring(named.lastIndexOf('@') + 1)));
+          String identity = property.value();
+          domains.add(DomainName.normalize(identity.substring(identity.lastIndexOf('@') + 1)));
         }
       }
     }

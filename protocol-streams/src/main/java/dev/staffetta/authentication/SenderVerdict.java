@@ -22,12 +22,15 @@ import java.util.stream.Stream;
  * @param domain that the verdict is about, in A-labels; empty text if the message names none
  */
 public record SenderVerdict(Status status, String domain) {
-  /** Our Received field, as SMTP and JMAP submission write it: the server and the protocol. */
-  private static final Pattern RECEIVED =
+  /**
+   * Matches this server's Received field from SMTP or JMAP submission, capturing the host name and
+   * the protocol.
+   */
+  private static final Pattern LOCAL_RECEIVED =
       Pattern.compile(" (?:from [^\\r\\n]*+\\r\\n\\t)?by (\\S++) with (\\S++) id ");
 
-  /** RFC 3848, and JMAP submission. */
-  private static final Pattern AUTHENTICATED = Pattern.compile("(?:E|UTF8)SMTPS?A|HTTP");
+  /** Matches the protocol names of authenticated SMTP (RFC 3848) and of JMAP submission. */
+  private static final Pattern AUTHENTICATED_PROTOCOL = Pattern.compile("(?:E|UTF8)SMTPS?A|HTTP");
 
   /** A local part that cannot be mistaken for another address, or push the domain out of sight. */
   private static final Pattern PLAIN_LOCAL_PART =
@@ -35,7 +38,7 @@ public record SenderVerdict(Status status, String domain) {
 
   private static final int MAX_ADDRESSES = 100;
 
-  /** The outcome. */
+  /** The outcome of the sender checks. */
   public enum Status {
     /** DMARC passed for the domain, or it has no policy and its DKIM signature is valid. */
     VERIFIED,
@@ -43,10 +46,10 @@ public record SenderVerdict(Status status, String domain) {
     FAILED,
     /** An account of this server submitted the message under an address that it may use. */
     SUBMITTED,
-    /** Nothing is known. */
+    /** Nothing is known about the sender's authenticity. */
     UNVERIFIED;
 
-    /** Its name in lower case. */
+    /** The status name in lower case. */
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -55,7 +58,7 @@ public record SenderVerdict(Status status, String domain) {
   /**
    * A header field.
    *
-   * @param octets after the colon, one char each, still folded
+   * @param octets the value after the colon, one char per octet, still folded
    */
   public record Field(String name, String octets) {
     private boolean is(String wanted) {
@@ -81,11 +84,12 @@ public record SenderVerdict(Status status, String domain) {
                 .matches();
     SenderVerdict unverified = new SenderVerdict(Status.UNVERIFIED, domain);
 
-    List<Field> own = aboveReceived(header);
+    List<Field> localFields = aboveReceived(header);
     if (ownReceived(header)
-        .filter(received -> AUTHENTICATED.matcher(received.group(2)).matches())
+        .filter(received -> AUTHENTICATED_PROTOCOL.matcher(received.group(2)).matches())
         .isPresent()) {
-      return isUnambiguous && own.stream().skip(1).allMatch(field -> field.is("DKIM-Signature"))
+      return isUnambiguous
+              && localFields.stream().skip(1).allMatch(field -> field.is("DKIM-Signature"))
           ? new SenderVerdict(Status.SUBMITTED, domain)
           : unverified;
     }
@@ -98,7 +102,7 @@ public record SenderVerdict(Status status, String domain) {
   static Optional<ParsedAuthenticationResults> ownResults(List<Field> header) {
     Optional<String> server =
         ownReceived(header)
-            .filter(received -> !AUTHENTICATED.matcher(received.group(2)).matches())
+            .filter(received -> !AUTHENTICATED_PROTOCOL.matcher(received.group(2)).matches())
             .map(received -> DomainName.normalize(received.group(1)));
     return aboveReceived(header).stream()
         .skip(1)
@@ -112,12 +116,18 @@ public record SenderVerdict(Status status, String domain) {
     return header.stream().takeWhile(field -> !field.is("Received")).toList();
   }
 
-  /** The first Received field, matched by {@link #RECEIVED}, if this server wrote it. */
+  /**
+   * The first Received field, matched by the pattern for this server's format, if this server wrote
+   * it.
+   */
   private static Optional<Matcher> ownReceived(List<Field> header) {
-    List<Field> own = aboveReceived(header);
-    return own.isEmpty() || own.size() == header.size() || !own.get(0).is("Return-Path")
+    List<Field> localFields = aboveReceived(header);
+    return localFields.isEmpty()
+            || localFields.size() == header.size()
+            || !localFields.get(0).is("Return-Path")
         ? Optional.empty()
-        : Optional.of(RECEIVED.matcher(header.get(own.size()).octets())).filter(Matcher::lookingAt);
+        : Optional.of(LOCAL_RECEIVED.matcher(header.get(localFields.size()).octets()))
+            .filter(Matcher::lookingAt);
   }
 
   private static Optional<SenderVerdict> of(
