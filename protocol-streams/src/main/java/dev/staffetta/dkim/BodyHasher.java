@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 abstract sealed class BodyHasher permits RelaxedBodyHasher, SimpleBodyHasher {
   private final MessageDigest digest;
   private final byte[] buffer = new byte[8192];
-  private int buffered;
+  private int bufferedCount;
 
   BodyHasher() {
     try {
@@ -17,25 +17,25 @@ abstract sealed class BodyHasher permits RelaxedBodyHasher, SimpleBodyHasher {
     }
   }
 
-  /** Takes more of the body. */
+  /** Hashes more of the body. */
   abstract void offer(byte[] bytes, int from, int to);
 
-  /** Writes what is left when the body has ended. */
+  /** Writes any pending output at the end of the body. */
   abstract void end();
 
-  /** The digest, once. */
+  /** Ends the body and returns the digest; call only once. */
   final byte[] finish() {
     end();
-    digest.update(buffer, 0, buffered);
+    digest.update(buffer, 0, bufferedCount);
     return digest.digest();
   }
 
   final void write(byte octet) {
-    if (buffered == buffer.length) {
-      digest.update(buffer, 0, buffered);
-      buffered = 0;
+    if (bufferedCount == buffer.length) {
+      digest.update(buffer, 0, bufferedCount);
+      bufferedCount = 0;
     }
-    buffer[buffered++] = octet;
+    buffer[bufferedCount++] = octet;
   }
 
   final void crlf() {

@@ -7,21 +7,21 @@ import java.util.Locale;
  * without breaking its signature (RFC 6376 3.4).
  */
 enum Canonicalization {
-  /** Nothing. */
+  /** Tolerates almost no change. */
   SIMPLE,
-  /** White space, and the case of fields' names. */
+  /** Tolerates changes in white space and in the case of field names. */
   RELAXED;
 
   static Canonicalization of(String text) throws DkimVerificationException {
-    for (Canonicalization form : values()) {
-      if (form.name().toLowerCase(Locale.ROOT).equals(text)) {
-        return form;
+    for (Canonicalization algorithm : values()) {
+      if (algorithm.name().toLowerCase(Locale.ROOT).equals(text)) {
+        return algorithm;
       }
     }
     throw new DkimVerificationException(DkimVerdict.NEUTRAL, "unknown canonicalization (c=)");
   }
 
-  /** A field in this form, without CRLF. */
+  /** Returns a field in canonical form, without CRLF. */
   String canonicalize(DkimHeaderField field) {
     return this == SIMPLE ? field.octets() : field.relaxed();
   }

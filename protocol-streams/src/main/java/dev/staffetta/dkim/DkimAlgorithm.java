@@ -17,17 +17,20 @@ import java.util.HexFormat;
 
 /** A DKIM signing algorithm. */
 public enum DkimAlgorithm {
-  /** RFC 6376 3.3.1. */
+  /** RSA with SHA-256 (RFC 6376 3.3.1). */
   RSA_SHA256("rsa-sha256", "rsa", "RSA", "SHA256withRSA"),
-  /** RFC 8463; some receivers cannot verify it yet, so it stands beside the other. */
+  /** Ed25519 (RFC 8463). Some receivers cannot verify it yet, so it is used alongside RSA. */
   ED25519_SHA256("ed25519-sha256", "ed25519", "Ed25519", "Ed25519");
 
-  /** Every receiver takes 2048 bits (RFC 8301 3.2), and its record still fits a packet. */
+  /**
+   * The size of generated RSA keys: every receiver supports it (RFC 8301 3.2), and its DNS record
+   * still fits one packet.
+   */
   private static final int RSA_BITS = 2048;
 
   private static final int ED25519_KEY_IN_BYTES = 32;
 
-  /** What makes the octets of a key a whole one (RFC 8410 4). */
+  /** The DER prefix that turns a bare Ed25519 key into a SubjectPublicKeyInfo (RFC 8410 4). */
   private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   /** The AlgorithmIdentifier rsaEncryption (RFC 3279 2.3.1). */
@@ -51,12 +54,12 @@ public enum DkimAlgorithm {
     this.signatureAlgorithm = signatureAlgorithm;
   }
 
-  /** As it stands in a signature: {@code rsa-sha256}. */
+  /** The value of a signature's {@code a=} tag, such as {@code rsa-sha256}. */
   public String tag() {
     return tag;
   }
 
-  /** The algorithm of a tag. */
+  /** The algorithm with the given {@code a=} value. */
   public static DkimAlgorithm ofTag(String tag) {
     return Arrays.stream(values())
         .filter(algorithm -> algorithm.tag.equals(tag))
@@ -64,12 +67,12 @@ public enum DkimAlgorithm {
         .orElseThrow(() -> new IllegalArgumentException("unknown DKIM algorithm '" + tag + "'"));
   }
 
-  /** As it stands in a DNS record: {@code rsa}. */
+  /** The value of a key record's {@code k=} tag, such as {@code rsa}. */
   public String keyType() {
     return keyType;
   }
 
-  /** A new key. */
+  /** Generates a key pair. */
   public KeyPair generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(keyAlgorithm);
@@ -82,7 +85,7 @@ public enum DkimAlgorithm {
     }
   }
 
-  /** A private key from its PKCS#8 form. */
+  /** Decodes a PKCS#8 private key. */
   public PrivateKey privateKey(byte[] pkcs8) throws GeneralSecurityException {
     return KeyFactory.getInstance(keyAlgorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
   }
@@ -139,33 +142,33 @@ public enum DkimAlgorithm {
     return Bytes.concat(new byte[] {tag}, length, value);
   }
 
-  /** Signs what a header's canonical form is. */
+  /** Signs a canonicalized header. */
   byte[] sign(PrivateKey key, byte[] data) {
     try {
       Signature signature = Signature.getInstance(signatureAlgorithm);
       signature.initSign(key);
-      signature.update(signed(data));
+      signature.update(signatureInput(data));
       return signature.sign();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot sign with a key for algorithm " + tag, e);
     }
   }
 
-  /** Whether the key's owner signed this. */
+  /** Whether the signature is valid for the data and key. */
   boolean verify(PublicKey key, byte[] data, byte[] signature) {
     try {
       Signature verifier = Signature.getInstance(signatureAlgorithm);
       verifier.initVerify(key);
-      verifier.update(signed(data));
+      verifier.update(signatureInput(data));
       return verifier.verify(signature);
     } catch (GeneralSecurityException e) {
-      // No signature at all, or one of another length than the key's.
+      // The signature is malformed, or its length does not match the key.
       return false;
     }
   }
 
-  /** RFC 8463 3: of Ed25519 the digest is signed. */
-  private byte[] signed(byte[] data) throws GeneralSecurityException {
+  /** The bytes to sign: Ed25519 signs the SHA-256 digest of the data (RFC 8463 3). */
+  private byte[] signatureInput(byte[] data) throws GeneralSecurityException {
     return this == RSA_SHA256 ? data : MessageDigest.getInstance("SHA-256").digest(data);
   }
 }

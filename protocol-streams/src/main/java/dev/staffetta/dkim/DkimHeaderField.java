@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
  * A header field of a message.
  *
  * @param name lower-case
- * @param octets the whole field as it came, without the line end behind it; a character an octet
+ * @param octets the whole field as received, without its final line end, one char per octet
  */
 record DkimHeaderField(String name, String octets) {
-  /** What stands behind the colon. */
+  /** The text after the colon. */
   String value() {
     return octets.substring(octets.indexOf(':') + 1);
   }
@@ -34,14 +34,17 @@ record DkimHeaderField(String name, String octets) {
     return relaxed.toString();
   }
 
-  /** Whether a line ends here: {@code mime.HeaderReader} knows a bare LF as one, no bare CR. */
+  /**
+   * Whether the octet is part of a line end. As in {@code mime.HeaderReader}, a bare LF is one and
+   * a bare CR is not.
+   */
   private boolean isLineEnd(int at) {
     char octet = octets.charAt(at);
     return octet == '\n'
         || (octet == '\r' && at + 1 < octets.length() && octets.charAt(at + 1) == '\n');
   }
 
-  /** A text that has a character an octet, as octets. */
+  /** Converts text with one char per octet to bytes. */
   static byte[] octets(CharSequence text) {
     return text.toString().getBytes(StandardCharsets.ISO_8859_1);
   }

@@ -7,6 +7,6 @@ import java.util.concurrent.CompletionStage;
 /** Looks up the key records that domains publish in DNS. */
 @FunctionalInterface
 public interface DkimKeyResolver {
-  /** Of a name, the texts of its TXT records; empty: nobody can say now. */
+  /** Returns the TXT records of a name; an empty optional if the lookup failed temporarily. */
   CompletionStage<Optional<List<String>>> lookUpTxt(String name);
 }

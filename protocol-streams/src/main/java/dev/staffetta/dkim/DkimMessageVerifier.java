@@ -25,53 +25,60 @@ public final class DkimMessageVerifier {
   private static final int MAX_FIELDS = 500;
   private static final int MAX_HEADER_IN_BYTES = 128 * 1024;
 
-  private final DkimKeyResolver records;
-  private final DkimPublicKeyCache keys;
+  private final DkimKeyResolver keyResolver;
+  private final DkimPublicKeyCache keyCache;
   private final Instant now;
-  private final HeaderBodySplitter reader =
+  private final HeaderBodySplitter splitter =
       new HeaderBodySplitter(MAX_HEADER_IN_BYTES, MAX_FIELDS, this::begin);
 
-  private final Map<Canonicalization, BodyHasher> bodies = new EnumMap<>(Canonicalization.class);
+  private final Map<Canonicalization, BodyHasher> bodyHashers =
+      new EnumMap<>(Canonicalization.class);
 
-  /** In the order of their fields. */
-  private final List<PendingSignature> candidates = new ArrayList<>();
+  /** The signatures being verified, in header order. */
+  private final List<PendingSignature> pendingSignatures = new ArrayList<>();
 
-  /** A signature on its way to a result: with the digests of the body it can be told. */
+  /** A signature whose result can be computed once the body digests are known. */
   private interface PendingSignature {
     CompletionStage<DkimResult> result(
         Map<Canonicalization, ByteString> digests,
         UnaryOperator<CompletionStage<Optional<List<String>>>> deadline);
   }
 
-  DkimMessageVerifier(DkimKeyResolver records, DkimPublicKeyCache keys, Instant now) {
-    this.records = records;
-    this.keys = keys;
+  DkimMessageVerifier(DkimKeyResolver keyResolver, DkimPublicKeyCache keyCache, Instant now) {
+    this.keyResolver = keyResolver;
+    this.keyCache = keyCache;
     this.now = now;
   }
 
-  /** The next octets of the message. */
+  /** Processes the next octets of the message. */
   public void offer(ByteString chunk) {
-    reader.offer(chunk);
+    splitter.offer(chunk);
   }
 
-  /** The message has ended: what came of each signature, topmost first; none: it has none. */
+  /**
+   * Ends the message and returns the result of each signature, topmost first; an empty list if it
+   * is unsigned.
+   */
   public CompletionStage<List<DkimResult>> finish() {
     return finish(UnaryOperator.identity());
   }
 
   /**
-   * The same with a deadline for each key, so that one slow domain costs no other signature.
+   * Ends the message, with a deadline for each key lookup so that one slow domain does not affect
+   * other signatures.
    *
    * @param deadline turns a lookup that takes too long into an empty answer
    */
   public CompletionStage<List<DkimResult>> finish(
       UnaryOperator<CompletionStage<Optional<List<String>>>> deadline) {
-    reader.finish();
+    splitter.finish();
     Map<Canonicalization, ByteString> digests = new EnumMap<>(Canonicalization.class);
-    bodies.forEach((form, body) -> digests.put(form, ByteString.fromArray(body.finish())));
+    bodyHashers.forEach(
+        (canonicalization, body) ->
+            digests.put(canonicalization, ByteString.fromArray(body.finish())));
     CompletionStage<List<DkimResult>> all = CompletableFuture.completedStage(List.of());
-    for (PendingSignature candidate : candidates) {
-      all = all.thenCombine(candidate.result(digests, deadline), DkimMessageVerifier::append);
+    for (PendingSignature pending : pendingSignatures) {
+      all = all.thenCombine(pending.result(digests, deadline), DkimMessageVerifier::append);
     }
     return all;
   }
@@ -82,11 +89,14 @@ public final class DkimMessageVerifier {
     return List.copyOf(longer);
   }
 
-  /** The header is over: what is signed in it is kept, and which digests of the body it takes. */
+  /**
+   * Starts verifying the signatures at the end of the header, and returns the body hashers they
+   * need.
+   */
   private List<BodyHasher> begin(Optional<List<DkimHeaderField>> header) {
     if (header.isEmpty()) {
-      candidates.add(
-          judged(
+      pendingSignatures.add(
+          alreadyFailed(
               new DkimVerificationException(
                   DkimVerdict.NEUTRAL, "the header is too long to be verified"),
               Optional.empty()));
@@ -97,54 +107,58 @@ public final class DkimMessageVerifier {
         .filter(field -> field.name().equals("dkim-signature"))
         .limit(MAX_SIGNATURES)
         .map(field -> begin(field, fields))
-        .forEach(candidates::add);
-    return List.copyOf(bodies.values());
+        .forEach(pendingSignatures::add);
+    return List.copyOf(bodyHashers.values());
   }
 
   private PendingSignature begin(DkimHeaderField field, DkimSignedHeader header) {
     try {
       DkimSignatureField signature = DkimSignatureField.read(field, now);
-      int authors = header.count("from");
-      if (authors != 1) {
-        // RFC 6376 8.15: a reader may be shown another than the one that is signed.
+      int fromCount = header.count("from");
+      if (fromCount != 1) {
+        // RFC 6376 8.15: the user might be shown a From field other than the signed one.
         throw new DkimVerificationException(
-            DkimVerdict.PERMERROR, "the message has " + authors + " From fields, not one");
+            DkimVerdict.PERMERROR, "the message has " + fromCount + " From fields, not one");
       }
-      Canonicalization form = signature.headerForm();
+      Canonicalization canonicalization = signature.headerForm();
       byte[] signed =
           header.octets(
-              signature.names(), signature.withoutSignatureValue(), field, form::canonicalize);
-      bodies.computeIfAbsent(signature.bodyForm(), Canonicalization::newBodyHasher);
-      CompletionStage<Optional<List<String>>> texts = records.lookUpTxt(signature.keyName());
+              signature.names(),
+              signature.withoutSignatureValue(),
+              field,
+              canonicalization::canonicalize);
+      bodyHashers.computeIfAbsent(signature.bodyForm(), Canonicalization::newBodyHasher);
+      CompletionStage<Optional<List<String>>> txtRecords =
+          keyResolver.lookUpTxt(signature.keyName());
       return (digests, deadline) ->
           deadline
-              .apply(texts)
+              .apply(txtRecords)
               .thenApply(
                   published ->
                       verify(signature, signed, published, digests.get(signature.bodyForm())));
-    } catch (DkimVerificationException fault) {
-      return judged(fault, DkimSignatureField.signer(field));
+    } catch (DkimVerificationException failure) {
+      return alreadyFailed(failure, DkimSignatureField.signer(field));
     }
   }
 
-  private static PendingSignature judged(
-      DkimVerificationException fault, Optional<DkimResult.Signer> signer) {
-    return (digests, deadline) -> CompletableFuture.completedStage(result(fault, signer));
+  private static PendingSignature alreadyFailed(
+      DkimVerificationException failure, Optional<DkimResult.Signer> signer) {
+    return (digests, deadline) -> CompletableFuture.completedStage(result(failure, signer));
   }
 
   private static DkimResult result(
-      DkimVerificationException fault, Optional<DkimResult.Signer> signer) {
-    return new DkimResult(fault.verdict(), fault.getMessage(), signer);
+      DkimVerificationException failure, Optional<DkimResult.Signer> signer) {
+    return new DkimResult(failure.verdict(), failure.getMessage(), signer);
   }
 
   private DkimResult verify(
       DkimSignatureField signature,
       byte[] signed,
-      Optional<List<String>> texts,
+      Optional<List<String>> txtRecords,
       ByteString digest) {
     Optional<DkimResult.Signer> signer = Optional.of(signature.signer());
     try {
-      PublicKey key = keys.key(signature, texts);
+      PublicKey key = keyCache.key(signature, txtRecords);
       if (!signature.bodyHash().equals(digest)) {
         throw new DkimVerificationException(
             DkimVerdict.FAIL, "body hash did not verify: the body was changed");
@@ -155,8 +169,8 @@ public final class DkimMessageVerifier {
             "signature did not verify: the header was changed, or the key does not" + " match");
       }
       return new DkimResult(DkimVerdict.PASS, "signature verified", signer);
-    } catch (DkimVerificationException fault) {
-      return result(fault, signer);
+    } catch (DkimVerificationException failure) {
+      return result(failure, signer);
     }
   }
 }

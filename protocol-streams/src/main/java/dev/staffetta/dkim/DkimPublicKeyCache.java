@@ -18,76 +18,83 @@ import java.util.stream.Stream;
  * parsed once. Thread-safe.
  */
 final class DkimPublicKeyCache {
-  /** Below it anybody can find the private key (RFC 8301 3.2). */
+  /** The minimum RSA key size; smaller keys can be factored (RFC 8301 3.2). */
   private static final int MIN_RSA_BITS = 1024;
 
-  /** What every verifier has to take (RFC 8301 3.2); more would cost more. */
+  /**
+   * The largest RSA key size that verifiers must support (RFC 8301 3.2); larger keys are rejected
+   * to limit CPU time.
+   */
   private static final int MAX_RSA_BITS = 4096;
 
-  /** Everybody has 65537. Verifying takes as long as the exponent is. */
+  /**
+   * The maximum size of the public exponent, since verification time grows with it. In practice it
+   * is 65537.
+   */
   private static final int MAX_EXPONENT_BITS = 64;
 
-  /** Senders choose the keys, so there may be many. */
+  /** Bounds the cache, since senders can supply any number of keys. */
   private static final int MAX_CACHED_KEYS = 5_000;
 
-  private final Map<String, PublicKey> parsed = new ConcurrentHashMap<>();
+  private final Map<String, PublicKey> keysByBase64 = new ConcurrentHashMap<>();
 
   /**
-   * The key for a signature; a fault if there is none.
+   * Returns the key for a signature, or throws if there is no usable one.
    *
-   * @param texts as {@link DkimKeyResolver} tells them
+   * @param txtRecords the TXT records from {@link DkimKeyResolver}
    */
-  PublicKey key(DkimSignatureField signature, Optional<List<String>> texts)
+  PublicKey key(DkimSignatureField signature, Optional<List<String>> txtRecords)
       throws DkimVerificationException {
-    List<String> known =
-        texts.orElseThrow(
+    List<String> records =
+        txtRecords.orElseThrow(
             () ->
                 new DkimVerificationException(
                     DkimVerdict.TEMPERROR, "temporary DNS failure looking up the key"));
-    // RFC 6376 3.6.2.2: which one counts of several is not defined; some have other texts there.
+    // RFC 6376 3.6.2.2 leaves several records undefined. Use the first key record, since some
+    // domains publish unrelated text there too.
     DkimTagList tags =
-        known.stream()
+        records.stream()
             .map(DkimTagList::parse)
             .flatMap(Optional::stream)
             .filter(record -> record.get("p").isPresent())
             .findFirst()
-            .orElseThrow(() -> permanent("no key record in DNS"));
+            .orElseThrow(() -> permError("no key record in DNS"));
     check(tags, signature);
-    String published = tags.compact("p");
-    if (published.isEmpty()) {
-      throw permanent("the key was revoked");
+    String base64Key = tags.compact("p");
+    if (base64Key.isEmpty()) {
+      throw permError("the key was revoked");
     }
-    PublicKey key = parsed.get(published);
+    PublicKey key = keysByBase64.get(base64Key);
     if (key == null) {
-      key = parse(signature.algorithm(), published);
-      if (parsed.size() >= MAX_CACHED_KEYS) {
-        parsed.clear();
+      key = parse(signature.algorithm(), base64Key);
+      if (keysByBase64.size() >= MAX_CACHED_KEYS) {
+        keysByBase64.clear();
       }
-      parsed.put(published, key);
+      keysByBase64.put(base64Key, key);
     }
     return key;
   }
 
   /**
-   * Whether the key is for this signature. That a domain still tests (t=y) changes nothing: many
-   * forget to take it away, and a signature that fails counts as none anyway.
+   * Throws unless the key record applies to this signature. Test mode (t=y) is ignored: many
+   * domains forget to remove it, and a failed signature counts as no signature anyway.
    */
   private static void check(DkimTagList tags, DkimSignatureField signature)
       throws DkimVerificationException {
     if (!tags.get("v", "DKIM1").equals("DKIM1")) {
-      throw permanent("the key's version (v=) is not DKIM1");
+      throw permError("the key's version (v=) is not DKIM1");
     }
     if (!tags.get("k", "rsa").equalsIgnoreCase(signature.algorithm().keyType())) {
-      throw permanent("the key is for another algorithm (k=)");
+      throw permError("the key is for another algorithm (k=)");
     }
     if (items(tags.get("h", "sha256")).noneMatch("sha256"::equals)) {
-      throw permanent("the key is not for sha256 (h=)");
+      throw permError("the key is not for sha256 (h=)");
     }
     if (items(tags.get("s", "*")).noneMatch(service -> service.matches("\\*|email"))) {
-      throw permanent("the key is not for email (s=)");
+      throw permError("the key is not for email (s=)");
     }
     if (signature.isOfSubdomain() && items(tags.get("t", "")).anyMatch("s"::equals)) {
-      throw permanent("the key is not for subdomains (t=s)");
+      throw permError("the key is not for subdomains (t=s)");
     }
   }
 
@@ -95,13 +102,13 @@ final class DkimPublicKeyCache {
     return Arrays.stream(list.split(":", -1)).map(item -> item.strip().toLowerCase(Locale.ROOT));
   }
 
-  private static PublicKey parse(DkimAlgorithm algorithm, String published)
+  private static PublicKey parse(DkimAlgorithm algorithm, String base64Key)
       throws DkimVerificationException {
     PublicKey key;
     try {
-      key = algorithm.publicKey(Base64.getDecoder().decode(published));
+      key = algorithm.publicKey(Base64.getDecoder().decode(base64Key));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw permanent("malformed key record");
+      throw permError("malformed key record");
     }
     if (key instanceof RSAPublicKey rsa) {
       BigInteger modulus = rsa.getModulus();
@@ -110,13 +117,13 @@ final class DkimPublicKeyCache {
             DkimVerdict.POLICY, "the key has " + modulus.bitLength() + " bits, not 1024 to 4096");
       }
       if (rsa.getPublicExponent().bitLength() > MAX_EXPONENT_BITS) {
-        throw permanent("the key's exponent is too large");
+        throw permError("the key's exponent is too large");
       }
     }
     return key;
   }
 
-  private static DkimVerificationException permanent(String reason) {
+  private static DkimVerificationException permError(String reason) {
     return new DkimVerificationException(DkimVerdict.PERMERROR, reason);
   }
 }

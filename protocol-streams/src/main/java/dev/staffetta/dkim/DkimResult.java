@@ -5,21 +5,21 @@ import java.util.Optional;
 /**
  * The result of verifying one DKIM signature.
  *
- * @param reason in words; contains no untrusted text
- * @param signer who is said to have signed; empty: that cannot be read
+ * @param reason a description that contains no untrusted text
+ * @param signer the claimed signer; empty if it cannot be parsed
  */
 public record DkimResult(DkimVerdict verdict, String reason, Optional<Signer> signer) {
   /**
-   * Whose signature it is. Each part is of a form that can stand in any header.
+   * Identifies a signature. Every component is safe to put in a header field.
    *
-   * @param domain {@code d=}, of A-labels, lower-case
-   * @param selector {@code s=}, the same
+   * @param domain {@code d=}, in lower-case A-labels
+   * @param selector {@code s=}, in lower-case A-labels
    * @param algorithm {@code a=}, lower-case
-   * @param start of {@code b=}: tells signatures of one domain apart (RFC 6008 4)
+   * @param start a prefix of {@code b=}, which distinguishes signatures of one domain (RFC 6008 4)
    */
   public record Signer(String domain, String selector, String algorithm, String start) {}
 
-  /** Whether the domain is known to have signed. */
+  /** Whether the signature is valid. */
   public boolean isPass() {
     return verdict == DkimVerdict.PASS;
   }

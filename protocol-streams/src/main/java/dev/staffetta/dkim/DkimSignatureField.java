@@ -14,9 +14,9 @@ import org.apache.pekko.util.ByteString;
 /**
  * A parsed DKIM-Signature field that can still pass verification (RFC 6376 3.5).
  *
- * @param field as it stands in the header
- * @param names of the fields that are signed, lower-case
- * @param isOfSubdomain whether {@code i=} names a domain below the signer's
+ * @param field the raw header field
+ * @param names the lower-case names of the signed fields
+ * @param isOfSubdomain whether {@code i=} names a subdomain of the signing domain
  */
 record DkimSignatureField(
     DkimHeaderField field,
@@ -28,19 +28,22 @@ record DkimSignatureField(
     ByteString bodyHash,
     ByteString signature,
     boolean isOfSubdomain) {
-  /** Several times as long as any that was seen; what it costs to verify one hangs on it. */
+  /**
+   * The maximum size of the field, which bounds the cost of verification; several times the longest
+   * seen in practice.
+   */
   static final int MAX_OCTETS = 8 * 1024;
 
-  private static final int MAX_NAME = 253;
+  private static final int MAX_KEY_NAME_LENGTH = 253;
 
-  private static final Pattern NAME =
+  private static final Pattern DNS_NAME =
       Pattern.compile("[a-z0-9_-]{1,63}+(?:\\.[a-z0-9_-]{1,63}+)*+");
 
   private static final Pattern ALGORITHM = Pattern.compile("[a-z0-9-]{1,40}+");
-  private static final Pattern START = Pattern.compile("[A-Za-z0-9+/=]{8}+");
-  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}+");
+  private static final Pattern SIGNATURE_PREFIX = Pattern.compile("[A-Za-z0-9+/=]{8}+");
+  private static final Pattern TIMESTAMP = Pattern.compile("[0-9]{1,12}+");
 
-  /** Whose signature it is, as far as it can be read. */
+  /** The signer, if the field can be parsed that far. */
   static Optional<Signer> signer(DkimHeaderField field) {
     return tags(field).flatMap(DkimSignatureField::signer);
   }
@@ -56,17 +59,19 @@ record DkimSignatureField(
     String selector = DomainName.normalize(tags.utf8("s"));
     String algorithm = tags.get("a", "").toLowerCase(Locale.ROOT);
     String signature = tags.compact("b");
-    String start = signature.substring(0, Math.min(8, signature.length()));
-    boolean isRead =
-        NAME.matcher(domain).matches()
-            && NAME.matcher(selector).matches()
-            && keyName(selector, domain).length() <= MAX_NAME
+    String prefix = signature.substring(0, Math.min(8, signature.length()));
+    boolean isValid =
+        DNS_NAME.matcher(domain).matches()
+            && DNS_NAME.matcher(selector).matches()
+            && keyName(selector, domain).length() <= MAX_KEY_NAME_LENGTH
             && ALGORITHM.matcher(algorithm).matches()
-            && START.matcher(start).matches();
-    return isRead ? Optional.of(new Signer(domain, selector, algorithm, start)) : Optional.empty();
+            && SIGNATURE_PREFIX.matcher(prefix).matches();
+    return isValid
+        ? Optional.of(new Signer(domain, selector, algorithm, prefix))
+        : Optional.empty();
   }
 
-  /** Where the key stands (RFC 6376 3.6.2.1). */
+  /** The DNS name of the key record (RFC 6376 3.6.2.1). */
   String keyName() {
     return keyName(signer.selector(), signer.domain());
   }
@@ -75,7 +80,7 @@ record DkimSignatureField(
     return selector + "._domainkey." + domain;
   }
 
-  /** Reads a field; a fault says why it cannot make a pass, whatever its key is. */
+  /** Parses a field, and throws if it could not pass with any key. */
   static DkimSignatureField read(DkimHeaderField field, Instant now)
       throws DkimVerificationException {
     DkimTagList tags =
@@ -90,7 +95,7 @@ record DkimSignatureField(
     }
     DkimAlgorithm algorithm = algorithm(signer.algorithm());
     if (tags.get("l").isPresent()) {
-      // RFC 6376 8.2: anybody could write on below what is signed.
+      // RFC 6376 8.2: anyone could append content after the signed part.
       throw new DkimVerificationException(
           DkimVerdict.POLICY, "only part of the body is signed (l=)");
     }
@@ -106,13 +111,13 @@ record DkimSignatureField(
       throw neutral("unsupported key query method (q=)");
     }
     checkTime(tags, now);
-    String[] forms = tags.get("c", "simple").split("/", 2);
+    String[] canonicalizations = tags.get("c", "simple").split("/", 2);
     return new DkimSignatureField(
         field,
         signer,
         algorithm,
-        Canonicalization.of(forms[0].strip()),
-        Canonicalization.of(forms.length > 1 ? forms[1].strip() : "simple"),
+        Canonicalization.of(canonicalizations[0].strip()),
+        Canonicalization.of(canonicalizations.length > 1 ? canonicalizations[1].strip() : "simple"),
         names,
         octets(tags, "bh"),
         octets(tags, "b"),
@@ -136,12 +141,12 @@ record DkimSignatureField(
     if (expiry.isEmpty()) {
       return;
     }
-    String signed = tags.get("t", "0");
-    if (!SECONDS.matcher(expiry.get()).matches() || !SECONDS.matcher(signed).matches()) {
+    String signedAt = tags.get("t", "0");
+    if (!TIMESTAMP.matcher(expiry.get()).matches() || !TIMESTAMP.matcher(signedAt).matches()) {
       throw neutral("invalid signature timestamps (t=, x=)");
     }
     long end = Long.parseLong(expiry.get());
-    if (end < Long.parseLong(signed) || end < now.getEpochSecond()) {
+    if (end < Long.parseLong(signedAt) || end < now.getEpochSecond()) {
       throw new DkimVerificationException(DkimVerdict.FAIL, "the signature has expired (x=)");
     }
   }
@@ -157,11 +162,11 @@ record DkimSignatureField(
   private static boolean isOfSubdomain(DkimTagList tags, String domain)
       throws DkimVerificationException {
     String identity = tags.utf8("i");
-    String of = DomainName.normalize(identity.substring(identity.lastIndexOf('@') + 1));
-    if (identity.isEmpty() || of.equals(domain)) {
+    String identityDomain = DomainName.normalize(identity.substring(identity.lastIndexOf('@') + 1));
+    if (identity.isEmpty() || identityDomain.equals(domain)) {
       return false;
     }
-    if (!of.endsWith("." + domain)) {
+    if (!identityDomain.endsWith("." + domain)) {
       throw new DkimVerificationException(
           DkimVerdict.PERMERROR, "i= is not within the signing domain (d=)");
     }
@@ -172,19 +177,19 @@ record DkimSignatureField(
     return new DkimVerificationException(DkimVerdict.NEUTRAL, reason);
   }
 
-  /** The field as it was signed: nothing behind {@code b=} (RFC 6376 3.7). */
+  /** The field as it was signed, with an empty {@code b=} value (RFC 6376 3.7). */
   DkimHeaderField withoutSignatureValue() {
     String octets = field.octets();
-    int start = octets.indexOf(':') + 1;
-    while (start < octets.length()) {
-      int semicolon = octets.indexOf(';', start);
+    int tagStart = octets.indexOf(':') + 1;
+    while (tagStart < octets.length()) {
+      int semicolon = octets.indexOf(';', tagStart);
       int end = semicolon < 0 ? octets.length() : semicolon;
-      int value = octets.indexOf('=', start) + 1;
-      if (value > 0 && value <= end && octets.substring(start, value - 1).strip().equals("b")) {
+      int value = octets.indexOf('=', tagStart) + 1;
+      if (value > 0 && value <= end && octets.substring(tagStart, value - 1).strip().equals("b")) {
         return new DkimHeaderField(
             field.name(), octets.substring(0, value) + octets.substring(end));
       }
-      start = end + 1;
+      tagStart = end + 1;
     }
     return field;
   }

@@ -10,51 +10,53 @@ import java.util.function.Function;
  * A message header prepared for DKIM: yields the octets that each signature covers (RFC 6376 3.7).
  */
 final class DkimSignedHeader {
-  private final Map<String, List<DkimHeaderField>> byName = new HashMap<>();
+  private final Map<String, List<DkimHeaderField>> fieldsByName = new HashMap<>();
 
   DkimSignedHeader(List<DkimHeaderField> fields) {
     for (DkimHeaderField field : fields) {
-      byName.computeIfAbsent(field.name(), name -> new ArrayList<>()).add(field);
+      fieldsByName.computeIfAbsent(field.name(), name -> new ArrayList<>()).add(field);
     }
   }
 
-  /** How many fields of this name there are. */
+  /** The number of fields with this name. */
   int count(String name) {
-    return byName.getOrDefault(name, List.of()).size();
+    return fieldsByName.getOrDefault(name, List.of()).size();
   }
 
   /**
-   * The fields that are named, the last of a name first, then the signature itself.
+   * The octets to sign: the named fields, taking repeated names from the bottom up, then the
+   * signature field.
    *
    * @param names lower-case
-   * @param signature whose {@code b=} is empty
-   * @param own the same as it stands in this header, where it does: it does not sign itself twice
-   * @param form how a field is written, without CRLF
+   * @param signature the signature field with an empty {@code b=}
+   * @param originalSignature the signature's original field in this header, if any, which is
+   *     skipped so that it does not sign itself
+   * @param canonicalizer canonicalizes a field, without CRLF
    */
   byte[] octets(
       List<String> names,
       DkimHeaderField signature,
-      DkimHeaderField own,
-      Function<DkimHeaderField, String> form) {
+      DkimHeaderField originalSignature,
+      Function<DkimHeaderField, String> canonicalizer) {
     StringBuilder signed = new StringBuilder();
-    Map<String, Integer> left = new HashMap<>();
+    Map<String, Integer> remainingByName = new HashMap<>();
     for (String name : names) {
-      List<DkimHeaderField> all = byName.getOrDefault(name, List.of());
-      int next = left.getOrDefault(name, all.size()) - 1;
-      if (next >= 0 && isSame(all.get(next), own)) {
+      List<DkimHeaderField> all = fieldsByName.getOrDefault(name, List.of());
+      int next = remainingByName.getOrDefault(name, all.size()) - 1;
+      if (next >= 0 && isSame(all.get(next), originalSignature)) {
         next--;
       }
       if (next >= 0) {
-        signed.append(form.apply(all.get(next))).append("\r\n");
+        signed.append(canonicalizer.apply(all.get(next))).append("\r\n");
       }
-      left.put(name, Math.max(next, 0));
+      remainingByName.put(name, Math.max(next, 0));
     }
-    return DkimHeaderField.octets(signed.append(form.apply(signature)));
+    return DkimHeaderField.octets(signed.append(canonicalizer.apply(signature)));
   }
 
-  /** Another field may have the same text. */
+  /** Compares by identity, since another field may have the same text. */
   @SuppressWarnings("ReferenceEquality")
-  private static boolean isSame(DkimHeaderField field, DkimHeaderField own) {
-    return field == own;
+  private static boolean isSame(DkimHeaderField field, DkimHeaderField originalSignature) {
+    return field == originalSignature;
   }
 }

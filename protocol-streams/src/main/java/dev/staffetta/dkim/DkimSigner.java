@@ -16,7 +16,10 @@ import org.apache.pekko.util.ByteString;
 
 /** Signs messages as they are streamed; only the header is held in memory. */
 public final class DkimSigner {
-  /** Fields that say who, what, when and in which form; one more than is there is named in h=. */
+  /**
+   * Fields for identity, subject, date and format. Each is listed in h= once more than it occurs,
+   * so that none can be added.
+   */
   private static final List<String> OVERSIGNED_FIELDS =
       List.of(
           "from",
@@ -30,7 +33,7 @@ public final class DkimSigner {
           "content-type",
           "content-transfer-encoding");
 
-  /** Fields that are signed where they are there (RFC 6376 5.4.1). */
+  /** Fields that are signed if present (RFC 6376 5.4.1). */
   private static final Set<String> SIGNED_FIELDS =
       Set.of(
           "sender",
@@ -58,40 +61,40 @@ public final class DkimSigner {
 
   private static final int LINE_LENGTH = 76;
 
-  /** A longer header is none that a mail program wrote. */
+  /** The maximum size of a header to sign; no mail client writes a longer one. */
   private static final int MAX_HEADER_IN_BYTES = 1 << 20;
 
   private DkimSigner() {}
 
   /**
-   * Signs with each key.
+   * Signs a message with each key.
    *
    * @param message with CRLF line ends
-   * @return a header field a key, each with its CRLF; empty: the message has no From, or a header
-   *     that is too long to be one
+   * @return one header field per key, each with its CRLF; empty if the message has no From or its
+   *     header is too long
    */
   public static CompletionStage<Optional<ByteString>> sign(
       List<DkimSigningKey> keys,
       Instant now,
       Source<ByteString, NotUsed> message,
       Materializer materializer) {
-    RelaxedBodyHasher body = new RelaxedBodyHasher();
+    RelaxedBodyHasher bodyHasher = new RelaxedBodyHasher();
     AtomicReference<Optional<List<DkimHeaderField>>> header =
         new AtomicReference<>(Optional.empty());
-    HeaderBodySplitter reader =
+    HeaderBodySplitter splitter =
         new HeaderBodySplitter(
             MAX_HEADER_IN_BYTES,
             Integer.MAX_VALUE,
             fields -> {
               header.set(fields);
-              return List.of(body);
+              return List.of(bodyHasher);
             });
     return message
-        .runForeach(reader::offer, materializer)
+        .runForeach(splitter::offer, materializer)
         .thenApply(
             done -> {
-              reader.finish();
-              byte[] bodyHash = body.finish();
+              splitter.finish();
+              byte[] bodyHash = bodyHasher.finish();
               return header.get().flatMap(fields -> signatures(keys, now, fields, bodyHash));
             });
   }
@@ -101,7 +104,7 @@ public final class DkimSigner {
     if (fields.stream().noneMatch(field -> field.name().equals("from"))) {
       return Optional.empty();
     }
-    List<String> names = names(fields);
+    List<String> names = signedFieldNames(fields);
     DkimSignedHeader header = new DkimSignedHeader(fields);
     StringBuilder all = new StringBuilder();
     for (DkimSigningKey key : keys) {
@@ -116,8 +119,11 @@ public final class DkimSigner {
     return Optional.of(ByteString.fromString(all.toString(), StandardCharsets.ISO_8859_1));
   }
 
-  /** The names of h=: those in the header, and one more of the guarded ones. */
-  private static List<String> names(List<DkimHeaderField> fields) {
+  /**
+   * The names for h=: the signed fields present in the header, plus each oversigned field once
+   * more.
+   */
+  private static List<String> signedFieldNames(List<DkimHeaderField> fields) {
     List<String> names = new ArrayList<>(OVERSIGNED_FIELDS);
     for (DkimHeaderField field : fields) {
       if (OVERSIGNED_FIELDS.contains(field.name()) || SIGNED_FIELDS.contains(field.name())) {
@@ -127,7 +133,7 @@ public final class DkimSigner {
     return names;
   }
 
-  /** The field's value with an empty b=. */
+  /** The signature field's value, with an empty b=. */
   private static String unsigned(
       DkimSigningKey key, Instant now, List<String> names, byte[] bodyHash) {
     StringBuilder value =

@@ -5,12 +5,12 @@ import java.security.PrivateKey;
 /**
  * A key with which a domain signs messages.
  *
- * @param domain of A-labels, lower-case
+ * @param domain in lower-case A-labels
  * @param selector the key's record is at {@code SELECTOR._domainkey.DOMAIN}
  */
 public record DkimSigningKey(
     String domain, String selector, DkimAlgorithm algorithm, PrivateKey privateKey) {
-  /** Without the key itself. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "SigningKey[" + selector + "._domainkey." + domain + " " + algorithm.tag() + "]";

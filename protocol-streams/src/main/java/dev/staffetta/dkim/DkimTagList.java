@@ -9,12 +9,15 @@ import java.util.Optional;
 /**
  * A list of tags and values, as used in DKIM signatures and key records (RFC 6376 3.2).
  *
- * @param values without white space around them
+ * @param values by tag name, without surrounding white space
  */
 record DkimTagList(Map<String, String> values) {
   private static final CharMatcher WHITE_SPACE = CharMatcher.anyOf(" \t\r\n").precomputed();
 
-  /** Empty if it is none, or names a tag twice. Tags without a text between two semicolons pass. */
+  /**
+   * Parses a tag list; empty if it is malformed or repeats a tag. Blank entries between semicolons
+   * are allowed.
+   */
   static Optional<DkimTagList> parse(String text) {
     Map<String, String> values = new HashMap<>();
     for (String tag : text.split(";", -1)) {
@@ -34,17 +37,17 @@ record DkimTagList(Map<String, String> values) {
     return Optional.ofNullable(values.get(name));
   }
 
-  /** A value, or what a list without the tag means. */
-  String get(String name, String otherwise) {
-    return values.getOrDefault(name, otherwise);
+  /** The value of a tag, or the default if it is absent. */
+  String get(String name, String defaultValue) {
+    return values.getOrDefault(name, defaultValue);
   }
 
-  /** A value in which white space means nothing, such as Base64 in lines. */
+  /** The value of a tag with all white space removed, as for folded Base64. */
   String compact(String name) {
     return WHITE_SPACE.removeFrom(get(name, ""));
   }
 
-  /** A value in which letters beyond ASCII are UTF-8 (RFC 8616 5), read as octets so far. */
+  /** The value of a tag, with its octets decoded as UTF-8 (RFC 8616 5). */
   String utf8(String name) {
     return new String(DkimHeaderField.octets(get(name, "")), StandardCharsets.UTF_8);
   }

@@ -4,20 +4,23 @@ import java.util.Locale;
 
 /** The outcome of verifying a signature (RFC 8601 2.7.1). */
 public enum DkimVerdict {
-  /** The domain signed this message, as it is. */
+  /** The signature is valid for the message as received. */
   PASS,
-  /** It did not, or not for now, or the message was changed since. */
+  /** The signature does not match the message, or has expired. */
   FAIL,
-  /** It may have, in a way that says too little. */
+  /**
+   * The signature is unacceptable by local policy, such as for its key size or a partly signed
+   * body.
+   */
   POLICY,
-  /** The signature cannot be understood. */
+  /** The signature is malformed or unsupported. */
   NEUTRAL,
-  /** Nobody can say now. */
+  /** The key lookup failed temporarily. */
   TEMPERROR,
-  /** Nobody will ever be able to say. */
+  /** The signature can never be verified, for example because its key is missing or revoked. */
   PERMERROR;
 
-  /** As it stands in results: {@code pass}. */
+  /** The name used in authentication results, such as {@code pass}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

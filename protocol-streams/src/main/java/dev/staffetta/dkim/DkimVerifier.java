@@ -4,18 +4,16 @@ import java.time.Instant;
 
 /** Verifies the signatures of inbound messages and caches public keys. One instance per node. */
 public final class DkimVerifier {
-  private final DkimKeyResolver records;
-  private final DkimPublicKeyCache keys = new DkimPublicKeyCache();
+  private final DkimKeyResolver keyResolver;
+  private final DkimPublicKeyCache keyCache = new DkimPublicKeyCache();
 
-  /**
-   * @param records where keys are asked for
-   */
-  public DkimVerifier(DkimKeyResolver records) {
-    this.records = records;
+  /** Creates a verifier that looks up keys with the given resolver. */
+  public DkimVerifier(DkimKeyResolver keyResolver) {
+    this.keyResolver = keyResolver;
   }
 
-  /** Begins with a message; to be told its octets. */
+  /** Starts verifying a message, whose octets are then passed to the returned verifier. */
   public DkimMessageVerifier start(Instant now) {
-    return new DkimMessageVerifier(records, keys, now);
+    return new DkimMessageVerifier(keyResolver, keyCache, now);
   }
 }

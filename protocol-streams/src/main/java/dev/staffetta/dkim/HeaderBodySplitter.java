@@ -20,19 +20,21 @@ final class HeaderBodySplitter implements HeaderReader.Listener {
   private final HeaderReader reader = new HeaderReader(this);
 
   private final List<DkimHeaderField> fields = new ArrayList<>();
-  private final ByteArrayOutputStream field = new ByteArrayOutputStream(256);
-  private String name = "";
-  private int size;
+  private final ByteArrayOutputStream currentField = new ByteArrayOutputStream(256);
+  private String currentFieldName = "";
+  private int headerSizeInBytes;
   private boolean isTooLong;
 
-  private boolean isHeaderOver;
-  private List<BodyHasher> bodies = List.of();
+  private boolean isHeaderComplete;
+  private List<BodyHasher> bodyHashers = List.of();
 
   /**
-   * @param maxBytes of a header; of a longer one nothing is kept
-   * @param maxFields the same of its fields
-   * @param onHeader told the header once it is over, empty if it is too long; gives what wants the
-   *     body
+   * Creates a splitter.
+   *
+   * @param maxBytes the maximum header size; nothing is kept of a longer header
+   * @param maxFields the maximum number of fields, likewise
+   * @param onHeader receives the complete header, empty if it is too long, and returns the hashers
+   *     for the body
    */
   HeaderBodySplitter(
       int maxBytes,
@@ -48,7 +50,7 @@ final class HeaderBodySplitter implements HeaderReader.Listener {
     reader.offer(bytes, 0, bytes.length);
   }
 
-  /** The message has ended. */
+  /** Ends the message. */
   void finish() {
     reader.finish();
     endHeader();
@@ -57,16 +59,16 @@ final class HeaderBodySplitter implements HeaderReader.Listener {
   @Override
   public void field(String next, byte[] bytes, int from, int to) {
     endField();
-    name = next;
+    currentFieldName = next;
     more(bytes, from, to);
   }
 
   @Override
   public void more(byte[] bytes, int from, int to) {
-    size = Math.min(size + to - from, maxBytes + 1);
-    isTooLong |= size > maxBytes || fields.size() >= maxFields;
-    if (!isTooLong && !name.isEmpty()) {
-      field.write(bytes, from, to - from);
+    headerSizeInBytes = Math.min(headerSizeInBytes + to - from, maxBytes + 1);
+    isTooLong |= headerSizeInBytes > maxBytes || fields.size() >= maxFields;
+    if (!isTooLong && !currentFieldName.isEmpty()) {
+      currentField.write(bytes, from, to - from);
     }
   }
 
@@ -77,27 +79,27 @@ final class HeaderBodySplitter implements HeaderReader.Listener {
 
   @Override
   public void body(byte[] bytes, int from, int to) {
-    for (BodyHasher body : bodies) {
+    for (BodyHasher body : bodyHashers) {
       body.offer(bytes, from, to);
     }
   }
 
   private void endHeader() {
-    if (!isHeaderOver) {
-      isHeaderOver = true;
+    if (!isHeaderComplete) {
+      isHeaderComplete = true;
       endField();
-      bodies = onHeader.apply(isTooLong ? Optional.empty() : Optional.of(List.copyOf(fields)));
+      bodyHashers = onHeader.apply(isTooLong ? Optional.empty() : Optional.of(List.copyOf(fields)));
       fields.clear();
     }
   }
 
   private void endField() {
-    if (!isTooLong && !name.isEmpty()) {
-      String octets = field.toString(StandardCharsets.ISO_8859_1);
+    if (!isTooLong && !currentFieldName.isEmpty()) {
+      String octets = currentField.toString(StandardCharsets.ISO_8859_1);
       int end = octets.length();
       end -= octets.endsWith("\r\n") ? 2 : octets.endsWith("\n") ? 1 : 0;
-      fields.add(new DkimHeaderField(name, octets.substring(0, end)));
+      fields.add(new DkimHeaderField(currentFieldName, octets.substring(0, end)));
     }
-    field.reset();
+    currentField.reset();
   }
 }

@@ -5,9 +5,9 @@ package dev.staffetta.dkim;
  * space, and white space at the end of a line and empty lines at the end are removed.
  */
 final class RelaxedBodyHasher extends BodyHasher {
-  // What was seen, but may turn out to be left out.
+  // Empty lines held back, because they are dropped if they end the body.
 
-  private long emptyLines;
+  private long pendingEmptyLines;
   private boolean isSpacePending;
   private boolean isCrPending;
   private boolean isLineStarted;
@@ -26,14 +26,14 @@ final class RelaxedBodyHasher extends BodyHasher {
         endLine();
         return;
       }
-      content((byte) '\r');
+      writeContent((byte) '\r');
     }
     if (octet == '\r') {
       isCrPending = true;
     } else if (octet == ' ' || octet == '\t') {
       isSpacePending = true;
     } else {
-      content(octet);
+      writeContent(octet);
     }
   }
 
@@ -42,13 +42,13 @@ final class RelaxedBodyHasher extends BodyHasher {
     if (isLineStarted) {
       crlf();
     } else {
-      emptyLines++;
+      pendingEmptyLines++;
     }
     isLineStarted = false;
   }
 
-  private void content(byte octet) {
-    for (; emptyLines > 0; emptyLines--) {
+  private void writeContent(byte octet) {
+    for (; pendingEmptyLines > 0; pendingEmptyLines--) {
       crlf();
     }
     if (isSpacePending) {
@@ -62,7 +62,7 @@ final class RelaxedBodyHasher extends BodyHasher {
   @Override
   void end() {
     if (isCrPending) {
-      content((byte) '\r');
+      writeContent((byte) '\r');
     }
     if (isLineStarted) {
       crlf();

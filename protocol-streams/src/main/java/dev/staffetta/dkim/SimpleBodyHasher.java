@@ -5,8 +5,8 @@ package dev.staffetta.dkim;
  * empty lines are removed and it ends with CRLF.
  */
 final class SimpleBodyHasher extends BodyHasher {
-  /** CRLFs that were seen, but may be the end. */
-  private long lineEnds;
+  /** CRLFs held back, because they may be the end of the body. */
+  private long pendingLineEnds;
 
   private boolean isCrPending;
 
@@ -17,21 +17,21 @@ final class SimpleBodyHasher extends BodyHasher {
       if (isCrPending) {
         isCrPending = false;
         if (octet == '\n') {
-          lineEnds++;
+          pendingLineEnds++;
           continue;
         }
-        content((byte) '\r');
+        writeContent((byte) '\r');
       }
       if (octet == '\r') {
         isCrPending = true;
       } else {
-        content(octet);
+        writeContent(octet);
       }
     }
   }
 
-  private void content(byte octet) {
-    for (; lineEnds > 0; lineEnds--) {
+  private void writeContent(byte octet) {
+    for (; pendingLineEnds > 0; pendingLineEnds--) {
       crlf();
     }
     write(octet);
@@ -40,7 +40,7 @@ final class SimpleBodyHasher extends BodyHasher {
   @Override
   void end() {
     if (isCrPending) {
-      content((byte) '\r');
+      writeContent((byte) '\r');
     }
     crlf();
   }
