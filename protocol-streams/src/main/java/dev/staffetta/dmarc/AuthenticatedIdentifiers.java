@@ -9,8 +9,8 @@ import java.util.stream.Stream;
  */
 record AuthenticatedIdentifiers(List<String> spf, List<String> dkim) {
   /**
-   * What is at stake while an author's policy cannot be read: nothing if that domain or one below
-   * it has passed, which satisfies any policy but a strict one.
+   * The policy to assume while an author domain's policy cannot be read: none if that domain or a
+   * subdomain has passed, which satisfies any but strict alignment; otherwise reject.
    */
   DmarcPolicy atStakeFor(String author) {
     return Stream.concat(spf.stream(), dkim.stream())

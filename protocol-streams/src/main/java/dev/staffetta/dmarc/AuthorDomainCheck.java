@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 
 /** Evaluates DMARC for one author domain. */
 final class AuthorDomainCheck {
-  /** Whether a domain may speak for the author's (RFC 9989 4.10.2). */
+  /** Whether a domain is aligned with the author domain (RFC 9989 4.10.2). */
   private enum Alignment {
     NO,
-    /** DNS does not answer. */
+    /** A DNS lookup failed. */
     UNKNOWN,
     YES;
 
@@ -21,69 +21,71 @@ final class AuthorDomainCheck {
     }
   }
 
-  private final DmarcRecordResolver records;
-  private final String author;
-  private final AuthenticatedIdentifiers vouchers;
+  private final DmarcRecordResolver recordResolver;
+  private final String authorDomain;
+  private final AuthenticatedIdentifiers authenticated;
 
   /** Identifiers whose SPF or DKIM check ended in temperror. */
-  private final AuthenticatedIdentifiers undecided;
+  private final AuthenticatedIdentifiers temperrorIdentifiers;
 
   AuthorDomainCheck(
-      DmarcRecordResolver records,
-      String author,
-      AuthenticatedIdentifiers vouchers,
-      AuthenticatedIdentifiers undecided) {
-    this.undecided = undecided;
+      DmarcRecordResolver recordResolver,
+      String authorDomain,
+      AuthenticatedIdentifiers authenticated,
+      AuthenticatedIdentifiers temperrorIdentifiers) {
+    this.temperrorIdentifiers = temperrorIdentifiers;
 
-    this.records = records;
-    this.author = author;
-    this.vouchers = vouchers;
+    this.recordResolver = recordResolver;
+    this.authorDomain = authorDomain;
+    this.authenticated = authenticated;
   }
 
   CompletionStage<DmarcResult> result() {
-    return records
-        .policyWalk(author)
+    return recordResolver
+        .policyWalk(authorDomain)
         .thenCompose(
             walk -> {
               Optional<PublishedRecord> published =
                   walk.policy()
                       .flatMap(
-                          place ->
-                              place
+                          entry ->
+                              entry
                                   .record()
                                   .effective()
-                                  .map(record -> new PublishedRecord(place.domain(), record)));
+                                  .map(record -> new PublishedRecord(entry.domain(), record)));
               if (!walk.isWhole()) {
                 return done(
                     DmarcResult.temporaryError(
-                        author,
-                        vouchers.atStakeFor(author),
-                        "temporary DNS failure looking up the DMARC policy of " + author));
+                        authorDomain,
+                        authenticated.atStakeFor(authorDomain),
+                        "temporary DNS failure looking up the DMARC policy of " + authorDomain));
               }
               return published
                   .map(this::check)
                   .orElseGet(
-                      () -> without(DmarcVerdict.NONE, author + " publishes no DMARC policy"));
+                      () ->
+                          resultWithoutPolicy(
+                              DmarcVerdict.NONE, authorDomain + " publishes no DMARC policy"));
             });
   }
 
-  private CompletionStage<DmarcResult> without(DmarcVerdict verdict, String reason) {
-    return done(DmarcResult.withoutPolicy(verdict, Optional.of(author), reason));
+  private CompletionStage<DmarcResult> resultWithoutPolicy(DmarcVerdict verdict, String reason) {
+    return done(DmarcResult.withoutPolicy(verdict, Optional.of(authorDomain), reason));
   }
 
   private CompletionStage<DmarcResult> check(PublishedRecord published) {
     DmarcRecord record = published.record();
-    return any(vouchers.spf(), record.isSpfStrict())
+    return anyAligned(authenticated.spf(), record.isSpfStrict())
         .thenCombine(
-            any(vouchers.dkim(), record.isDkimStrict()),
+            anyAligned(authenticated.dkim(), record.isDkimStrict()),
             (spf, dkim) ->
                 switch (spf.or(dkim)) {
                   case YES -> done(passed(published, spf, dkim));
                   case UNKNOWN ->
-                      undecided(
+                      temporaryError(
                           published,
                           "temporary DNS failure looking up the organizational domain of "
-                              + author);
+                              + authorDomain);
                   case NO -> withoutPass(published);
                 })
         .thenCompose(result -> result);
@@ -91,22 +93,25 @@ final class AuthorDomainCheck {
 
   /** An aligned identifier that could not be checked may still pass (RFC 9989 5.3.5). */
   private CompletionStage<DmarcResult> withoutPass(PublishedRecord published) {
-    return any(undecided.spf(), published.record().isSpfStrict())
-        .thenCombine(any(undecided.dkim(), published.record().isDkimStrict()), Alignment::or)
+    return anyAligned(temperrorIdentifiers.spf(), published.record().isSpfStrict())
+        .thenCombine(
+            anyAligned(temperrorIdentifiers.dkim(), published.record().isDkimStrict()),
+            Alignment::or)
         .thenCompose(
             alignment ->
                 alignment == Alignment.NO
                     ? failed(published)
-                    : undecided(
+                    : temporaryError(
                         published,
                         "temporary DNS failure looking up an SPF record or DKIM key"
                             + " of "
-                            + author));
+                            + authorDomain));
   }
 
-  private CompletionStage<DmarcResult> undecided(PublishedRecord published, String reason) {
+  private CompletionStage<DmarcResult> temporaryError(PublishedRecord published, String reason) {
     return failed(published)
-        .thenApply(failure -> DmarcResult.temporaryError(author, failure.policyAtStake(), reason));
+        .thenApply(
+            failure -> DmarcResult.temporaryError(authorDomain, failure.policyAtStake(), reason));
   }
 
   private DmarcResult passed(PublishedRecord published, Alignment spf, Alignment dkim) {
@@ -115,7 +120,7 @@ final class AuthorDomainCheck {
     return new DmarcResult(
         DmarcVerdict.PASS,
         DmarcPolicy.NONE,
-        Optional.of(author),
+        Optional.of(authorDomain),
         Optional.of(published),
         isSpf,
         isDkim,
@@ -123,51 +128,55 @@ final class AuthorDomainCheck {
                 ? "aligned SPF and DKIM pass"
                 : isSpf ? "aligned SPF pass" : "aligned DKIM pass")
             + " for "
-            + author);
+            + authorDomain);
   }
 
   private CompletionStage<DmarcResult> failed(PublishedRecord published) {
     DmarcRecord record = published.record();
-    if (published.domain().equals(author)) {
+    if (published.domain().equals(authorDomain)) {
       return done(failed(published, record.policy()));
     }
     if (record.missing().isEmpty()) {
       return done(failed(published, record.subdomainPolicy(true)));
     }
     // RFC 9989 A.4: a domain exists if it has any record.
-    return records
-        .texts(author)
+    return recordResolver
+        .texts(authorDomain)
         .thenApply(
             answer -> {
               if (answer instanceof DnsResolver.Answer.Failed) {
                 DmarcPolicy stricter =
                     record.subdomainPolicy(true).orStricter(record.subdomainPolicy(false));
                 return DmarcResult.temporaryError(
-                    author,
+                    authorDomain,
                     failed(published, stricter).policy(),
-                    "temporary DNS failure checking whether " + author + " exists");
+                    "temporary DNS failure checking whether " + authorDomain + " exists");
               }
               boolean isMissing =
-                  answer instanceof DnsResolver.Answer.NoRecords<String> nothing
-                      && nothing.isNoSuchName();
+                  answer instanceof DnsResolver.Answer.NoRecords<String> noRecords
+                      && noRecords.isNoSuchName();
               return failed(published, record.subdomainPolicy(!isMissing));
             });
   }
 
-  private DmarcResult failed(PublishedRecord published, DmarcPolicy wanted) {
+  private DmarcResult failed(PublishedRecord published, DmarcPolicy requestedPolicy) {
     boolean isTest = published.record().isTest();
     return new DmarcResult(
         DmarcVerdict.FAIL,
-        isTest ? wanted.milder() : wanted,
-        Optional.of(author),
+        isTest ? requestedPolicy.milder() : requestedPolicy,
+        Optional.of(authorDomain),
         Optional.of(published),
         false,
         false,
         "no aligned SPF or DKIM pass for %s, and the policy of %s is %s%s"
-            .formatted(author, published.domain(), wanted.text(), isTest ? ", in test mode" : ""));
+            .formatted(
+                authorDomain,
+                published.domain(),
+                requestedPolicy.text(),
+                isTest ? ", in test mode" : ""));
   }
 
-  private CompletionStage<Alignment> any(List<String> domains, boolean isStrict) {
+  private CompletionStage<Alignment> anyAligned(List<String> domains, boolean isStrict) {
     CompletionStage<Alignment> any = done(Alignment.NO);
     for (String domain : domains) {
       any = any.thenCombine(alignment(domain, isStrict), Alignment::or);
@@ -176,24 +185,24 @@ final class AuthorDomainCheck {
   }
 
   private CompletionStage<Alignment> alignment(String domain, boolean isStrict) {
-    if (domain.equals(author)) {
+    if (domain.equals(authorDomain)) {
       return done(Alignment.YES);
     }
-    if (isStrict || !top(domain).equals(top(author))) {
+    if (isStrict || !topLevelDomain(domain).equals(topLevelDomain(authorDomain))) {
       return done(Alignment.NO);
     }
-    return records
-        .walk(author)
+    return recordResolver
+        .walk(authorDomain)
         .thenCompose(
-            own -> {
-              if (!own.isWhole()) {
+            authorWalk -> {
+              if (!authorWalk.isWhole()) {
                 return done(Alignment.UNKNOWN);
               }
-              String organization = own.organizationalDomain();
+              String organization = authorWalk.organizationalDomain();
               if (!("." + domain).endsWith("." + organization)) {
                 return done(Alignment.NO);
               }
-              return records.walk(domain).thenApply(walk -> alignment(walk, organization));
+              return recordResolver.walk(domain).thenApply(walk -> alignment(walk, organization));
             });
   }
 
@@ -204,7 +213,7 @@ final class AuthorDomainCheck {
     return walk.organizationalDomain().equals(organization) ? Alignment.YES : Alignment.NO;
   }
 
-  private static String top(String domain) {
+  private static String topLevelDomain(String domain) {
     return domain.substring(domain.lastIndexOf('.') + 1);
   }
 

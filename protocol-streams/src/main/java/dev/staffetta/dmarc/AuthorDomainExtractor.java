@@ -11,32 +11,32 @@ import org.apache.pekko.util.ByteString;
  * Used by one thread at a time.
  */
 public final class AuthorDomainExtractor {
-  private final List<String> fields = new ArrayList<>();
-  private Optional<String> list = Optional.empty();
-  private final HeaderFieldReader reader = new HeaderFieldReader(this::take);
+  private final List<String> fromValues = new ArrayList<>();
+  private Optional<String> listId = Optional.empty();
+  private final HeaderFieldReader reader = new HeaderFieldReader(this::onField);
 
-  private void take(String name, String value) {
-    // One more than counts, so that it is known.
-    if (name.equals("from") && fields.size() <= AuthorDomains.MAX_DOMAINS) {
-      fields.add(value);
-    } else if (name.equals("list-id") && list.isEmpty()) {
-      list = Optional.of(value);
+  private void onField(String name, String value) {
+    // Keep one field more than the limit, to detect that it was exceeded.
+    if (name.equals("from") && fromValues.size() <= AuthorDomains.MAX_DOMAINS) {
+      fromValues.add(value);
+    } else if (name.equals("list-id") && listId.isEmpty()) {
+      listId = Optional.of(value);
     }
   }
 
-  /** The next octets of the message. */
+  /** Processes the next octets of the message. */
   public void offer(ByteString chunk) {
     reader.offer(chunk.toArrayUnsafe());
   }
 
-  /** The message has ended. */
+  /** Ends the message and returns its author domains. */
   public AuthorDomains finish() {
     reader.finish();
-    return AuthorDomains.of(fields);
+    return AuthorDomains.of(fromValues);
   }
 
-  /** What a mailing list calls itself (RFC 2919), once the message has ended. */
+  /** The value of List-Id (RFC 2919), available once the message has ended. */
   public Optional<String> listId() {
-    return list;
+    return listId;
   }
 }

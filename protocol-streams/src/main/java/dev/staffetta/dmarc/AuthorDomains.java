@@ -15,18 +15,21 @@ import java.util.regex.Pattern;
 /**
  * The author domains of a message, taken from its From fields (RFC 9989 5.3.1).
  *
- * @param domains of A-labels, lower-case, each once
- * @param isWhole whether these stand for all authors; not if there are too many, if one is invalid,
- *     or if an address has no domain of its own
+ * @param domains lower-case A-labels, without duplicates
+ * @param isWhole whether the domains cover all authors; false if there are too many, if one is
+ *     invalid, or if an address has no domain of its own
  */
 public record AuthorDomains(List<String> domains, boolean isWhole) {
-  /** Each costs queries of DNS (RFC 9989 11.5). People write for one. */
+  /**
+   * The maximum number of domains, since each costs DNS queries (RFC 9989 11.5). Normal mail has
+   * one.
+   */
   static final int MAX_DOMAINS = 4;
 
   private static final int MAX_ADDRESSES = 100;
   private static final int MAX_DOMAIN_LENGTH = 253;
 
-  private static final Pattern NAME =
+  private static final Pattern DOMAIN_NAME =
       Pattern.compile("[a-z0-9_-]{1,63}+(?:\\.[a-z0-9_-]{1,63}+)*+");
 
   public AuthorDomains {
@@ -34,9 +37,9 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
   }
 
   /**
-   * Of the From fields of a message.
+   * Extracts the domains from a message's From fields.
    *
-   * @param fields values of all of them, a character an octet
+   * @param fields the values of all From fields, one char per octet
    */
   public static AuthorDomains of(List<String> fields) {
     Set<String> domains = new LinkedHashSet<>();
@@ -51,7 +54,7 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
           continue;
         }
         String host = domainOf(address);
-        if (NAME.matcher(host).matches() && host.length() <= MAX_DOMAIN_LENGTH) {
+        if (DOMAIN_NAME.matcher(host).matches() && host.length() <= MAX_DOMAIN_LENGTH) {
           domains.add(host);
           hasNoDomain |= address.host().orElseThrow().isEmpty();
         } else {
@@ -69,30 +72,33 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
   }
 
   /**
-   * The domain that a user takes an address to be of; empty text if there is none. Mail clients
+   * The domain that a user would see in an address; an empty string if there is none. Mail clients
    * show {@code "boss@bank.example"} without its quotes, and decode encoded words.
    */
   public static String domainOf(HeaderAddress address) {
     String host = address.host().orElse("");
     if (!host.isEmpty()) {
-      // Letters beyond ASCII are UTF-8 (RFC 6532 3.2).
+      // Non-ASCII characters are UTF-8 (RFC 6532 3.2).
       byte[] bytes = host.getBytes(StandardCharsets.ISO_8859_1);
       return normalized(new String(bytes, StandardCharsets.UTF_8));
     }
-    String shown = EncodedWords.decode(address.mailbox().orElse(""));
-    int at = shown.lastIndexOf('@');
-    return at < 0 ? "" : normalized(shown.substring(at + 1));
+    String displayed = EncodedWords.decode(address.mailbox().orElse(""));
+    int at = displayed.lastIndexOf('@');
+    return at < 0 ? "" : normalized(displayed.substring(at + 1));
   }
 
-  /** The first half of an unquoted {@code Doe, John <john@example.com>}: it shows no domain. */
+  /**
+   * Whether the address is only a name without a domain, like the first half of an unquoted {@code
+   * Doe, John <john@example.com>}.
+   */
   private static boolean isBareName(HeaderAddress address) {
-    String shown =
+    String displayed =
         EncodedWords.decode(address.name().orElse("") + " " + address.mailbox().orElse(""));
     return address.host().orElse("").isEmpty()
-        && !Normalizer.normalize(shown, Normalizer.Form.NFKC).contains("@");
+        && !Normalizer.normalize(displayed, Normalizer.Form.NFKC).contains("@");
   }
 
-  /** A dot at the end changes nothing. */
+  /** Normalizes a domain and removes a trailing dot. */
   private static String normalized(String written) {
     String domain = DomainName.normalize(written.strip());
     return domain.endsWith(".") ? domain.substring(0, domain.length() - 1) : domain;

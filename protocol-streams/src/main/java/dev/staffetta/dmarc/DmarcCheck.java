@@ -15,19 +15,19 @@ import java.util.function.UnaryOperator;
  * domain, for at most 4 author domains and for the domains that authenticated the message.
  */
 public final class DmarcCheck {
-  private final DnsResolver names;
+  private final DnsResolver dns;
 
-  public DmarcCheck(DnsResolver names) {
-    this.names = names;
+  public DmarcCheck(DnsResolver dns) {
+    this.dns = dns;
   }
 
   /**
-   * Checks a message. Of several authors' domains each is checked, and the worst counts (RFC 9989
-   * 11.5): a message may not hide a forged author behind a true one.
+   * Checks a message. If there are several author domains, each is checked and the worst result
+   * applies (RFC 9989 11.5), so that a forged author cannot hide behind a genuine one.
    *
-   * @param spf the domain of the envelope's sender, if SPF passed; without a sender the client's
-   *     own name (RFC 7208 2.4)
-   * @param dkim domains whose signatures passed
+   * @param spf the envelope sender's domain if SPF passed; for the null sender, the HELO name (RFC
+   *     7208 2.4)
+   * @param dkim the domains whose signatures passed
    */
   public CompletionStage<DmarcResult> check(
       AuthorDomains authors, Optional<String> spf, List<String> dkim) {
@@ -35,39 +35,39 @@ public final class DmarcCheck {
   }
 
   /**
-   * The same where SPF or DKIM lookups failed, or DMARC's own may not be answered.
+   * Checks a message, allowing for failed SPF or DKIM lookups and for slow DMARC lookups.
    *
-   * @param undecidedSpf the domain for which SPF ended in temperror
-   * @param undecidedDkim domains whose signatures did
-   * @param deadline turns a lookup that takes too long into one that failed
+   * @param temperrorSpf the domain for which SPF ended in temperror
+   * @param temperrorDkim the domains whose signatures ended in temperror
+   * @param deadline turns a lookup that takes too long into a failed one
    */
   public CompletionStage<DmarcResult> check(
       AuthorDomains authors,
       Optional<String> spf,
       List<String> dkim,
-      Optional<String> undecidedSpf,
-      List<String> undecidedDkim,
+      Optional<String> temperrorSpf,
+      List<String> temperrorDkim,
       UnaryOperator<CompletionStage<DnsResolver.Answer<String>>> deadline) {
-    DmarcRecordResolver records =
-        new DmarcRecordResolver(name -> deadline.apply(names.txtRecords(name)));
-    AuthenticatedIdentifiers vouchers = vouchers(spf, dkim);
-    AuthenticatedIdentifiers undecided = vouchers(undecidedSpf, undecidedDkim);
+    DmarcRecordResolver recordResolver =
+        new DmarcRecordResolver(name -> deadline.apply(dns.txtRecords(name)));
+    AuthenticatedIdentifiers authenticated = identifiers(spf, dkim);
+    AuthenticatedIdentifiers undecided = identifiers(temperrorSpf, temperrorDkim);
     CompletionStage<List<DmarcResult>> all = CompletableFuture.completedStage(List.of());
     for (String author : authors.domains()) {
       CompletionStage<DmarcResult> result =
-          new AuthorDomainCheck(records, author, vouchers, undecided).result();
+          new AuthorDomainCheck(recordResolver, author, authenticated, undecided).result();
       all = all.thenCombine(result, DmarcCheck::append);
     }
     return all.thenApply(results -> worst(results, authors.isWhole()));
   }
 
-  private static AuthenticatedIdentifiers vouchers(Optional<String> spf, List<String> dkim) {
+  private static AuthenticatedIdentifiers identifiers(Optional<String> spf, List<String> dkim) {
     return new AuthenticatedIdentifiers(
-        spf.map(DmarcCheck::name).stream().toList(),
-        dkim.stream().map(DmarcCheck::name).distinct().toList());
+        spf.map(DmarcCheck::normalize).stream().toList(),
+        dkim.stream().map(DmarcCheck::normalize).distinct().toList());
   }
 
-  private static String name(String domain) {
+  private static String normalize(String domain) {
     String name = DomainName.normalize(domain);
     return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
@@ -78,11 +78,12 @@ public final class DmarcCheck {
     return longer;
   }
 
-  private static DmarcResult worst(List<DmarcResult> results, boolean isWhole) {
+  private static DmarcResult worst(List<DmarcResult> results, boolean coversAllAuthors) {
     DmarcResult worst =
         results.stream()
             .max(
-                Comparator.comparing(DmarcResult::policyAtStake).thenComparing(DmarcCheck::badness))
+                Comparator.comparing(DmarcResult::policyAtStake)
+                    .thenComparing(DmarcCheck::severity))
             .orElseGet(
                 () ->
                     DmarcResult.withoutPolicy(
@@ -91,10 +92,11 @@ public final class DmarcCheck {
                         "the From field has no address with a domain"));
     boolean mayBeRejected =
         worst.verdict() == DmarcVerdict.TEMPERROR && worst.policyAtStake() == DmarcPolicy.REJECT;
-    if (isWhole || mayBeRejected) {
+    if (coversAllAuthors || mayBeRejected) {
       return worst;
     }
-    // Whoever names so many, or what can be no domain, wants that one of them is not checked.
+    // Too many author domains, or an invalid one, suggests an attempt to keep one from being
+    // checked.
     return new DmarcResult(
         DmarcVerdict.FAIL,
         worst.policy().orStricter(DmarcPolicy.QUARANTINE),
@@ -105,7 +107,7 @@ public final class DmarcCheck {
         "the From field has too many domains, or an invalid one");
   }
 
-  private static int badness(DmarcResult result) {
+  private static int severity(DmarcResult result) {
     return switch (result.verdict()) {
       case PASS -> 0;
       case NONE -> 1;

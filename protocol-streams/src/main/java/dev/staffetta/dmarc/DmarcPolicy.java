@@ -13,17 +13,17 @@ public enum DmarcPolicy {
   QUARANTINE,
   REJECT;
 
-  /** The policy of this name, in any letters. */
+  /** Parses a policy name, ignoring case. */
   public static Optional<DmarcPolicy> of(String text) {
     return Arrays.stream(values()).filter(policy -> policy.text().equalsIgnoreCase(text)).findAny();
   }
 
-  /** As it stands in records and reports: {@code none}. */
+  /** The name used in records and reports, such as {@code none}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What is done while the domain tests it (RFC 9989 4.7, t). */
+  /** The next less strict policy, which applies in test mode (RFC 9989 4.7, t). */
   DmarcPolicy milder() {
     return this == REJECT ? QUARANTINE : NONE;
   }

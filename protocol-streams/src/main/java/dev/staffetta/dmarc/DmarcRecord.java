@@ -13,16 +13,16 @@ import java.util.Optional;
  * The DMARC record that a domain publishes (RFC 9989 4.7). A tag that cannot be parsed takes its
  * default.
  *
- * @param policy for the domain itself
- * @param subdomains for those below it that exist
- * @param missing for those below it that do not exist
- * @param isBroken a policy is missing or none of these
- * @param isDkimStrict whether only the very same domain may sign
- * @param isSpfStrict the same of the envelope's sender
- * @param suffix whether the domain belongs to all whose domains are below it
- * @param isTest whether the policies are only tried out
- * @param failureOptions {@code fo}, for reports to name
- * @param reportUris where aggregate reports are wanted
+ * @param policy {@code p}, for the domain itself
+ * @param subdomains {@code sp}, for existing subdomains
+ * @param missing {@code np}, for non-existent subdomains
+ * @param isBroken whether {@code p} is missing or any policy is invalid
+ * @param isDkimStrict whether DKIM alignment requires the identical domain
+ * @param isSpfStrict whether SPF alignment requires the identical domain
+ * @param suffix {@code psd}, whether the domain is a public suffix
+ * @param isTest whether the policies are in test mode
+ * @param failureOptions {@code fo}, kept only to be quoted in reports
+ * @param reportUris {@code rua}, the destinations of aggregate reports
  */
 public record DmarcRecord(
     DmarcPolicy policy,
@@ -42,14 +42,14 @@ public record DmarcRecord(
     UNKNOWN
   }
 
-  /** Nobody needs more; each may be a mail a day. */
+  /** The maximum number of report destinations, since each may cost a message per day. */
   private static final int MAX_REPORT_URIS = 10;
 
   public DmarcRecord {
     reportUris = List.copyOf(reportUris);
   }
 
-  /** Reads a TXT record; empty if it is none of DMARC. */
+  /** Parses a TXT record; empty if it is not a DMARC record. */
   static Optional<DmarcRecord> parse(String text) {
     Map<String, String> tags = new HashMap<>();
     boolean isFirst = true;
@@ -98,7 +98,7 @@ public record DmarcRecord(
     return Optional.ofNullable(tags.get(name)).flatMap(DmarcPolicy::of);
   }
 
-  /** RFC 9989 4.8, obs-dmarc-report-size. */
+  /** Removes an obsolete size limit from a URI (RFC 9989 4.8, obs-dmarc-report-size). */
   private static String withoutSize(String uri) {
     return uri.strip().replaceFirst("![0-9]++[kmgtKMGT]?$", "");
   }
@@ -112,8 +112,8 @@ public record DmarcRecord(
   }
 
   /**
-   * What counts of it (RFC 9989 4.10.1): who wants reports, but spoilt a policy, has none; who
-   * spoilt one and wants no reports takes no part.
+   * The record that takes effect (RFC 9989 4.10.1). A record with an invalid policy counts as
+   * {@code p=none} if it requests reports, and is ignored otherwise.
    */
   Optional<DmarcRecord> effective() {
     if (!isBroken) {
@@ -135,7 +135,7 @@ public record DmarcRecord(
                 reportUris));
   }
 
-  /** The policy for a domain below the one that publishes this. */
+  /** The policy for a subdomain of the publishing domain. */
   DmarcPolicy subdomainPolicy(boolean exists) {
     DmarcPolicy existing = subdomains.orElse(policy);
     return exists ? existing : missing.orElse(existing);

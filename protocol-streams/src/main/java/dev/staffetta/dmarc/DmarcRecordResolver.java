@@ -13,35 +13,37 @@ import java.util.function.Function;
 /** Looks up the DMARC records needed for one message, each at most once. */
 final class DmarcRecordResolver {
   /**
-   * What a domain publishes.
+   * The result of looking up one domain's record.
    *
-   * @param isKnown whether DNS answered
+   * @param isAnswered whether DNS answered
    */
-  private record LookupResult(Optional<DmarcRecord> record, boolean isKnown) {}
+  private record LookupResult(Optional<DmarcRecord> record, boolean isAnswered) {}
 
-  private final Function<String, CompletionStage<DnsResolver.Answer<String>>> lookup;
-  private final Map<String, CompletionStage<LookupResult>> asked = new ConcurrentHashMap<>();
+  private final Function<String, CompletionStage<DnsResolver.Answer<String>>> txtLookup;
+  private final Map<String, CompletionStage<LookupResult>> lookupsByDomain =
+      new ConcurrentHashMap<>();
 
-  DmarcRecordResolver(Function<String, CompletionStage<DnsResolver.Answer<String>>> lookup) {
-    this.lookup = lookup;
+  DmarcRecordResolver(Function<String, CompletionStage<DnsResolver.Answer<String>>> txtLookup) {
+    this.txtLookup = txtLookup;
   }
 
-  /** The TXT records of any name. */
+  /** Looks up the TXT records of any name, without caching. */
   CompletionStage<DnsResolver.Answer<String>> texts(String name) {
-    return lookup.apply(name);
+    return txtLookup.apply(name);
   }
 
-  /** From a domain upwards as far as it matters. */
+  /** Walks the DNS tree from a domain upwards, until the organizational domain is known. */
   CompletionStage<DnsTreeWalk> walk(String domain) {
     return walk(new DnsTreeWalk(domain, List.of(), true), DnsTreeWalk.targets(domain).iterator());
   }
 
-  /** As {@link #walk}, but no further than the domain itself if that publishes a record. */
+  /** Like {@link #walk}, but stops at the domain itself if it publishes a record. */
   CompletionStage<DnsTreeWalk> policyWalk(String domain) {
-    DnsTreeWalk none = new DnsTreeWalk(domain, List.of(), true);
-    return at(domain)
+    DnsTreeWalk emptyWalk = new DnsTreeWalk(domain, List.of(), true);
+    return lookUpRecord(domain)
         .thenCompose(
-            found -> found.record().isPresent() ? done(with(none, domain, found)) : walk(domain));
+            found ->
+                found.record().isPresent() ? done(with(emptyWalk, domain, found)) : walk(domain));
   }
 
   private CompletionStage<DnsTreeWalk> walk(DnsTreeWalk soFar, Iterator<String> targets) {
@@ -49,11 +51,11 @@ final class DmarcRecordResolver {
       return done(soFar);
     }
     String target = targets.next();
-    return at(target).thenCompose(found -> walk(with(soFar, target, found), targets));
+    return lookUpRecord(target).thenCompose(found -> walk(with(soFar, target, found), targets));
   }
 
   private static DnsTreeWalk with(DnsTreeWalk walk, String domain, LookupResult found) {
-    if (!found.isKnown()) {
+    if (!found.isAnswered()) {
       return new DnsTreeWalk(walk.start(), walk.places(), false);
     }
     return found
@@ -62,15 +64,15 @@ final class DmarcRecordResolver {
         .orElse(walk);
   }
 
-  private CompletionStage<LookupResult> at(String domain) {
-    return asked.computeIfAbsent(
-        domain, name -> texts("_dmarc." + name).thenApply(DmarcRecordResolver::found));
+  private CompletionStage<LookupResult> lookUpRecord(String domain) {
+    return lookupsByDomain.computeIfAbsent(
+        domain, name -> texts("_dmarc." + name).thenApply(DmarcRecordResolver::toLookupResult));
   }
 
-  private static LookupResult found(DnsResolver.Answer<String> answer) {
+  private static LookupResult toLookupResult(DnsResolver.Answer<String> answer) {
     List<DmarcRecord> records =
         answer.orNone().stream().map(DmarcRecord::parse).flatMap(Optional::stream).toList();
-    // RFC 9989 4.10: of several none counts.
+    // RFC 9989 4.10: if there are several records, all are discarded.
     return new LookupResult(
         records.size() == 1 ? Optional.of(records.get(0)) : Optional.empty(),
         !(answer instanceof DnsResolver.Answer.Failed));

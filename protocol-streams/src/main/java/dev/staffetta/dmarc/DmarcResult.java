@@ -5,12 +5,12 @@ import java.util.Optional;
 /**
  * The result of evaluating DMARC for a message.
  *
- * @param policy what is to be done: none, unless the verdict is {@code FAIL}
- * @param authorDomain whose name was checked, of A-labels; empty: the message names none
- * @param published the record that counted, and where it stands
- * @param isSpfAligned whether the envelope's sender vouches for the author's domain
- * @param isDkimAligned whether a signature does
- * @param reason in a sentence without a full stop, in printable ASCII
+ * @param policy the policy to apply: none, unless the verdict is {@code FAIL}
+ * @param authorDomain the domain that was checked, in A-labels; empty if the message has none
+ * @param published the record that applied, and where it is published
+ * @param isSpfAligned whether SPF passed for an aligned domain
+ * @param isDkimAligned whether DKIM passed for an aligned domain
+ * @param reason a sentence without a full stop, in printable ASCII
  * @param policyAtStake the same as {@code policy}, or for {@code TEMPERROR} the strictest policy
  *     that may apply once DNS answers
  */
@@ -23,7 +23,7 @@ public record DmarcResult(
     boolean isDkimAligned,
     String reason,
     DmarcPolicy policyAtStake) {
-  /** A result that does not depend on a lookup that failed. */
+  /** Creates a result that does not depend on a failed lookup. */
   public DmarcResult(
       DmarcVerdict verdict,
       DmarcPolicy policy,
@@ -36,9 +36,9 @@ public record DmarcResult(
   }
 
   /**
-   * What a domain publishes.
+   * A DMARC record and its location.
    *
-   * @param domain where it stands: the author's, or one above it
+   * @param domain the author domain or one of its ancestors
    */
   public record PublishedRecord(String domain, DmarcRecord record) {}
 

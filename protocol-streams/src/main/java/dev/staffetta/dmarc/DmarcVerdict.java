@@ -4,16 +4,16 @@ import java.util.Locale;
 
 /** The outcome of a DMARC check (RFC 9989 5.3.5). */
 public enum DmarcVerdict {
-  /** The author's domain vouches for the message. */
+  /** SPF or DKIM passed for a domain aligned with the author domain. */
   PASS,
-  /** It does not. */
+  /** Neither SPF nor DKIM passed for an aligned domain. */
   FAIL,
-  /** It does not say how to tell, or there is no author's domain. */
+  /** The author domain publishes no policy, or there is no author domain. */
   NONE,
-  /** DNS does not answer now. */
+  /** A DNS lookup failed temporarily. */
   TEMPERROR;
 
-  /** As it stands in results: {@code pass}. */
+  /** The name used in authentication results, such as {@code pass}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -9,22 +9,22 @@ import java.util.Optional;
 /**
  * The DMARC records found by a DNS tree walk from a domain upwards (RFC 9989 4.10).
  *
- * @param start the domain
- * @param places the lowest first
- * @param isWhole whether DNS answered all that was asked
+ * @param start the domain where the walk began
+ * @param places the records found, most specific first
+ * @param isWhole whether DNS answered every query
  */
 record DnsTreeWalk(String start, List<DomainRecord> places, boolean isWhole) {
-  /** A domain and what it publishes. */
+  /** A domain and its DMARC record. */
   record DomainRecord(String domain, DmarcRecord record) {}
 
-  /** So many queries a domain, however many labels it has. */
+  /** The maximum number of queries per domain, however many labels it has. */
   static final int MAX_QUERIES = 8;
 
   DnsTreeWalk {
     places = List.copyOf(places);
   }
 
-  /** Where records are looked for, in this order. */
+  /** The domains to query, in order. */
   static List<String> targets(String domain) {
     List<String> labels = Arrays.asList(domain.split("\\.", -1));
     List<String> targets = new ArrayList<>();
@@ -36,13 +36,16 @@ record DnsTreeWalk(String start, List<DomainRecord> places, boolean isWhole) {
     return targets;
   }
 
-  DnsTreeWalk with(DomainRecord place) {
+  DnsTreeWalk with(DomainRecord entry) {
     List<DomainRecord> more = new ArrayList<>(places);
-    more.add(place);
+    more.add(entry);
     return new DnsTreeWalk(start, more, isWhole);
   }
 
-  /** Whether nothing above can matter: who owns the domain is known. */
+  /**
+   * Whether the walk can stop, because the last record's {@code psd} tag determines the
+   * organizational domain.
+   */
   boolean isComplete() {
     return !places.isEmpty() && last().record().suffix() != PublicSuffixFlag.UNKNOWN;
   }
@@ -51,30 +54,30 @@ record DnsTreeWalk(String start, List<DomainRecord> places, boolean isWhole) {
     return places.get(places.size() - 1);
   }
 
-  /** The domain that owns the one where the walk started (RFC 9989 4.10.2). */
+  /** The organizational domain of the starting domain (RFC 9989 4.10.2). */
   String organizationalDomain() {
     if (places.isEmpty()) {
       return start;
     }
     DomainRecord top = last();
     boolean isSuffix = top.record().suffix() == PublicSuffixFlag.YES && !top.domain().equals(start);
-    return isSuffix ? below(top.domain()) : top.domain();
+    return isSuffix ? oneLabelBelow(top.domain()) : top.domain();
   }
 
-  /** One label more than the parent has. */
-  private String below(String parent) {
+  /** The starting domain, cut to one label more than the given ancestor. */
+  private String oneLabelBelow(String parent) {
     String rest = start.substring(0, start.length() - parent.length() - 1);
     return rest.substring(rest.lastIndexOf('.') + 1) + "." + parent;
   }
 
-  /** Whose record counts for mail of the start (RFC 9989 4.10.1). */
+  /** The record whose policy applies to the starting domain (RFC 9989 4.10.1). */
   Optional<DomainRecord> policy() {
-    return at(start)
-        .or(() -> at(organizationalDomain()))
+    return recordAt(start)
+        .or(() -> recordAt(organizationalDomain()))
         .or(() -> places.isEmpty() ? Optional.empty() : Optional.of(last()));
   }
 
-  private Optional<DomainRecord> at(String domain) {
-    return places.stream().filter(place -> place.domain().equals(domain)).findAny();
+  private Optional<DomainRecord> recordAt(String domain) {
+    return places.stream().filter(entry -> entry.domain().equals(domain)).findAny();
   }
 }

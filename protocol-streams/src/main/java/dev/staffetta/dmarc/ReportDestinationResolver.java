@@ -16,32 +16,33 @@ import java.util.concurrent.CompletionStage;
  * parties flooded with reports.
  */
 public final class ReportDestinationResolver {
-  private final DnsResolver names;
+  private final DnsResolver dns;
 
-  public ReportDestinationResolver(DnsResolver names) {
-    this.names = names;
+  public ReportDestinationResolver(DnsResolver dns) {
+    this.dns = dns;
   }
 
-  /** The addresses that want reports on a policy; none where DNS does not tell. */
+  /** The authorized report addresses of a record, omitting those that DNS cannot confirm. */
   public CompletionStage<List<String>> resolve(DmarcResult.PublishedRecord published) {
     return resolve(published.domain(), published.record().reportUris());
   }
 
   /**
-   * The same where the record was read before.
+   * Resolves the report addresses of a record that was read earlier.
    *
-   * @param domain where it stands
-   * @param uris that it names
+   * @param domain where the record is published
+   * @param uris the record's report URIs
    */
   public CompletionStage<List<String>> resolve(String domain, List<String> uris) {
-    DmarcRecordResolver records = new DmarcRecordResolver(names::txtRecords);
+    DmarcRecordResolver recordResolver = new DmarcRecordResolver(dns::txtRecords);
     CompletionStage<List<String>> all = CompletableFuture.completedStage(List.of());
     for (String uri : uris) {
       Optional<String> address = address(uri);
       if (address.isPresent()) {
         all =
             all.thenCombine(
-                allowed(domain, address.get(), records), ReportDestinationResolver::append);
+                authorized(domain, address.get(), recordResolver),
+                ReportDestinationResolver::append);
       }
     }
     return all;
@@ -53,7 +54,10 @@ public final class ReportDestinationResolver {
     return List.copyOf(longer);
   }
 
-  /** Of a URI {@code mailto:}; empty: it is another, or not of one address. */
+  /**
+   * The address of a {@code mailto:} URI; empty for another scheme, or unless there is exactly one
+   * address.
+   */
   private static Optional<String> address(String text) {
     URI uri = URI.create(text);
     if (!"mailto".equals(uri.getScheme().toLowerCase(Locale.ROOT))) {
@@ -67,43 +71,45 @@ public final class ReportDestinationResolver {
     return DomainName.normalize(address.substring(address.indexOf('@') + 1));
   }
 
-  private CompletionStage<List<String>> allowed(
-      String domain, String address, DmarcRecordResolver records) {
+  private CompletionStage<List<String>> authorized(
+      String domain, String address, DmarcRecordResolver recordResolver) {
     String host = host(address);
-    return records
+    return recordResolver
         .walk(domain)
         .thenCombine(
-            records.walk(host),
-            (own, other) ->
-                own.isWhole()
+            recordResolver.walk(host),
+            (policyWalk, other) ->
+                policyWalk.isWhole()
                     && other.isWhole()
-                    && own.organizationalDomain().equals(other.organizationalDomain()))
+                    && policyWalk.organizationalDomain().equals(other.organizationalDomain()))
         .thenCompose(
             isOwn ->
                 isOwn
                     ? CompletableFuture.completedStage(List.of(address))
-                    : names
-                        .txtRecords(domain + "._report._dmarc." + host)
-                        .thenApply(answer -> allowed(answer, address)));
+                    : dns.txtRecords(domain + "._report._dmarc." + host)
+                        .thenApply(answer -> authorized(answer, address)));
   }
 
-  /** What the other domain says: yes, yes but to another address of its own, or nothing. */
-  private static List<String> allowed(DnsResolver.Answer<String> answer, String address) {
-    List<DmarcRecord> words =
+  /**
+   * Interprets the destination's authorization record: the address itself, replacement addresses at
+   * the same host, or none if unauthorized.
+   */
+  private static List<String> authorized(DnsResolver.Answer<String> answer, String address) {
+    List<DmarcRecord> authorizations =
         answer.orNone().stream().map(DmarcRecord::parse).flatMap(Optional::stream).toList();
-    if (words.isEmpty()) {
+    if (authorizations.isEmpty()) {
       return List.of();
     }
-    List<String> instead =
-        words.stream()
+    List<String> overrides =
+        authorizations.stream()
             .flatMap(record -> record.reportUris().stream())
             .map(ReportDestinationResolver::address)
             .flatMap(Optional::stream)
             .toList();
-    if (instead.isEmpty()) {
+    if (overrides.isEmpty()) {
       return List.of(address);
     }
-    boolean isOwn = instead.stream().allMatch(other -> host(other).equals(host(address)));
-    return isOwn ? instead : List.of();
+    boolean isOwn = overrides.stream().allMatch(other -> host(other).equals(host(address)));
+    return isOwn ? overrides : List.of();
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A received DMARC aggregate report.
  *
- * @param omitted messages of rows that were too many to keep
+ * @param omitted the number of messages in rows dropped because of the row limit
  */
 public record AggregateReport(DmarcReportMetadata header, List<DmarcReportRow> rows, long omitted) {
   public AggregateReport {

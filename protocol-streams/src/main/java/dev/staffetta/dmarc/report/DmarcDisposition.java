@@ -9,7 +9,7 @@ import java.util.Optional;
 @JsonTypeName("Disposition")
 public enum DmarcDisposition {
   NONE,
-  /** The author's domain vouches for it. */
+  /** The message passed DMARC. */
   PASS,
   QUARANTINE,
   REJECT;
@@ -18,7 +18,7 @@ public enum DmarcDisposition {
     return Arrays.stream(values()).filter(each -> each.text().equalsIgnoreCase(text)).findAny();
   }
 
-  /** As it stands in a report. */
+  /** The name used in a report. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

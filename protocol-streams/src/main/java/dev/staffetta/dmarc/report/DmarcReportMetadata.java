@@ -5,13 +5,14 @@ import java.time.Instant;
 /**
  * The metadata of an aggregate report: who reports, and on what (RFC 9990 3.1.1.3).
  *
- * @param organization its name
+ * @param organization the reporter's name
  * @param contact an address for questions
- * @param submitter the domain that reports
- * @param id unique among its reports to the domain, of the form of a Message-ID (RFC 9990 3.5.1)
- * @param begin of the time that is reported
- * @param end its last second
- * @param policy whose mail it is about
+ * @param submitter the reporting domain
+ * @param id unique among the submitter's reports to the domain, in the form of a Message-ID (RFC
+ *     9990 3.5.1)
+ * @param begin the start of the reporting period
+ * @param end the last second of the period
+ * @param policy the policy of the domain reported on
  */
 public record DmarcReportMetadata(
     String organization,
@@ -21,7 +22,7 @@ public record DmarcReportMetadata(
     Instant begin,
     Instant end,
     PublishedPolicy policy) {
-  /** The name of the file (RFC 9990 3.5.2). */
+  /** The name of the report file (RFC 9990 3.5.2). */
   public String fileName() {
     return "%s!%s!%d!%d!%s.xml.gz"
         .formatted(
@@ -32,7 +33,7 @@ public record DmarcReportMetadata(
             id.replaceAll("@.*|[^A-Za-z0-9]", ""));
   }
 
-  /** The subject of the mail that brings it (RFC 9990 3.5.2). */
+  /** The subject of the message that carries the report (RFC 9990 3.5.2). */
   public String subject() {
     return "Report Domain: %s Submitter: %s Report-ID: <%s>"
         .formatted(policy.domain(), submitter, id);

@@ -36,25 +36,25 @@ public final class DmarcReportParser {
   private static final int MAX_ATTRIBUTES = 100;
   private static final int MAX_PATH_LENGTH = 100;
   private static final String UNKNOWN_PATH = "?";
-  private static final String SIGNATURE = "record/auth_results/dkim";
+  private static final String DKIM_RESULT_PATH = "record/auth_results/dkim";
 
-  /** The elements that are open, from the root's children on, as {@code record/row}. */
-  private final Deque<String> paths = new ArrayDeque<>();
+  /** The paths of the open elements, relative to the root, such as {@code record/row}. */
+  private final Deque<String> openPaths = new ArrayDeque<>();
 
-  /** Texts by path. */
-  private final SortedMap<String, String> fields = new TreeMap<>();
+  /** Element text by path. */
+  private final SortedMap<String, String> textByPath = new TreeMap<>();
 
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder elementText = new StringBuilder();
   private final List<DmarcReportedMessage.DkimAuthResult> signatures = new ArrayList<>();
   private final List<DmarcReportRow> rows = new ArrayList<>();
-  private long omitted;
+  private long omittedMessages;
 
   private DmarcReportParser() {}
 
   /**
    * Reads a report.
    *
-   * @throws IOException if it is none, or too large
+   * @throws IOException if the input is not a valid report, or is too large
    */
   public static AggregateReport read(InputStream in) throws IOException {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
@@ -66,31 +66,31 @@ public final class DmarcReportParser {
     factory.setProperty("jdk.xml.elementAttributeLimit", MAX_ATTRIBUTES);
     try {
       XMLStreamReader xml =
-          factory.createXMLStreamReader(new SizeLimitedInputStream(unpacked(in), MAX_BYTES));
+          factory.createXMLStreamReader(new SizeLimitedInputStream(decompress(in), MAX_BYTES));
       return new DmarcReportParser().read(xml);
     } catch (XMLStreamException | RuntimeException e) {
-      // The parser throws other things too where it is told nonsense.
+      // The XML parser also throws runtime exceptions on malformed input.
       throw new IOException("cannot parse the DMARC report: " + e.getMessage(), e);
     }
   }
 
-  private static InputStream unpacked(InputStream in) throws IOException {
-    BufferedInputStream start = new BufferedInputStream(in);
-    start.mark(2);
-    int first = start.read();
-    int second = start.read();
-    start.reset();
+  private static InputStream decompress(InputStream in) throws IOException {
+    BufferedInputStream buffered = new BufferedInputStream(in);
+    buffered.mark(2);
+    int first = buffered.read();
+    int second = buffered.read();
+    buffered.reset();
     if (first == 0x1f && second == 0x8b) {
-      return new GZIPInputStream(start);
+      return new GZIPInputStream(buffered);
     }
     if (first == 'P' && second == 'K') {
-      ZipInputStream zip = new ZipInputStream(start);
+      ZipInputStream zip = new ZipInputStream(buffered);
       if (zip.getNextEntry() == null) {
         throw new IOException("the report's archive is empty");
       }
       return zip;
     }
-    return start;
+    return buffered;
   }
 
   private AggregateReport read(XMLStreamReader xml) throws XMLStreamException, IOException {
@@ -98,16 +98,16 @@ public final class DmarcReportParser {
       switch (xml.next()) {
         case XMLStreamConstants.START_ELEMENT -> start(withoutPrefix(xml.getLocalName()));
         case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> {
-          int length = Math.min(xml.getTextLength(), MAX_TEXT_LENGTH - text.length());
-          text.append(xml.getTextCharacters(), xml.getTextStart(), length);
+          int length = Math.min(xml.getTextLength(), MAX_TEXT_LENGTH - elementText.length());
+          elementText.append(xml.getTextCharacters(), xml.getTextStart(), length);
         }
         case XMLStreamConstants.END_ELEMENT -> end();
         default -> {
-          // Comments and the like say nothing.
+          // Ignore comments and other events.
         }
       }
     }
-    return new AggregateReport(header(), rows, omitted);
+    return new AggregateReport(metadata(), rows, omittedMessages);
   }
 
   private static String withoutPrefix(String name) {
@@ -115,64 +115,65 @@ public final class DmarcReportParser {
   }
 
   private void start(String name) throws IOException {
-    if (paths.isEmpty() && !name.equals("feedback")) {
+    if (openPaths.isEmpty() && !name.equals("feedback")) {
       throw new IOException("not a DMARC report: the root element is '" + name + "'");
     }
-    if (paths.size() >= MAX_DEPTH) {
+    if (openPaths.size() >= MAX_DEPTH) {
       throw new IOException("the report is nested too deeply");
     }
-    String parent = paths.size() < 2 ? "" : paths.getLast() + "/";
+    String parent = openPaths.size() < 2 ? "" : openPaths.getLast() + "/";
     // Each element copies its parent's path, so long names must not add up.
-    paths.addLast(parent.length() + name.length() > MAX_PATH_LENGTH ? UNKNOWN_PATH : parent + name);
-    text.setLength(0);
+    openPaths.addLast(
+        parent.length() + name.length() > MAX_PATH_LENGTH ? UNKNOWN_PATH : parent + name);
+    elementText.setLength(0);
   }
 
   private void end() {
-    String path = paths.removeLast();
+    String path = openPaths.removeLast();
     switch (path) {
-      case SIGNATURE -> endSignature();
+      case DKIM_RESULT_PATH -> endSignature();
       case "record" -> endRow();
       default -> {
-        if (fields.size() < MAX_FIELDS) {
-          // The first counts.
-          fields.putIfAbsent(path, text.toString().strip());
+        if (textByPath.size() < MAX_FIELDS) {
+          // The first occurrence wins.
+          textByPath.putIfAbsent(path, elementText.toString().strip());
         }
       }
     }
-    text.setLength(0);
+    elementText.setLength(0);
   }
 
   private String field(String path) {
-    return fields.getOrDefault(path, "");
+    return textByPath.getOrDefault(path, "");
   }
 
   private void endSignature() {
     if (signatures.size() < MAX_SIGNATURES) {
       signatures.add(
           new DmarcReportedMessage.DkimAuthResult(
-              field(SIGNATURE + "/domain"),
-              field(SIGNATURE + "/selector"),
-              field(SIGNATURE + "/result")));
+              field(DKIM_RESULT_PATH + "/domain"),
+              field(DKIM_RESULT_PATH + "/selector"),
+              field(DKIM_RESULT_PATH + "/result")));
     }
-    forget(SIGNATURE + "/");
+    clearFields(DKIM_RESULT_PATH + "/");
   }
 
   private void endRow() {
     long count = number("record/row/count");
     if (rows.size() < MAX_ROWS) {
-      rows.add(new DmarcReportRow(mail(), count));
+      rows.add(new DmarcReportRow(reportedMessage(), count));
     } else {
-      omitted += count;
+      omittedMessages += count;
     }
     signatures.clear();
-    forget("record/");
+    clearFields("record/");
   }
 
-  private void forget(String prefix) {
-    fields.subMap(prefix, prefix + Character.MAX_VALUE).clear();
+  private void clearFields(String prefix) {
+    textByPath.subMap(prefix, prefix + Character.MAX_VALUE).clear();
   }
 
-  private DmarcReportedMessage mail() {
+  private DmarcReportedMessage reportedMessage() {
     String evaluated = "record/row/policy_evaluated/";
     String spf = "record/auth_results/spf/";
     return new DmarcReportedMessage(
@@ -184,14 +185,14 @@ public final class DmarcReportParser {
         DomainName.normalize(field("record/identifiers/header_from")),
         DomainName.normalize(field("record/identifiers/envelope_from")),
         signatures,
-        fields.containsKey(spf + "result")
+        textByPath.containsKey(spf + "result")
             ? Optional.of(
                 new DmarcReportedMessage.SpfAuthResult(
                     field(spf + "domain"), field(spf + "result")))
             : Optional.empty());
   }
 
-  private DmarcReportMetadata header() throws IOException {
+  private DmarcReportMetadata metadata() throws IOException {
     String metadata = "report_metadata/";
     String published = "policy_published/";
     String domain = DomainName.normalize(field(published + "domain"));
@@ -218,7 +219,7 @@ public final class DmarcReportParser {
             field(published + "fo")));
   }
 
-  /** What is no number, or no likely one, is none. */
+  /** The number at a path; 0 if it is not a number of at most 12 digits. */
   private long number(String path) {
     String digits = field(path);
     return digits.matches("[0-9]{1,12}") ? Long.parseLong(digits) : 0;

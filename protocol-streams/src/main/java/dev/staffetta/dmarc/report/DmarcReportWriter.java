@@ -17,38 +17,38 @@ import javax.xml.stream.XMLStreamWriter;
 public final class DmarcReportWriter implements AutoCloseable {
   private static final String NAMESPACE = "urn:ietf:params:xml:ns:dmarc-2.0";
 
-  /** RFC 9990 3.1.3. */
+  /** The maximum number of DKIM results per row (RFC 9990 3.1.3). */
   private static final int MAX_SIGNATURES = 100;
 
-  private final GZIPOutputStream compressed;
+  private final GZIPOutputStream gzip;
   private final XMLStreamWriter xml;
 
   /** Begins a report. */
-  public DmarcReportWriter(OutputStream out, DmarcReportMetadata header) throws IOException {
-    compressed = new GZIPOutputStream(out);
+  public DmarcReportWriter(OutputStream out, DmarcReportMetadata metadata) throws IOException {
+    gzip = new GZIPOutputStream(out);
     try {
       xml =
           XMLOutputFactory.newDefaultFactory()
-              .createXMLStreamWriter(compressed, StandardCharsets.UTF_8.name());
+              .createXMLStreamWriter(gzip, StandardCharsets.UTF_8.name());
       xml.writeStartDocument(StandardCharsets.UTF_8.name(), "1.0");
       xml.writeStartElement("feedback");
       xml.writeDefaultNamespace(NAMESPACE);
       element("version", "1.0");
-      write(header);
-      write(header.policy());
+      write(metadata);
+      write(metadata.policy());
     } catch (XMLStreamException e) {
       throw new IOException("cannot write the start of the report", e);
     }
   }
 
-  private void write(DmarcReportMetadata header) throws XMLStreamException {
+  private void write(DmarcReportMetadata metadata) throws XMLStreamException {
     xml.writeStartElement("report_metadata");
-    element("org_name", header.organization());
-    element("email", header.contact());
-    element("report_id", header.id());
+    element("org_name", metadata.organization());
+    element("email", metadata.contact());
+    element("report_id", metadata.id());
     xml.writeStartElement("date_range");
-    element("begin", Long.toString(header.begin().getEpochSecond()));
-    element("end", Long.toString(header.end().getEpochSecond()));
+    element("begin", Long.toString(metadata.begin().getEpochSecond()));
+    element("end", Long.toString(metadata.end().getEpochSecond()));
     xml.writeEndElement();
     element("generator", "Staffetta");
     xml.writeEndElement();
@@ -131,12 +131,12 @@ public final class DmarcReportWriter implements AutoCloseable {
 
   private void element(String name, String text) throws XMLStreamException {
     xml.writeStartElement(name);
-    xml.writeCharacters(clean(text));
+    xml.writeCharacters(sanitize(text));
     xml.writeEndElement();
   }
 
-  /** XML has no way to write some characters (XML 1.0 2.2). */
-  private static String clean(String text) {
+  /** Replaces the characters that XML cannot represent (XML 1.0 2.2). */
+  private static String sanitize(String text) {
     return text.codePoints()
         .map(c -> isCharacter(c) ? c : '?')
         .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
@@ -161,6 +161,6 @@ public final class DmarcReportWriter implements AutoCloseable {
     } catch (XMLStreamException e) {
       throw new IOException("cannot write the end of the report", e);
     }
-    compressed.finish();
+    gzip.finish();
   }
 }

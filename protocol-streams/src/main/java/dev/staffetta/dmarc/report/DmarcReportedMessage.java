@@ -15,13 +15,13 @@ import java.util.Optional;
  * What an aggregate report says about a message. Messages with equal values share one row (RFC 9990
  * 3.1.1.7).
  *
- * @param client the address that it came from
- * @param isDkimAligned whether a signature vouches for the author
- * @param isSpfAligned whether the envelope's sender does
- * @param headerFrom the author's domain
- * @param envelopeFrom the sender's domain; empty: the envelope has none
- * @param signatures what came of each
- * @param sender what SPF came to
+ * @param client the source IP address
+ * @param isDkimAligned whether DKIM passed for an aligned domain
+ * @param isSpfAligned whether SPF passed for an aligned domain
+ * @param headerFrom the author domain
+ * @param envelopeFrom the sender's domain; empty for the null sender
+ * @param signatures the result of each DKIM signature
+ * @param sender the SPF result
  */
 @JsonTypeName("ReportedMail")
 public record DmarcReportedMessage(
@@ -35,7 +35,7 @@ public record DmarcReportedMessage(
     List<DkimAuthResult> signatures,
     Optional<SpfAuthResult> sender) {
   /**
-   * A signature (RFC 9990 3.1.1.12).
+   * The result of one DKIM signature (RFC 9990 3.1.1.12).
    *
    * @param result as RFC 8601 2.7.1 names it
    */
@@ -43,7 +43,7 @@ public record DmarcReportedMessage(
   public record DkimAuthResult(String domain, String selector, String result) {}
 
   /**
-   * The domain that SPF was asked about (RFC 9990 3.1.1.13).
+   * The SPF result and the domain checked (RFC 9990 3.1.1.13).
    *
    * @param result as RFC 8601 2.7.2 names it
    */
@@ -54,7 +54,7 @@ public record DmarcReportedMessage(
     signatures = List.copyOf(signatures);
   }
 
-  /** The same for a table, in which nobody looks for signatures. */
+  /** Returns a copy without the DKIM results, for tables that do not show them. */
   public DmarcReportedMessage withoutSignatures() {
     return new DmarcReportedMessage(
         client,
@@ -69,15 +69,16 @@ public record DmarcReportedMessage(
   }
 
   /**
-   * Of a message that was checked.
+   * Creates the entry for a checked message.
    *
-   * @param done what was done with it
-   * @param override why that is not what the domain wants; a test of the domain says so by itself
-   * @param envelopeFrom the sender's domain; empty: the envelope has none
+   * @param disposition the action taken
+   * @param override why the action differs from the domain's policy; test mode is filled in
+   *     automatically
+   * @param envelopeFrom the sender's domain; empty for the null sender
    */
   public static DmarcReportedMessage of(
       InetAddress client,
-      DmarcDisposition done,
+      DmarcDisposition disposition,
       Optional<PolicyOverrideReason> override,
       String envelopeFrom,
       SpfVerdict spf,
@@ -89,7 +90,7 @@ public record DmarcReportedMessage(
             && dmarc.published().filter(published -> published.record().isTest()).isPresent();
     return new DmarcReportedMessage(
         client.getHostAddress(),
-        done,
+        disposition,
         dmarc.isDkimAligned(),
         dmarc.isSpfAligned(),
         override.or(
@@ -101,12 +102,16 @@ public record DmarcReportedMessage(
             .filter(sender -> !sender.domain().isEmpty()));
   }
 
-  /** Those that say most first (RFC 9990 3.1.3); who signed one that cannot be read is not told. */
+  /**
+   * Lists the most relevant signatures first (RFC 9990 3.1.3), omitting those whose signer cannot
+   * be parsed.
+   */
   private static List<DkimAuthResult> signatures(String author, List<DkimResult> results) {
     return results.stream()
         .sorted(
             Comparator.comparing(DkimResult::isPass)
-                .thenComparing(result -> result.signer().filter(s -> isOf(s, author)).isPresent())
+                .thenComparing(
+                    result -> result.signer().filter(s -> isSignedBy(s, author)).isPresent())
                 .reversed())
         .flatMap(
             result ->
@@ -118,7 +123,7 @@ public record DmarcReportedMessage(
         .toList();
   }
 
-  private static boolean isOf(DkimResult.Signer signer, String author) {
+  private static boolean isSignedBy(DkimResult.Signer signer, String author) {
     return signer.domain().equals(author);
   }
 }

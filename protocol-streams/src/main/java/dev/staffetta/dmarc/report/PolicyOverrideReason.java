@@ -14,7 +14,10 @@ public enum PolicyOverrideReason {
   POLICY_TEST_MODE,
   TRUSTED_FORWARDER;
 
-  /** Reports of RFC 7489 have more of them: those are others. */
+  /**
+   * Parses a reason; unknown ones, such as the additional reasons of RFC 7489, become {@code
+   * OTHER}.
+   */
   static Optional<PolicyOverrideReason> of(String text) {
     return text.isBlank()
         ? Optional.empty()
@@ -24,7 +27,7 @@ public enum PolicyOverrideReason {
             .or(() -> Optional.of(OTHER));
   }
 
-  /** As it stands in a report. */
+  /** The name used in a report. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The DMARC policy that the domain published (RFC 9990 3.1.1.5).
  *
- * @param domain where the record stands
- * @param subdomains the policy for those below that exist
- * @param missing and for those that do not
+ * @param domain where the record is published
+ * @param subdomains the policy for existing subdomains
+ * @param missing the policy for non-existent subdomains
  * @param failureOptions {@code fo}
  */
 public record PublishedPolicy(
@@ -22,7 +22,7 @@ public record PublishedPolicy(
     boolean isSpfStrict,
     boolean isTest,
     String failureOptions) {
-  /** As a check found it. */
+  /** Converts the record that a DMARC check found. */
   public static PublishedPolicy of(DmarcResult.PublishedRecord published) {
     DmarcRecord record = published.record();
     return new PublishedPolicy(

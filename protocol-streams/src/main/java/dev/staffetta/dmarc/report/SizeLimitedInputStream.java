@@ -9,11 +9,11 @@ import java.io.InputStream;
  * large one.
  */
 final class SizeLimitedInputStream extends FilterInputStream {
-  private long left;
+  private long remainingBytes;
 
-  SizeLimitedInputStream(InputStream in, long most) {
+  SizeLimitedInputStream(InputStream in, long maxBytes) {
     super(in);
-    this.left = most;
+    this.remainingBytes = maxBytes;
   }
 
   @Override
@@ -29,8 +29,8 @@ final class SizeLimitedInputStream extends FilterInputStream {
   }
 
   private int count(int read, int result) throws IOException {
-    left -= read;
-    if (left < 0) {
+    remainingBytes -= read;
+    if (remainingBytes < 0) {
       throw new IOException("the report is too large");
     }
     return result;
