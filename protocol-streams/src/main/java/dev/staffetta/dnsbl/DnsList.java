@@ -7,16 +7,16 @@ import java.util.Optional;
 /**
  * A DNS blocklist or allowlist.
  *
- * @param zone below which it answers: {@code bl.example.org}
- * @param weight that an entry adds to what speaks against a mail; negative for a list of good ones
- * @param answers addresses in 127.0.0.0/8, or beginnings of some that end with a dot, of which an
- *     entry must have one to count here; empty: any will do. One zone may be in several lists, each
- *     with answers and a weight of its own.
- * @param testEntry what it always lists, where that is not what RFC 5782 5 says
+ * @param zone the DNS zone to query, such as {@code bl.example.org}
+ * @param weight what a listing adds to a message's spam score; negative for an allowlist
+ * @param answers the addresses in 127.0.0.0/8, or prefixes ending in a dot, that count as a
+ *     listing; if empty, all do. One zone may be in several lists, each with its own answers and
+ *     weight.
+ * @param testEntry the entry that is always listed, if it is not the one in RFC 5782 5
  */
 public record DnsList(
     String zone, Kind kind, int weight, List<String> answers, Optional<String> testEntry) {
-  /** What its entries are. */
+  /** Whether the list contains IP addresses or domains. */
   public enum Kind {
     ADDRESSES,
     DOMAINS
@@ -26,20 +26,20 @@ public record DnsList(
     answers = List.copyOf(answers);
   }
 
-  /** A list all of whose entries count alike. */
+  /** Creates a list for which every answer counts as a listing. */
   public DnsList(String zone, Kind kind, int weight) {
     this(zone, kind, weight, List.of(), Optional.empty());
   }
 
   /**
-   * The registered domain of the zone: what senders and users are told. The labels before it may
-   * hold the operator's access key, as with Spamhaus DQS and Abusix.
+   * The registered domain of the zone, which is what senders and users are shown. The labels before
+   * it may hold the operator's access key, as with Spamhaus DQS and Abusix.
    */
   public String provider() {
     return RegisteredDomain.of(zone);
   }
 
-  /** Whether an entry with this address counts. */
+  /** Whether this answer counts as a listing. */
   boolean isListing(String answer) {
     return answers.isEmpty()
         || answers.stream()

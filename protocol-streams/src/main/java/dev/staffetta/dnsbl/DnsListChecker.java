@@ -23,75 +23,77 @@ import java.util.stream.Stream;
  * does not respond. Thread-safe.
  */
 public final class DnsListChecker {
-  /** Domains of one mail that are looked up. */
+  /** The maximum number of domains looked up per message. */
   static final int MAX_DOMAINS = 10;
 
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_REASON_LENGTH = 200;
 
-  private final DnsResolver names;
-  private final List<MonitoredDnsList> ipv4;
-  private final List<MonitoredDnsList> ipv6;
-  private final List<MonitoredDnsList> domains;
+  private final DnsResolver dns;
+  private final List<MonitoredDnsList> ipv4Lists;
+  private final List<MonitoredDnsList> ipv6Lists;
+  private final List<MonitoredDnsList> domainLists;
 
-  public DnsListChecker(List<DnsList> lists, DnsResolver names, Clock clock) {
-    this.names = names;
-    this.ipv4 = tested(lists, TestEntries.IPV4, clock);
-    this.ipv6 = tested(lists, TestEntries.IPV6, clock);
-    this.domains = tested(lists, TestEntries.DOMAINS, clock);
+  public DnsListChecker(List<DnsList> lists, DnsResolver dns, Clock clock) {
+    this.dns = dns;
+    this.ipv4Lists = monitoredLists(lists, TestEntries.IPV4, clock);
+    this.ipv6Lists = monitoredLists(lists, TestEntries.IPV6, clock);
+    this.domainLists = monitoredLists(lists, TestEntries.DOMAINS, clock);
   }
 
-  private List<MonitoredDnsList> tested(List<DnsList> lists, TestEntries entries, Clock clock) {
+  private List<MonitoredDnsList> monitoredLists(
+      List<DnsList> lists, TestEntries entries, Clock clock) {
     Kind kind = entries == TestEntries.DOMAINS ? Kind.DOMAINS : Kind.ADDRESSES;
     return lists.stream()
         .filter(list -> list.kind() == kind)
-        .map(list -> new MonitoredDnsList(list, entries, names, clock))
+        .map(list -> new MonitoredDnsList(list, entries, dns, clock))
         .toList();
   }
 
-  /** How many lists are set aside now; one that is so for IPv4 and for IPv6 counts twice. */
+  /** The number of suspended lists; one suspended for both IPv4 and IPv6 counts twice. */
   public long suspendedCount() {
-    return Stream.of(ipv4, ipv6, domains)
+    return Stream.of(ipv4Lists, ipv6Lists, domainLists)
         .flatMap(List::stream)
         .filter(MonitoredDnsList::isSuspended)
         .count();
   }
 
   /**
-   * Looks a client up, and domains that its mail speaks of, of which the first ten count. The stage
-   * never fails: who does not answer lists nothing.
+   * Looks up a client's address and the first ten domains that its message mentions. The stage
+   * never fails: a list that does not answer yields no entry.
    */
-  public CompletionStage<DnsListResult> lookUp(InetAddress client, Collection<String> spokenOf) {
-    List<CompletableFuture<Optional<Entry>>> questions = new ArrayList<>();
+  public CompletionStage<DnsListResult> lookUp(
+      InetAddress client, Collection<String> mentionedDomains) {
+    List<CompletableFuture<Optional<Entry>>> lookups = new ArrayList<>();
     String address = InetAddresses.toAddrString(client);
-    for (MonitoredDnsList list : client instanceof Inet4Address ? ipv4 : ipv6) {
-      questions.add(entry(list, address, DnsListZone.reversed(client)));
+    for (MonitoredDnsList list : client instanceof Inet4Address ? ipv4Lists : ipv6Lists) {
+      lookups.add(entry(list, address, DnsListZone.reversed(client)));
     }
-    List<String> looked =
-        spokenOf.stream()
+    List<String> domainsToCheck =
+        mentionedDomains.stream()
             .map(d -> d.toLowerCase(Locale.ROOT))
             .distinct()
             .limit(MAX_DOMAINS)
             .toList();
-    for (MonitoredDnsList list : domains) {
-      for (String domain : looked) {
-        if (isName(domain + "." + list.list().zone())) {
-          questions.add(entry(list, domain, domain));
+    for (MonitoredDnsList list : domainLists) {
+      for (String domain : domainsToCheck) {
+        if (isValidName(domain + "." + list.list().zone())) {
+          lookups.add(entry(list, domain, domain));
         }
       }
     }
-    return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             all ->
                 new DnsListResult(
-                    questions.stream()
+                    lookups.stream()
                         .map(CompletableFuture::join)
                         .flatMap(Optional::stream)
                         .toList()));
   }
 
-  /** Whether DNS can be asked for it (RFC 1035 2.3.4). */
-  private static boolean isName(String name) {
+  /** Whether the name is valid in a DNS query (RFC 1035 2.3.4). */
+  private static boolean isValidName(String name) {
     return name.length() <= MAX_NAME_LENGTH
         && name.chars().allMatch(c -> c > ' ' && c <= '~')
         && Stream.of(name.split("\\.", -1)).allMatch(l -> !l.isEmpty() && l.length() <= 63);
@@ -101,29 +103,31 @@ public final class DnsListChecker {
       MonitoredDnsList list, String listed, String name) {
     return list.isUsable()
         .thenCompose(
-            isOfUse ->
-                isOfUse
-                    ? DnsListZone.query(name, list.list(), names)
+            isUsable ->
+                isUsable
+                    ? DnsListZone.query(name, list.list(), dns)
                         .thenCompose(answer -> entry(list.list(), listed, name, answer))
-                    : nothing())
+                    : notListed())
         .exceptionally(e -> Optional.empty())
         .toCompletableFuture();
   }
 
-  private static CompletionStage<Optional<Entry>> nothing() {
+  private static CompletionStage<Optional<Entry>> notListed() {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
-  /** Only who is listed has a reason, which a list need not give (RFC 5782 2.1). */
+  /**
+   * Builds the entry if the answer is a listing, and only then looks up its optional reason (RFC
+   * 5782 2.1).
+   */
   private CompletionStage<Optional<Entry>> entry(
       DnsList list, String listed, String name, Answer<InetAddress> answer) {
     Optional<String> found =
         DnsListZone.entries(answer).stream().filter(list::isListing).findFirst();
     if (found.isEmpty()) {
-      return nothing();
+      return notListed();
     }
-    return names
-        .txtRecords(name + "." + list.zone())
+    return dns.txtRecords(name + "." + list.zone())
         .thenApply(
             texts ->
                 Optional.of(
@@ -131,10 +135,12 @@ public final class DnsListChecker {
                         list,
                         listed,
                         found.get(),
-                        texts.orNone().stream().filter(DnsListChecker::isShown).findFirst())));
+                        texts.orNone().stream()
+                            .filter(DnsListChecker::isDisplayable)
+                            .findFirst())));
   }
 
-  private static boolean isShown(String text) {
+  private static boolean isDisplayable(String text) {
     return text.length() <= MAX_REASON_LENGTH && text.chars().allMatch(c -> c >= ' ' && c <= '~');
   }
 }

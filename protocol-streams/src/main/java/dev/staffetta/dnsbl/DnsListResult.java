@@ -6,15 +6,15 @@ import java.util.Optional;
 /**
  * The DNS list entries found for a message.
  *
- * @param entries of it, in the order of the settings
+ * @param entries in the order of the configured lists
  */
 public record DnsListResult(List<Entry> entries) {
   /**
-   * A client or a domain that is on a list.
+   * A listing of a client or a domain.
    *
    * @param listed the address or the domain
-   * @param answer what its entry looks like: an address in 127.0.0.0/8
-   * @param reason untrusted text, in printable ASCII, of one line
+   * @param answer the list's answer, an address in 127.0.0.0/8
+   * @param reason one line of untrusted text, in printable ASCII
    */
   public record Entry(DnsList list, String listed, String answer, Optional<String> reason) {}
 
@@ -22,7 +22,7 @@ public record DnsListResult(List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
-  /** The weights of all lists that have anything of it, each once. */
+  /** The total weight of the lists that matched, counting each list once. */
   public int weight() {
     return entries.stream().map(Entry::list).distinct().mapToInt(DnsList::weight).sum();
   }

@@ -12,14 +12,19 @@ import java.util.concurrent.CompletionStage;
 
 /** Builds query names within a DNS list's zone and interprets the answers (RFC 5782 2). */
 final class DnsListZone {
-  private static final String ANSWERS = "127.";
+  private static final String LISTING_PREFIX = "127.";
 
-  /** Lists say so to who asks too much, or through a resolver that they do not serve. */
-  private static final String REFUSALS = "127.255.255.";
+  /**
+   * The prefix of the error answers that lists give to clients that query too often or through an
+   * unsupported resolver.
+   */
+  private static final String REFUSAL_PREFIX = "127.255.255.";
 
   private DnsListZone() {}
 
-  /** What stands for an address: its octets, or half octets in IPv6, last first (RFC 5782 2.4). */
+  /**
+   * The query name of an address: its octets, or nibbles for IPv6, in reverse order (RFC 5782 2.4).
+   */
   static String reversed(InetAddress address) {
     List<String> parts = new ArrayList<>();
     byte[] octets = address.getAddress();
@@ -34,19 +39,22 @@ final class DnsListZone {
     return String.join(".", parts);
   }
 
-  static CompletionStage<Answer<InetAddress>> query(String name, DnsList list, DnsResolver names) {
-    return names.ipv4(name + "." + list.zone());
+  static CompletionStage<Answer<InetAddress>> query(String name, DnsList list, DnsResolver dns) {
+    return dns.ipv4(name + "." + list.zone());
   }
 
-  /** The entries in an answer. Others, as a zone that was sold gives for all names, are none. */
+  /**
+   * The listings in an answer. Addresses outside 127.0.0.0/8, such as a sold-off zone returns for
+   * every name, are ignored.
+   */
   static List<String> entries(Answer<InetAddress> answer) {
     return texts(answer).stream()
-        .filter(a -> a.startsWith(ANSWERS) && !a.startsWith(REFUSALS))
+        .filter(a -> a.startsWith(LISTING_PREFIX) && !a.startsWith(REFUSAL_PREFIX))
         .toList();
   }
 
   static boolean isRefusal(Answer<InetAddress> answer) {
-    return texts(answer).stream().anyMatch(a -> a.startsWith(REFUSALS));
+    return texts(answer).stream().anyMatch(a -> a.startsWith(REFUSAL_PREFIX));
   }
 
   private static List<String> texts(Answer<InetAddress> answer) {

@@ -21,51 +21,51 @@ import org.slf4j.LoggerFactory;
 final class MonitoredDnsList {
   private static final Logger log = LoggerFactory.getLogger(MonitoredDnsList.class);
 
-  /** Between two tests of a list that is of use, and of one that is not. */
+  /** The interval between health checks of a healthy list. */
   private static final Duration HEALTHY_TEST_INTERVAL = Duration.ofHours(1);
 
   private static final Duration SUSPENDED_TEST_INTERVAL = Duration.ofMinutes(10);
 
-  /** What a list has, and what it must not have. */
+  /** The entry that a list must contain, and the one that it must not. */
   enum TestEntries {
     IPV4("IPv4 addresses", "2.0.0.127", "1.0.0.127"),
     IPV6("IPv6 addresses", mapped(2), mapped(1)),
     DOMAINS("domains", "test", "invalid");
 
-    /** For the log. */
-    private final String what;
+    /** Describes the kind of entry in log messages. */
+    private final String description;
 
-    private final String present;
-    private final String absent;
+    private final String mustBeListed;
+    private final String mustNotBeListed;
 
-    TestEntries(String what, String present, String absent) {
-      this.what = what;
-      this.present = present;
-      this.absent = absent;
+    TestEntries(String description, String mustBeListed, String mustNotBeListed) {
+      this.description = description;
+      this.mustBeListed = mustBeListed;
+      this.mustNotBeListed = mustNotBeListed;
     }
 
-    /** Of {@code ::FFFF:7F00:}n. */
+    /** The query name of {@code ::FFFF:7F00:}n. */
     private static String mapped(int last) {
       return last + ".0.0.0.0.0.f.7.f.f.f.f" + ".0".repeat(20);
     }
   }
 
   private final DnsList list;
-  private final TestEntries entries;
-  private final DnsResolver names;
+  private final TestEntries testEntries;
+  private final DnsResolver dns;
   private final Clock clock;
 
-  private Instant due = Instant.MIN;
+  private Instant nextTestAt = Instant.MIN;
   private CompletionStage<Boolean> firstTest = new CompletableFuture<>();
-  private boolean isTested;
+  private boolean isFirstTestDone;
 
-  /** Why it is not asked. */
-  private Optional<String> trouble = Optional.empty();
+  /** Why the list is suspended; empty while it is healthy. */
+  private Optional<String> suspensionReason = Optional.empty();
 
-  MonitoredDnsList(DnsList list, TestEntries entries, DnsResolver names, Clock clock) {
+  MonitoredDnsList(DnsList list, TestEntries testEntries, DnsResolver dns, Clock clock) {
     this.list = list;
-    this.entries = entries;
-    this.names = names;
+    this.testEntries = testEntries;
+    this.dns = dns;
     this.clock = clock;
   }
 
@@ -73,53 +73,63 @@ final class MonitoredDnsList {
     return list;
   }
 
-  /** Whether it is set aside, as far as is known. */
+  /** Whether the list failed its last health check. */
   synchronized boolean isSuspended() {
-    return trouble.isPresent();
+    return suspensionReason.isPresent();
   }
 
-  /** Whether to ask it. Only its first test is waited for. */
+  /**
+   * Whether the list may be queried. Starts a health check if one is due, but waits only for the
+   * first.
+   */
   synchronized CompletionStage<Boolean> isUsable() {
     Instant now = clock.instant();
-    boolean wasSetBack = due.isAfter(now.plus(HEALTHY_TEST_INTERVAL).plus(SUSPENDED_TEST_INTERVAL));
-    if (!now.isBefore(due) || wasSetBack) {
-      // Nobody else tests it meanwhile; when the test ends, it says when the next one is due.
-      due = now.plus(HEALTHY_TEST_INTERVAL);
-      CompletionStage<Boolean> test = test().thenApply(this::take);
-      firstTest = isTested ? firstTest : test;
+    boolean wasClockSetBack =
+        nextTestAt.isAfter(now.plus(HEALTHY_TEST_INTERVAL).plus(SUSPENDED_TEST_INTERVAL));
+    if (!now.isBefore(nextTestAt) || wasClockSetBack) {
+      // Prevent concurrent checks; the real due time is set when this check ends.
+      nextTestAt = now.plus(HEALTHY_TEST_INTERVAL);
+      CompletionStage<Boolean> test = test().thenApply(this::recordTestResult);
+      firstTest = isFirstTestDone ? firstTest : test;
     }
-    return isTested ? CompletableFuture.completedFuture(trouble.isEmpty()) : firstTest;
+    return isFirstTestDone
+        ? CompletableFuture.completedFuture(suspensionReason.isEmpty())
+        : firstTest;
   }
 
   private CompletionStage<Optional<String>> test() {
-    CompletionStage<Answer<InetAddress>> present =
-        DnsListZone.query(list.testEntry().orElse(entries.present), list, names);
-    return DnsListZone.query(entries.absent, list, names)
-        .thenCombine(present, (none, one) -> trouble(none, one));
+    CompletionStage<Answer<InetAddress>> mustBeListed =
+        DnsListZone.query(list.testEntry().orElse(testEntries.mustBeListed), list, dns);
+    return DnsListZone.query(testEntries.mustNotBeListed, list, dns)
+        .thenCombine(
+            mustBeListed, (absentAnswer, presentAnswer) -> diagnose(absentAnswer, presentAnswer));
   }
 
-  private static Optional<String> trouble(Answer<InetAddress> none, Answer<InetAddress> one) {
-    if (DnsListZone.isRefusal(none) || DnsListZone.isRefusal(one)) {
+  private static Optional<String> diagnose(
+      Answer<InetAddress> absentAnswer, Answer<InetAddress> presentAnswer) {
+    if (DnsListZone.isRefusal(absentAnswer) || DnsListZone.isRefusal(presentAnswer)) {
       return Optional.of("the list refuses queries from this server");
-    } else if (none instanceof Answer.Failed || one instanceof Answer.Failed) {
+    } else if (absentAnswer instanceof Answer.Failed || presentAnswer instanceof Answer.Failed) {
       return Optional.of("the list does not respond");
-    } else if (!DnsListZone.entries(none).isEmpty()) {
+    } else if (!DnsListZone.entries(absentAnswer).isEmpty()) {
       return Optional.of("the list returns a match for every query");
-    } else if (DnsListZone.entries(one).isEmpty()) {
+    } else if (DnsListZone.entries(presentAnswer).isEmpty()) {
       return Optional.of("the list does not return its test entry");
     }
     return Optional.empty();
   }
 
-  private synchronized boolean take(Optional<String> found) {
-    due = clock.instant().plus(found.isEmpty() ? HEALTHY_TEST_INTERVAL : SUSPENDED_TEST_INTERVAL);
-    if (found.isPresent() && trouble.isEmpty()) {
-      log.warn("DNS list {} suspended for {}: {}", list.zone(), entries.what, found.get());
-    } else if (found.isEmpty() && trouble.isPresent()) {
-      log.info("DNS list {} resumed for {}", list.zone(), entries.what);
+  private synchronized boolean recordTestResult(Optional<String> problem) {
+    nextTestAt =
+        clock.instant().plus(problem.isEmpty() ? HEALTHY_TEST_INTERVAL : SUSPENDED_TEST_INTERVAL);
+    if (problem.isPresent() && suspensionReason.isEmpty()) {
+      log.warn(
+          "DNS list {} suspended for {}: {}", list.zone(), testEntries.description, problem.get());
+    } else if (problem.isEmpty() && suspensionReason.isPresent()) {
+      log.info("DNS list {} resumed for {}", list.zone(), testEntries.description);
     }
-    isTested = true;
-    trouble = found;
-    return found.isEmpty();
+    isFirstTestDone = true;
+    suspensionReason = problem;
+    return problem.isEmpty();
   }
 }
