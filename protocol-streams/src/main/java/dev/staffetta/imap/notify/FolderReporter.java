@@ -13,18 +13,21 @@ import org.apache.pekko.util.ByteString;
 
 /** What a client knows of the watched folders, and what is still to be reported. Immutable. */
 public final class FolderReporter {
-  /** As many as a connection can watch. */
+  /** The same as the number of mailboxes that a connection can watch. */
   private static final int MAX_REMOVED_NAMES = 10_000;
 
   private final MailboxFilter filter;
-  private final FolderSnapshot known;
-  private final FolderSnapshot current;
+  private final FolderSnapshot reportedSnapshot;
+  private final FolderSnapshot currentSnapshot;
 
-  /** The selected mailbox, if it has changes that the client has not learned of there. */
-  private final Optional<MailboxId> withheld;
+  /** The selected mailbox, if it has changes that the client has not yet been sent. */
+  private final Optional<MailboxId> unreportedSelection;
 
-  /** Names that had a mailbox with FlagChange, whose successor will have another UIDVALIDITY. */
-  private final Set<String> removed;
+  /**
+   * The names of removed mailboxes that were watched with FlagChange. A new mailbox of such a name
+   * has a new UIDVALIDITY.
+   */
+  private final Set<String> removedNames;
 
   /**
    * The selected mailbox, whose message events are not reported here (RFC 5465 6).
@@ -33,38 +36,38 @@ public final class FolderReporter {
    */
   public record Selection(MailboxId mailbox, long knownModseq) {}
 
-  /** Responses, and the reporter once they are sent. */
+  /** The responses to send, and the reporter's state once they are sent. */
   public record Report(List<String> lines, FolderReporter after) {}
 
-  /** A reporter whose client needs no events up to this snapshot. */
+  /** Creates a reporter whose client is up to date with this snapshot. */
   public FolderReporter(NotifyRequest request, FolderSnapshot first) {
     this(new MailboxFilter(request.groups()), first, first, Optional.empty(), Set.of());
   }
 
   private FolderReporter(
       MailboxFilter filter,
-      FolderSnapshot known,
-      FolderSnapshot current,
-      Optional<MailboxId> withheld,
-      Set<String> removed) {
+      FolderSnapshot reportedSnapshot,
+      FolderSnapshot currentSnapshot,
+      Optional<MailboxId> unreportedSelection,
+      Set<String> removedNames) {
     this.filter = filter;
-    this.known = known;
-    this.current = current;
-    this.withheld = withheld;
-    this.removed = removed;
+    this.reportedSnapshot = reportedSnapshot;
+    this.currentSnapshot = currentSnapshot;
+    this.unreportedSelection = unreportedSelection;
+    this.removedNames = removedNames;
   }
 
-  /** With a newer snapshot; an older one changes nothing. */
+  /** Returns a reporter with a newer snapshot; an older snapshot is ignored. */
   public FolderReporter with(FolderSnapshot snapshot) {
-    return snapshot.number > current.number
-        ? new FolderReporter(filter, known, snapshot, withheld, removed)
+    return snapshot.number > currentSnapshot.number
+        ? new FolderReporter(filter, reportedSnapshot, snapshot, unreportedSelection, removedNames)
         : this;
   }
 
   /** The responses to NOTIFY SET itself (RFC 5465 3.1). */
   public List<String> initialLines(
       NotificationWriter writer, boolean sendsStatus, Optional<Selection> selection) {
-    WatchedFolders folders = current.folders;
+    WatchedFolders folders = currentSnapshot.folders;
     List<String> lines = new ArrayList<>();
     folders.unreadable().stream()
         .sorted()
@@ -74,9 +77,11 @@ public final class FolderReporter {
         .mailboxes()
         .forEach(
             (id, mailbox) -> {
-              if (sendsStatus && current.statuses.containsKey(id) && !isSelected(id, selection)) {
+              if (sendsStatus
+                  && currentSnapshot.statuses.containsKey(id)
+                  && !isSelected(id, selection)) {
                 writer
-                    .status(mailbox, Optional.empty(), current.statuses.get(id))
+                    .status(mailbox, Optional.empty(), currentSnapshot.statuses.get(id))
                     .ifPresent(lines::add);
               }
             });
@@ -85,46 +90,53 @@ public final class FolderReporter {
 
   /** Reports what has changed, names first. */
   public Report report(
-      NotificationWriter writer, Optional<Selection> selection, Set<OwnChange> own) {
+      NotificationWriter writer, Optional<Selection> selection, Set<OwnChange> ownChanges) {
     List<String> lines = new ArrayList<>();
-    Optional<MailboxId> left = withheld.filter(id -> !isSelected(id, selection));
-    Set<String> stillRemoved = removed;
-    if (known.number != current.number || left.isPresent()) {
+    Optional<MailboxId> deselected = unreportedSelection.filter(id -> !isSelected(id, selection));
+    Set<String> stillRemoved = removedNames;
+    if (reportedSnapshot.number != currentSnapshot.number || deselected.isPresent()) {
       Set<String> replaced = new HashSet<>();
-      if (!known.folders.equals(current.folders)) {
-        stillRemoved = removedNames();
-        for (WatchedFolders.Watched mailbox : current.folders.mailboxes().values()) {
+      if (!reportedSnapshot.folders.equals(currentSnapshot.folders)) {
+        stillRemoved = collectRemovedNames();
+        for (WatchedFolders.Watched mailbox : currentSnapshot.folders.mailboxes().values()) {
           if (stillRemoved.remove(mailbox.name())) {
             replaced.add(mailbox.name());
           }
         }
-        new FolderNameDiff(known.folders, current.folders, filter, own)
+        new FolderNameDiff(reportedSnapshot.folders, currentSnapshot.folders, filter, ownChanges)
             .find()
-            .forEach((name, oldName) -> lines.add(writer.list(current.folders, name, oldName)));
+            .forEach(
+                (name, oldName) -> lines.add(writer.list(currentSnapshot.folders, name, oldName)));
       }
-      for (MailboxId id : current.folders.mailboxes().keySet()) {
-        if (current.statuses.containsKey(id) && !isSelected(id, selection)) {
-          WatchedFolders.Watched mailbox = current.folders.mailboxes().get(id);
+      for (MailboxId id : currentSnapshot.folders.mailboxes().keySet()) {
+        if (currentSnapshot.statuses.containsKey(id) && !isSelected(id, selection)) {
+          WatchedFolders.Watched mailbox = currentSnapshot.folders.mailboxes().get(id);
           // A new UIDVALIDITY is reported even for an empty mailbox (RFC 5465 5.1).
           Optional<String> status =
               replaced.contains(mailbox.name())
-                  ? writer.status(mailbox, Optional.empty(), current.statuses.get(id))
-                  : status(writer, id, left.equals(Optional.of(id)));
+                  ? writer.status(mailbox, Optional.empty(), currentSnapshot.statuses.get(id))
+                  : status(writer, id, deselected.equals(Optional.of(id)));
           status.ifPresent(lines::add);
         }
       }
-      current.annotations.keySet().forEach(id -> metadata(writer, id, own).ifPresent(lines::add));
+      currentSnapshot
+          .annotations
+          .keySet()
+          .forEach(id -> metadata(writer, id, ownChanges).ifPresent(lines::add));
     }
     Optional<MailboxId> behind = selection.filter(this::isBehind).map(Selection::mailbox);
-    return new Report(lines, new FolderReporter(filter, current, current, behind, stillRemoved));
+    return new Report(
+        lines, new FolderReporter(filter, currentSnapshot, currentSnapshot, behind, stillRemoved));
   }
 
-  /** The names that were removed earlier, and those whose mailbox has gone since. */
-  private Set<String> removedNames() {
-    Set<String> names = new HashSet<>(removed);
-    for (MailboxId id : known.folders.withEvent(NotifyEvent.FLAG_CHANGE)) {
-      String name = known.folders.mailboxes().get(id).name();
-      if (!current.folders.mailbox(name).equals(Optional.of(id))
+  /**
+   * Returns the names removed earlier, plus those whose mailbox was removed since the last report.
+   */
+  private Set<String> collectRemovedNames() {
+    Set<String> names = new HashSet<>(removedNames);
+    for (MailboxId id : reportedSnapshot.folders.withEvent(NotifyEvent.FLAG_CHANGE)) {
+      String name = reportedSnapshot.folders.mailboxes().get(id).name();
+      if (!currentSnapshot.folders.mailbox(name).equals(Optional.of(id))
           && names.size() < MAX_REMOVED_NAMES) {
         names.add(name);
       }
@@ -133,31 +145,32 @@ public final class FolderReporter {
   }
 
   private Optional<String> status(NotificationWriter writer, MailboxId id, boolean wasWithheld) {
-    MailboxStatus now = current.statuses.get(id);
-    if (now.messages() == 0 && !known.folders.isWatched(id, NotifyEvent.MESSAGE_NEW)) {
-      // Just created, subscribed or shared: no message is new.
+    MailboxStatus now = currentSnapshot.statuses.get(id);
+    if (now.messages() == 0 && !reportedSnapshot.folders.isWatched(id, NotifyEvent.MESSAGE_NEW)) {
+      // The empty mailbox was just created, subscribed or shared, so no message is new.
       return Optional.empty();
     }
     Optional<MailboxStatus> before =
-        Optional.ofNullable(known.statuses.get(id)).filter(any -> !wasWithheld);
-    return writer.status(current.folders.mailboxes().get(id), before, now);
+        Optional.ofNullable(reportedSnapshot.statuses.get(id)).filter(any -> !wasWithheld);
+    return writer.status(currentSnapshot.folders.mailboxes().get(id), before, now);
   }
 
-  private Optional<String> metadata(NotificationWriter writer, MailboxId id, Set<OwnChange> own) {
+  private Optional<String> metadata(
+      NotificationWriter writer, MailboxId id, Set<OwnChange> ownChanges) {
     String name =
         id.number() == MetadataAnnotations.ACCOUNT
             ? ""
-            : current.folders.mailboxes().get(id).name();
-    Map<String, ByteString> before = known.annotations.getOrDefault(id, Map.of());
-    Map<String, ByteString> now = current.annotations.get(id);
+            : currentSnapshot.folders.mailboxes().get(id).name();
+    Map<String, ByteString> before = reportedSnapshot.annotations.getOrDefault(id, Map.of());
+    Map<String, ByteString> now = currentSnapshot.annotations.get(id);
     return before.equals(now)
-            || own.contains(new OwnChange(NotifyEvent.MAILBOX_METADATA_CHANGE, name))
+            || ownChanges.contains(new OwnChange(NotifyEvent.MAILBOX_METADATA_CHANGE, name))
         ? Optional.empty()
         : writer.metadata(name, before, now);
   }
 
   private boolean isBehind(Selection selection) {
-    return Optional.ofNullable(current.statuses.get(selection.mailbox()))
+    return Optional.ofNullable(currentSnapshot.statuses.get(selection.mailbox()))
         .filter(status -> status.highestModseq() > selection.knownModseq())
         .isPresent();
   }

@@ -31,7 +31,7 @@ public final class FolderSnapshot {
     this.annotations = annotations;
   }
 
-  /** This snapshot, unless something differs. */
+  /** Returns the next snapshot, or this one if nothing has changed. */
   FolderSnapshot next(
       WatchedFolders newFolders,
       Map<MailboxId, MailboxStatus> newStatuses,

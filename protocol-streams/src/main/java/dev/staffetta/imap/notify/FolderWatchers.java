@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * The watchers of one connection, by the numbers that its session gives them: one, and two while
- * NOTIFY SET replaces it. Used on the connection's stream stage.
+ * The folder watchers of one connection, by the numbers that its session assigns. There is normally
+ * at most one, and two while NOTIFY SET replaces it. Used on the connection's stream stage.
  */
 public final class FolderWatchers {
   private final ImapPorts ports;
@@ -19,14 +19,16 @@ public final class FolderWatchers {
   private final Map<Long, FolderWatcher> watchers = new HashMap<>();
 
   /**
-   * @param listener gets a watcher's number, and what {@link FolderWatcher} passes on
+   * @param listener receives a watcher's number and each snapshot from that {@link FolderWatcher}
    */
   public FolderWatchers(ImapPorts ports, BiConsumer<Long, Optional<FolderSnapshot>> listener) {
     this.ports = ports;
     this.listener = listener;
   }
 
-  /** Makes a watcher, which has to be stopped whatever becomes of its first snapshot. */
+  /**
+   * Creates a watcher and runs its first scan. The watcher must be stopped even if that scan fails.
+   */
   public CompletionStage<FolderSnapshot> start(long number, AccountId user, NotifyRequest request) {
     watchers.put(
         number,
@@ -48,7 +50,7 @@ public final class FolderWatchers {
     watchers.remove(number).close();
   }
 
-  /** The connection is gone. */
+  /** Stops all watchers when the connection closes. */
   public void close() {
     List.copyOf(watchers.keySet()).forEach(this::stop);
   }

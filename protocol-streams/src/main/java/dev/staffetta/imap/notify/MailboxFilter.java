@@ -14,54 +14,56 @@ import java.util.stream.Stream;
  * however many names the request has. Not changed after construction.
  */
 final class MailboxFilter {
-  private final Set<NotifyEvent> all = EnumSet.noneOf(NotifyEvent.class);
-  private final Set<NotifyEvent> personal = EnumSet.noneOf(NotifyEvent.class);
-  private final Set<NotifyEvent> subscribed = EnumSet.noneOf(NotifyEvent.class);
-  private final Map<String, Set<NotifyEvent>> subtrees = new HashMap<>();
-  private final Map<String, Set<NotifyEvent>> mailboxes = new HashMap<>();
+  private final Set<NotifyEvent> allEvents = EnumSet.noneOf(NotifyEvent.class);
+  private final Set<NotifyEvent> personalEvents = EnumSet.noneOf(NotifyEvent.class);
+  private final Set<NotifyEvent> subscribedEvents = EnumSet.noneOf(NotifyEvent.class);
+  private final Map<String, Set<NotifyEvent>> eventsBySubtree = new HashMap<>();
+  private final Map<String, Set<NotifyEvent>> eventsByMailbox = new HashMap<>();
 
   MailboxFilter(List<NotifyRequest.Group> groups) {
     for (NotifyRequest.Group group : groups) {
-      all.addAll(group.events());
+      allEvents.addAll(group.events());
       switch (group.scope()) {
-        case PERSONAL -> personal.addAll(group.events());
-        case SUBSCRIBED -> subscribed.addAll(group.events());
-        case SUBTREE -> add(subtrees, group);
-        case MAILBOXES -> add(mailboxes, group);
+        case PERSONAL -> personalEvents.addAll(group.events());
+        case SUBSCRIBED -> subscribedEvents.addAll(group.events());
+        case SUBTREE -> add(eventsBySubtree, group);
+        case MAILBOXES -> add(eventsByMailbox, group);
       }
     }
   }
 
   /** Whether any group has this event. */
   boolean hasEvent(NotifyEvent event) {
-    return all.contains(event);
+    return allEvents.contains(event);
   }
 
   /** Whether folders of other accounts can match. */
   boolean mayMatchShared() {
-    return !subscribed.isEmpty()
-        || subtrees.containsKey("")
-        || Stream.concat(subtrees.keySet().stream(), mailboxes.keySet().stream())
+    return !subscribedEvents.isEmpty()
+        || eventsBySubtree.containsKey("")
+        || Stream.concat(eventsBySubtree.keySet().stream(), eventsByMailbox.keySet().stream())
             .anyMatch(name -> (name + FolderTree.DELIMITER).startsWith(OtherUsersNamespace.PREFIX));
   }
 
   /**
-   * The events of a name, which need not exist. Groups add up (RFC 5465 6), but a name or subtree
-   * with NONE is left out of the wider groups (RFC 5465 8, events).
+   * Returns the events requested for a name, which need not exist. Overlapping groups are combined
+   * (RFC 5465 6), but a name or subtree with NONE is excluded from the wider groups (RFC 5465 8,
+   * events).
    */
   Set<NotifyEvent> eventsOf(String name, boolean isSubscribed, boolean isShared) {
     Set<NotifyEvent> events = EnumSet.noneOf(NotifyEvent.class);
     String level = normalize(name);
-    boolean isExcluded = collect(mailboxes, level, events) || collect(subtrees, level, events);
+    boolean isExcluded =
+        collect(eventsByMailbox, level, events) || collect(eventsBySubtree, level, events);
     while (!isExcluded && !level.isEmpty()) {
       level = parentOf(level);
-      isExcluded = collect(subtrees, level, events);
+      isExcluded = collect(eventsBySubtree, level, events);
     }
     if (!isExcluded && !isShared) {
-      events.addAll(personal);
+      events.addAll(personalEvents);
     }
     if (!isExcluded && isSubscribed) {
-      events.addAll(subscribed);
+      events.addAll(subscribedEvents);
     }
     return events;
   }
@@ -74,7 +76,7 @@ final class MailboxFilter {
     return listed.isEmpty() && byName.containsKey(name);
   }
 
-  /** Empty for a name at the top level. */
+  /** Returns the parent's name; empty for a name at the top level. */
   static String parentOf(String name) {
     return name.substring(0, Math.max(0, name.lastIndexOf(FolderTree.DELIMITER)));
   }

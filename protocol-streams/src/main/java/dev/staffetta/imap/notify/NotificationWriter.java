@@ -29,7 +29,7 @@ public record NotificationWriter(MailboxNameEncoding encoding, boolean hasCondst
       attributes.add("\\NonExistent");
     } else {
       if (folders.mailbox(name).isEmpty()) {
-        // A mailbox that was deleted remains as a level above its inferiors (RFC 5465 5.4).
+        // A deleted mailbox that has children remains as a hierarchy level (RFC 5465 5.4).
         attributes.add(folders.shared().contains(name) ? "\\Noselect" : "\\NonExistent");
       }
       attributes.add(folders.tree().hasChildren(name) ? "\\HasChildren" : "\\HasNoChildren");
@@ -52,8 +52,8 @@ public record NotificationWriter(MailboxNameEncoding encoding, boolean hasCondst
   /**
    * A STATUS response with the items that the events require (RFC 5465 3.1, 5.1 to 5.3).
    *
-   * @param known what the client knows; empty: nothing, so it gets all items
-   * @return empty if nothing has changed that the client has asked for
+   * @param known the status last reported to the client; if empty, all items are sent
+   * @return empty if none of the requested items has changed
    */
   Optional<String> status(
       WatchedFolders.Watched mailbox, Optional<MailboxStatus> known, MailboxStatus now) {

@@ -22,15 +22,17 @@ public enum NotifyEvent {
 
   /** The event with this name, in any case. */
   public static Optional<NotifyEvent> named(String name) {
-    return Arrays.stream(values()).filter(one -> one.keyword.equalsIgnoreCase(name)).findFirst();
+    return Arrays.stream(values())
+        .filter(event -> event.keyword.equalsIgnoreCase(name))
+        .findFirst();
   }
 
   /** All names, as BADEVENT lists them (RFC 5465 3.1). */
   public static String supported() {
-    return Arrays.stream(values()).map(one -> one.keyword).collect(Collectors.joining(" "));
+    return Arrays.stream(values()).map(event -> event.keyword).collect(Collectors.joining(" "));
   }
 
-  /** Whether it concerns messages rather than mailboxes (RFC 5465 8, message-event). */
+  /** Whether the event concerns messages rather than mailboxes (RFC 5465 8, message-event). */
   public boolean isMessageEvent() {
     return this == MESSAGE_NEW || this == MESSAGE_EXPUNGE || this == FLAG_CHANGE;
   }

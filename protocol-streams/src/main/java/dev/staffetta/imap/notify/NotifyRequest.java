@@ -9,8 +9,8 @@ import java.util.Set;
  *
  * @param isSet false for NOTIFY NONE
  * @param sendsStatus whether the command is answered with the STATUS of each watched mailbox
- * @param groups the events of the mailboxes that are not selected; groups that overlap add up
- * @param hasUnsupportedEvent whether it names an event that is no {@link NotifyEvent}
+ * @param groups the events of the mailboxes that are not selected; overlapping groups are combined
+ * @param hasUnsupportedEvent whether the command names an event that is not a {@link NotifyEvent}
  */
 public record NotifyRequest(
     boolean isSet,
@@ -50,7 +50,7 @@ public record NotifyRequest(
   }
 
   /**
-   * Events of some mailboxes.
+   * The events requested for a set of mailboxes.
    *
    * @param names empty unless the scope is SUBTREE or MAILBOXES
    * @param events empty for NONE

@@ -29,7 +29,6 @@ record WatchedFolders(
       new WatchedFolders(
           new FolderTree(new TreeMap<>(), new TreeSet<>()), Set.of(), Set.of(), Map.of());
 
-  /** A watched mailbox. */
   record Watched(String name, Set<NotifyEvent> events) {}
 
   /** Applies a filter. The mailboxes are ordered by name. */
@@ -78,7 +77,7 @@ record WatchedFolders(
     return mailboxes.containsKey(mailbox) && mailboxes.get(mailbox).events().contains(event);
   }
 
-  /** The mailboxes that have an event, ordered by name. */
+  /** The mailboxes that are watched for an event, ordered by name. */
   List<MailboxId> withEvent(NotifyEvent event) {
     return mailboxes.keySet().stream().filter(id -> isWatched(id, event)).toList();
   }

@@ -10,17 +10,19 @@ import java.util.List;
 public final class ImapFormatter {
   private ImapFormatter() {}
 
-  /** A mailbox's name, quoted; a char an octet. */
+  /** Formats a mailbox name as a quoted string, one char per octet. */
   public static String mailbox(String name, MailboxNameEncoding encoding) {
     return quoted(encoding.encode(name));
   }
 
-  /** A quoted string; the text has no control characters. */
+  /** Formats a quoted string; the text must not contain control characters. */
   public static String quoted(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  /** An atom, a quoted string, or beyond ASCII a literal in UTF-8; a char an octet. */
+  /**
+   * Formats text as an atom, a quoted string or, if not ASCII, a UTF-8 literal; one char per octet.
+   */
   public static String astring(String text) {
     if (text.matches("[A-Za-z0-9@._+-]+")) {
       return text;
@@ -29,14 +31,17 @@ public final class ImapFormatter {
     return octets.equals(text) ? quoted(text) : "{" + octets.length() + "}\r\n" + octets;
   }
 
-  /** Text for people as resp-text allows it: printable US-ASCII, everything else a {@code ?}. */
+  /**
+   * Sanitizes human-readable text for resp-text, replacing everything but printable US-ASCII with
+   * {@code ?}.
+   */
   public static String responseText(String text) {
     StringBuilder safe = new StringBuilder(text.length());
     text.chars().forEach(c -> safe.append(c >= ' ' && c < 0x7f ? (char) c : '?'));
     return safe.toString();
   }
 
-  /** The flags a mailbox has: the system's and its keywords, in parentheses. */
+  /** Formats the system flags and a mailbox's keywords as a parenthesized list. */
   public static String flagList(List<String> keywords) {
     List<String> flags = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
     flags.addAll(keywords);
@@ -45,8 +50,8 @@ public final class ImapFormatter {
   }
 
   /**
-   * UIDs as a uid-set in this order (RFC 4315 4): runs of ascending neighbours become ranges, so
-   * that two lists of one length keep telling which belongs to which.
+   * Formats UIDs as a uid-set in the given order (RFC 4315 4). Only consecutive ascending UIDs
+   * become ranges, so that two lists of equal length still correspond by position.
    */
   public static String uidSet(List<Long> uids) {
     StringBuilder text = new StringBuilder();

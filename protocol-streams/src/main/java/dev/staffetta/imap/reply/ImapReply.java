@@ -7,33 +7,33 @@ import org.apache.pekko.util.ByteString;
 
 /** Output that an IMAP session passes to its connection. */
 public sealed interface ImapReply {
-  /** Bytes for the client: whole lines. */
+  /** Whole lines to send to the client. */
   record Text(ByteString bytes) implements ImapReply {
-    /** A line, without its line end. */
+    /** Creates a reply of one line, appending CRLF. */
     public static Text line(String line) {
       return new Text(ByteString.fromString(line + "\r\n", StandardCharsets.ISO_8859_1));
     }
   }
 
-  /** Many lines, made when the client takes them. */
+  /** Many lines, generated lazily as the client consumes them. */
   record Lines(Iterable<ByteString> lines) implements ImapReply {}
 
   /**
-   * The responses to a FETCH, made as the client takes them.
+   * The responses to a FETCH, generated as the client consumes them.
    *
-   * @param ticket by which the session learns that they were taken
+   * @param ticket identifies the reply when the session waits for it to be consumed
    */
   record FetchResponses(long ticket, FetchRequest request) implements ImapReply {}
 
-  /** For the framer. */
+  /** Changes how the framer splits the following input. */
   record SetFramingMode(ImapFramingMode mode) implements ImapReply {}
 
-  /** From here on TLS. */
+  /** Starts TLS on the connection. */
   record StartTls() implements ImapReply {}
 
-  /** From here on compressed, or no more. */
+  /** Turns compression on or off from this point. */
   record Compress(boolean isOn) implements ImapReply {}
 
-  /** The end. */
+  /** Closes the connection. */
   record Close() implements ImapReply {}
 }

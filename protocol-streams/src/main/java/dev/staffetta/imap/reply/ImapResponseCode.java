@@ -5,7 +5,7 @@ import dev.staffetta.model.Refusal;
 /**
  * A response code in the brackets of a status response (RFC 3501 7.1, RFC 5530).
  *
- * @param text without the brackets; empty: none
+ * @param text without the brackets; empty for no code
  */
 public record ImapResponseCode(String text) {
   public static final ImapResponseCode NONE = new ImapResponseCode("");
@@ -37,12 +37,12 @@ public record ImapResponseCode(String text) {
   public static final ImapResponseCode UNKNOWN_CTE = new ImapResponseCode("UNKNOWN-CTE");
   public static final ImapResponseCode USEATTR = new ImapResponseCode("USEATTR");
 
-  /** The code of a port's refusal: they are named after the same RFC. */
+  /** Maps a port's refusal to the response code of the same name; both follow RFC 5530. */
   public static ImapResponseCode of(Refusal refusal) {
     return new ImapResponseCode(refusal.code().name());
   }
 
-  /** The code in its brackets and a space behind it, or nothing. */
+  /** Formats the code in brackets with a trailing space; empty for no code. */
   @Override
   public String toString() {
     return text.isEmpty() ? "" : "[" + text + "] ";

@@ -8,12 +8,13 @@ package dev.staffetta.imap.search;
 public final class AccentFolder {
   private AccentFolder() {}
 
-  /** The folded text. */
   public static String fold(String text) {
     return foldCaseFolded(CaseFolder.fold(text));
   }
 
-  /** The same for a text that {@link CaseFolder} has folded, and thereby decomposed. */
+  /**
+   * Like {@link #fold}, for text that {@link CaseFolder} has already folded and thereby decomposed.
+   */
   public static String foldCaseFolded(String text) {
     int start = 0;
     while (start < text.length() && isUnchanged(text, start)) {

@@ -8,19 +8,21 @@ import java.util.Locale;
  * (RFC 5051). Each character is folded on its own, so text can be folded chunk by chunk.
  */
 public final class CaseFolder {
-  /** Folded characters of the basic plane, filled as they are met; a race fills in the same. */
+  /**
+   * Folded characters of the Basic Multilingual Plane, filled on demand. Races are harmless, since
+   * all threads write the same value.
+   */
   private static final String[] FOLD_CACHE = new String[Character.MIN_SUPPLEMENTARY_CODE_POINT];
 
   private CaseFolder() {}
 
-  /** The folded text. */
   public static String fold(String text) {
     int i = 0;
     while (i < text.length() && text.charAt(i) < 0x80) {
       i++;
     }
     if (i == text.length()) {
-      // Most text; the runtime does this many chars at a time.
+      // Fast path for ASCII, the common case: the JDK converts many chars at a time.
       return text.toLowerCase(Locale.ROOT);
     }
     StringBuilder folded = new StringBuilder(text.length() + 16);
@@ -41,17 +43,17 @@ public final class CaseFolder {
 
   private static String fold(int codePoint) {
     if (codePoint >= FOLD_CACHE.length) {
-      return foldAnew(codePoint);
+      return foldUncached(codePoint);
     }
-    String known = FOLD_CACHE[codePoint];
-    if (known == null) {
-      known = foldAnew(codePoint);
-      FOLD_CACHE[codePoint] = known;
+    String cached = FOLD_CACHE[codePoint];
+    if (cached == null) {
+      cached = foldUncached(codePoint);
+      FOLD_CACHE[codePoint] = cached;
     }
-    return known;
+    return cached;
   }
 
-  private static String foldAnew(int codePoint) {
+  private static String foldUncached(int codePoint) {
     String decomposed = Normalizer.normalize(Character.toString(codePoint), Normalizer.Form.NFKD);
     StringBuilder folded = new StringBuilder();
     decomposed

@@ -14,19 +14,19 @@ import java.util.function.Function;
  */
 final class CompositeSearchTerm implements CompiledSearchTerm {
   private enum Kind {
-    /** Asks a simple key: its answer is the last one. */
+    /** Evaluates a leaf key into the current result. */
     ASK,
-    /** The last answer's contrary is the last one. */
+    /** Negates the current result. */
     NOT,
-    /** Begins a group, all of which must hold. */
+    /** Begins a group whose members must all match. */
     BEGIN,
-    /** The last answer is one of the group; a no decides it. */
+    /** Combines the current result into the group's; NO short-circuits the group. */
     ONE,
-    /** The group's answer is the last one. */
+    /** Ends a group, making its result the current result. */
     END
   }
 
-  /** What is to be done; the group is BEGIN's, ONE's and END's. */
+  /** One evaluation step. {@code term} is used by ASK, and {@code group} by ONE and END. */
   private record Step(Kind kind, CompiledSearchTerm term, int group) {
     Step(Kind kind) {
       this(kind, candidate -> MatchOutcome.UNKNOWN, 0);
@@ -35,49 +35,49 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
 
   private final List<Step> steps = new ArrayList<>();
 
-  /** Where each group ends. */
-  private final List<Integer> ends = new ArrayList<>();
+  /** For each group, the index of its END step. */
+  private final List<Integer> groupEndIndexes = new ArrayList<>();
 
-  private int deepest;
+  private int maxDepth;
 
   /**
-   * @param simple makes the terms of keys that combine nothing
+   * @param compileLeaf compiles leaf keys
    */
-  CompositeSearchTerm(SearchKey key, Function<SearchKey, CompiledSearchTerm> simple) {
-    Deque<Object> left = new ArrayDeque<>(List.of(key));
+  CompositeSearchTerm(SearchKey key, Function<SearchKey, CompiledSearchTerm> compileLeaf) {
+    Deque<Object> pending = new ArrayDeque<>(List.of(key));
     int depth = 0;
-    while (!left.isEmpty()) {
-      Object next = left.pop();
+    while (!pending.isEmpty()) {
+      Object next = pending.pop();
       if (next instanceof Step step) {
         depth += step.kind() == Kind.BEGIN ? 1 : 0;
         depth -= step.kind() == Kind.END ? 1 : 0;
-        deepest = Math.max(deepest, depth);
+        maxDepth = Math.max(maxDepth, depth);
         if (step.kind() == Kind.END) {
-          ends.set(step.group(), steps.size());
+          groupEndIndexes.set(step.group(), steps.size());
         }
         steps.add(step);
       } else if (next instanceof SearchKey.And and) {
-        push(left, group(and.keys(), false));
+        push(pending, group(and.keys(), false));
       } else if (next instanceof SearchKey.Or or) {
         List<Object> neither = group(alternatives(or), true);
         neither.add(new Step(Kind.NOT));
-        push(left, neither);
+        push(pending, neither);
       } else if (next instanceof SearchKey.Not not) {
-        push(left, List.of(not.key(), new Step(Kind.NOT)));
+        push(pending, List.of(not.key(), new Step(Kind.NOT)));
       } else {
-        steps.add(new Step(Kind.ASK, simple.apply((SearchKey) next), 0));
+        steps.add(new Step(Kind.ASK, compileLeaf.apply((SearchKey) next), 0));
       }
     }
   }
 
-  private List<Object> group(List<SearchKey> keys, boolean isOfNone) {
-    int group = ends.size();
-    ends.add(0);
+  private List<Object> group(List<SearchKey> keys, boolean negateEach) {
+    int group = groupEndIndexes.size();
+    groupEndIndexes.add(0);
     List<Object> steps = new ArrayList<>();
     steps.add(new Step(Kind.BEGIN));
     for (SearchKey key : keys) {
       steps.add(key);
-      if (isOfNone) {
+      if (negateEach) {
         steps.add(new Step(Kind.NOT));
       }
       steps.add(new Step(Kind.ONE, candidate -> MatchOutcome.UNKNOWN, group));
@@ -86,15 +86,15 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
     return steps;
   }
 
-  /** All that an OR, and each OR in it, lets choose from, in their order. */
+  /** Flattens an OR and its nested ORs into their alternatives, in order. */
   private static List<SearchKey> alternatives(SearchKey.Or or) {
     List<SearchKey> alternatives = new ArrayList<>();
-    Deque<SearchKey> left = new ArrayDeque<>(List.of(or));
-    while (!left.isEmpty()) {
-      SearchKey next = left.pop();
+    Deque<SearchKey> pending = new ArrayDeque<>(List.of(or));
+    while (!pending.isEmpty()) {
+      SearchKey next = pending.pop();
       if (next instanceof SearchKey.Or inner) {
-        left.push(inner.right());
-        left.push(inner.left());
+        pending.push(inner.right());
+        pending.push(inner.left());
       } else {
         alternatives.add(next);
       }
@@ -102,35 +102,35 @@ final class CompositeSearchTerm implements CompiledSearchTerm {
     return alternatives;
   }
 
-  private static void push(Deque<Object> left, List<Object> first) {
+  private static void push(Deque<Object> pending, List<Object> first) {
     for (int i = first.size() - 1; i >= 0; i--) {
-      left.push(first.get(i));
+      pending.push(first.get(i));
     }
   }
 
   @Override
   public MatchOutcome evaluate(SearchCandidate candidate) {
-    MatchOutcome[] groups = new MatchOutcome[deepest];
+    MatchOutcome[] groups = new MatchOutcome[maxDepth];
     int depth = 0;
-    MatchOutcome last = MatchOutcome.YES;
-    for (int at = 0; at < steps.size(); at++) {
-      Step step = steps.get(at);
+    MatchOutcome result = MatchOutcome.YES;
+    for (int index = 0; index < steps.size(); index++) {
+      Step step = steps.get(index);
       switch (step.kind()) {
-        case ASK -> last = step.term().evaluate(candidate);
-        case NOT -> last = last.not();
+        case ASK -> result = step.term().evaluate(candidate);
+        case NOT -> result = result.not();
         case BEGIN -> groups[depth++] = MatchOutcome.YES;
         case ONE -> {
-          if (last == MatchOutcome.NO) {
+          if (result == MatchOutcome.NO) {
             groups[depth - 1] = MatchOutcome.NO;
-            // The first no decides, and spares the reading for the others.
-            at = ends.get(step.group()) - 1;
-          } else if (last == MatchOutcome.UNKNOWN) {
+            // The first NO decides the group, so the remaining keys need no reads.
+            index = groupEndIndexes.get(step.group()) - 1;
+          } else if (result == MatchOutcome.UNKNOWN) {
             groups[depth - 1] = MatchOutcome.UNKNOWN;
           }
         }
-        case END -> last = groups[--depth];
+        case END -> result = groups[--depth];
       }
     }
-    return last;
+    return result;
   }
 }

@@ -1,19 +1,19 @@
 package dev.staffetta.imap.search;
 
 /**
- * A string to search for in a message's bytes.
+ * A string to search for in a message's content.
  *
- * @param index among those of one search, from 0
- * @param field the name, lower-case, if it is looked for in one field; else empty
+ * @param index its zero-based position among the strings of one search
+ * @param field the lower-case header field name for {@link Scope#FIELD}; otherwise empty
  */
 record ContentSearchString(int index, Scope where, String field, SubstringMatcher needle) {
-  /** Where it may be. */
+  /** The parts of a message in which a string is searched for. */
   enum Scope {
     /** In the value of a field of the message's header (HEADER). */
     FIELD,
-    /** In the body: its texts and the messages in it (BODY). */
+    /** In the body's text parts and embedded messages (BODY). */
     BODY,
-    /** In the same places, as the user sees them; the needle is folded by {@link AccentFolder}. */
+    /** In the body as the user sees it; the needle is folded by {@link AccentFolder}. */
     VISIBLE_BODY,
     /** In the header or the body, fields of parts included (TEXT). */
     ANYWHERE

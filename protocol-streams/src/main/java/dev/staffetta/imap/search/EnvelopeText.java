@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A text of the envelope that SEARCH looks at, as the header cache holds it. */
+/** An envelope field that SEARCH can match, in the form held by the header cache. */
 enum EnvelopeText {
   SUBJECT,
   FROM,
@@ -25,7 +25,7 @@ enum EnvelopeText {
    */
   record Value(Optional<String> text) {}
 
-  /** Heap for the objects around a text's characters. */
+  /** The heap overhead of a cached value beyond its characters. */
   private static final int VALUE_OVERHEAD_BYTES = 48;
 
   HeaderCache.Column<Value> column(HeaderCache cache, AccountId account) {
@@ -54,10 +54,12 @@ enum EnvelopeText {
         ? Optional.empty()
         : Optional.of(
             CaseFolder.fold(
-                addresses.stream().map(EnvelopeText::shown).collect(Collectors.joining(", "))));
+                addresses.stream()
+                    .map(EnvelopeText::formatAddress)
+                    .collect(Collectors.joining(", "))));
   }
 
-  private static String shown(HeaderAddress address) {
+  private static String formatAddress(HeaderAddress address) {
     String name = address.name().map(EncodedWords::decode).orElse("");
     String mailbox = EncodedWords.decode(address.mailbox().orElse(""));
     return address.isGroupMark()

@@ -4,14 +4,14 @@ package dev.staffetta.imap.search;
 public enum MatchOutcome {
   YES,
   NO,
-  /** More must be read to tell. */
+  /** More of the message must be read to decide. */
   UNKNOWN;
 
   public static MatchOutcome of(boolean matches) {
     return matches ? YES : NO;
   }
 
-  /** The contrary. */
+  /** Negates the outcome; UNKNOWN stays UNKNOWN. */
   public MatchOutcome not() {
     return switch (this) {
       case YES -> NO;

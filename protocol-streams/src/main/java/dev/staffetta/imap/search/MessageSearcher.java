@@ -34,35 +34,34 @@ import org.apache.pekko.util.ByteString;
  * contents of those still undecided. One instance per connection.
  */
 public final class MessageSearcher {
-  /** Rows of the table that are looked at in one go for a few keys; then others get their turn. */
+  /** How many table rows a simple search scans before it yields the thread. */
   private static final int ROWS_PER_BLOCK = 4096;
 
-  /** So few messages are read sooner than an index is asked. */
+  /** With fewer undecided messages than this, reading them is faster than querying the index. */
   private static final int INDEX_THRESHOLD = 200;
 
-  /** How many groups of summaries are read at the same time. */
+  /** How many batches of summaries or small contents are read concurrently. */
   private static final int MAX_CONCURRENT_BATCHES = 2;
 
   /** How many contents are read at the same time. */
   private static final int MAX_CONCURRENT_READS = 4;
 
-  /** Of small contents, in bytes, that are read at once. */
+  /** The approximate total size of the small contents read in one request. */
   private static final int READ_BATCH_BYTES = 256 * 1024;
 
-  /** Used where the actor system defines it, as a node's does. */
+  /** The dispatcher for searches, if the actor system defines it, as a node's does. */
   private static final String SEARCH_DISPATCHER = "dev.staffetta.search-dispatcher";
 
   private final ContentStore contents;
   private final Materializer materializer;
 
-  /** What follows the end of a stream runs here: by itself it would start a thread of its own. */
+  /** Runs the continuations of completed streams, which would otherwise each start a thread. */
   private final Executor executor;
 
-  private final Attributes onDispatcher;
+  private final Attributes dispatcherAttributes;
 
-  private final SharedKillSwitch end = KillSwitches.shared("search");
+  private final SharedKillSwitch killSwitch = KillSwitches.shared("search");
 
-  /** Reads from these contents. */
   public MessageSearcher(ContentStore contents, Materializer materializer) {
     this.contents = contents;
     this.materializer = materializer;
@@ -72,74 +71,79 @@ public final class MessageSearcher {
             ? SEARCH_DISPATCHER
             : Dispatchers.DefaultDispatcherId();
     this.executor = dispatchers.lookup(dispatcher);
-    this.onDispatcher = ActorAttributes.dispatcher(dispatcher);
+    this.dispatcherAttributes = ActorAttributes.dispatcher(dispatcher);
   }
 
   /**
-   * The UIDs of the messages that match; {@code request.table().sequenceNumbers(uids)} are their
-   * sequence numbers. A message whose content is gone matches only by what the table knows. Fails
-   * when contents cannot be read now.
+   * Returns the UIDs of the matching messages; {@code request.table().sequenceNumbers(uids)} gives
+   * their sequence numbers. A message whose content is gone can match only by its table row. Fails
+   * if contents cannot be read now.
    */
   public CompletionStage<UidSet> search(SearchRequest request) {
     SearchPlan plan = new SearchPlan(request, contents.headerCache());
-    // Both by sequence number. Threads that follow one another fill them in.
+    // Both sets are indexed by sequence number, and are updated by one thread at a time.
     BitSet matching = new BitSet(request.table().size() + 1);
-    BitSet open = new BitSet(request.table().size() + 1);
-    open.set(1, request.table().size() + 1);
-    return scan(plan, request.table(), 1, matching, open)
+    BitSet undecided = new BitSet(request.table().size() + 1);
+    undecided.set(1, request.table().size() + 1);
+    return scan(plan, request.table(), 1, matching, undecided)
         .thenCompose(
             scanned ->
-                open.cardinality() < INDEX_THRESHOLD || !plan.canUseIndex()
+                undecided.cardinality() < INDEX_THRESHOLD || !plan.canUseIndex()
                     ? CompletableFuture.completedStage(null)
-                    : plan.queryIndex(contents.texts(), open.cardinality())
-                        .thenCompose(asked -> scan(plan, request.table(), 1, matching, open)))
-        .thenCompose(scanned -> readOpen(plan, request, open, matching))
+                    : plan.queryIndex(contents.texts(), undecided.cardinality())
+                        .thenCompose(
+                            queried -> scan(plan, request.table(), 1, matching, undecided)))
+        .thenCompose(scanned -> readUndecided(plan, request, undecided, matching))
         .thenApply(done -> uids(request.table(), matching));
   }
 
-  /** Looks at the open rows from {@code first} on; those of which nothing can be told stay so. */
+  /**
+   * Evaluates the undecided rows from {@code first} on; rows that need more data stay undecided.
+   */
   private CompletionStage<Void> scan(
-      SearchPlan plan, MessageTable table, int first, BitSet matching, BitSet open) {
+      SearchPlan plan, MessageTable table, int first, BitSet matching, BitSet undecided) {
     int end = Math.min(table.size() + 1, first + ROWS_PER_BLOCK / plan.weight());
-    for (int number = open.nextSetBit(first);
+    for (int number = undecided.nextSetBit(first);
         number >= 0 && number < end;
-        number = open.nextSetBit(number + 1)) {
-      MatchOutcome answer = plan.evaluate(plan.candidate(number, Optional.empty()));
-      matching.set(number, answer == MatchOutcome.YES);
-      open.set(number, answer == MatchOutcome.UNKNOWN);
+        number = undecided.nextSetBit(number + 1)) {
+      MatchOutcome outcome = plan.evaluate(plan.candidate(number, Optional.empty()));
+      matching.set(number, outcome == MatchOutcome.YES);
+      undecided.set(number, outcome == MatchOutcome.UNKNOWN);
     }
     return end > table.size()
         ? CompletableFuture.completedStage(null)
-        : CompletableFuture.supplyAsync(() -> scan(plan, table, end, matching, open), executor)
+        : CompletableFuture.supplyAsync(() -> scan(plan, table, end, matching, undecided), executor)
             .thenCompose(rest -> rest);
   }
 
-  private CompletionStage<Void> readOpen(
-      SearchPlan plan, SearchRequest request, BitSet open, BitSet matching) {
-    return open.isEmpty()
+  private CompletionStage<Void> readUndecided(
+      SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching) {
+    return undecided.isEmpty()
         ? CompletableFuture.completedStage(null)
-        : contents.admitSearch(request.account(), () -> readAll(plan, request, open, matching));
+        : contents.admitSearch(
+            request.account(), () -> readAll(plan, request, undecided, matching));
   }
 
   private CompletionStage<Void> readAll(
-      SearchPlan plan, SearchRequest request, BitSet open, BitSet matching) {
+      SearchPlan plan, SearchRequest request, BitSet undecided, BitSet matching) {
     return MessageBatcher.read(
             () ->
                 new MessageBatcher(
                     request.table(),
-                    open.stream().iterator(),
+                    undecided.stream().iterator(),
                     size -> plan.weight() * MessageBatcher.summaryCost(size)),
             MAX_CONCURRENT_BATCHES,
             numbers -> withSummaries(plan, request, numbers))
-        .mapConcat(candidates -> portions(plan, candidates))
-        .mapAsync(MAX_CONCURRENT_BATCHES, portion -> readSmall(plan, request.account(), portion))
+        .mapConcat(candidates -> splitIntoBatches(plan, candidates))
+        .mapAsync(MAX_CONCURRENT_BATCHES, batch -> readSmall(plan, request.account(), batch))
         .mapConcat(candidates -> candidates)
         .mapAsync(MAX_CONCURRENT_READS, candidate -> read(plan, request.account(), candidate))
         .filter(candidate -> plan.evaluate(candidate) == MatchOutcome.YES)
-        // Last: what is before it may have ended, and wait for a content that never comes.
-        .via(end.flow())
+        // The kill switch comes last: earlier stages may have completed while a read that never
+        // returns is pending.
+        .via(killSwitch.flow())
         .toMat(Sink.foreach(candidate -> matching.set(candidate.sequenceNumber())), Keep.right())
-        .addAttributes(onDispatcher)
+        .addAttributes(dispatcherAttributes)
         .run(materializer)
         .thenApplyAsync(done -> null, executor);
   }
@@ -148,7 +152,7 @@ public final class MessageSearcher {
     return UidSet.ofAscending(matching.stream().mapToLong(table::uid));
   }
 
-  /** Those that match by their summary, or may match by their content. */
+  /** Loads summaries, and keeps the messages that match or may still match by their content. */
   private CompletionStage<PartialBatch<List<SearchCandidate>>> withSummaries(
       SearchPlan plan, SearchRequest request, List<Integer> numbers) {
     List<ContentId> ids =
@@ -157,20 +161,21 @@ public final class MessageSearcher {
         .summariesOfExisting(request.account(), ids)
         .thenApply(
             summaries -> {
-              List<SearchCandidate> left = new ArrayList<>();
+              List<SearchCandidate> remaining = new ArrayList<>();
               for (int i = 0; i < summaries.size(); i++) {
                 SearchCandidate candidate = plan.candidate(numbers.get(i), summaries.get(i));
                 if (plan.evaluate(candidate) != MatchOutcome.NO) {
-                  left.add(candidate);
+                  remaining.add(candidate);
                 }
               }
-              return new PartialBatch<>(left, numbers.subList(summaries.size(), numbers.size()));
+              return new PartialBatch<>(
+                  remaining, numbers.subList(summaries.size(), numbers.size()));
             });
   }
 
-  /** What is to be read of a message, where it is small. */
+  /** The range to read of a message, if it is small enough for a batched read. */
   private record SmallRead(
-      SearchCandidate candidate, Iterator<SearchRegion> regions, SmallRange stretch) {
+      SearchCandidate candidate, Iterator<SearchRegion> regions, SmallRange range) {
     static Optional<SmallRead> of(SearchPlan plan, SearchCandidate candidate) {
       if (candidate.summary().isEmpty() || plan.evaluate(candidate) != MatchOutcome.UNKNOWN) {
         return Optional.empty();
@@ -192,41 +197,45 @@ public final class MessageSearcher {
     }
   }
 
-  /** Candidates that are read in one go, and those of them that are small enough for that. */
-  private record ReadBatch(List<SearchCandidate> all, List<SmallRead> small) {}
+  /** A batch of candidates, and the reads of those that are small enough to be read together. */
+  private record ReadBatch(List<SearchCandidate> candidates, List<SmallRead> smallReads) {}
 
-  private static List<ReadBatch> portions(SearchPlan plan, List<SearchCandidate> candidates) {
-    List<ReadBatch> portions = new ArrayList<>();
-    int free = 0;
+  private static List<ReadBatch> splitIntoBatches(
+      SearchPlan plan, List<SearchCandidate> candidates) {
+    List<ReadBatch> batches = new ArrayList<>();
+    int freeBytes = 0;
     for (SearchCandidate candidate : candidates) {
-      if (free <= 0) {
-        portions.add(new ReadBatch(new ArrayList<>(), new ArrayList<>()));
-        free = READ_BATCH_BYTES;
+      if (freeBytes <= 0) {
+        batches.add(new ReadBatch(new ArrayList<>(), new ArrayList<>()));
+        freeBytes = READ_BATCH_BYTES;
       }
-      ReadBatch last = portions.get(portions.size() - 1);
-      last.all().add(candidate);
+      ReadBatch last = batches.get(batches.size() - 1);
+      last.candidates().add(candidate);
       Optional<SmallRead> small = SmallRead.of(plan, candidate);
-      small.ifPresent(last.small()::add);
-      free -= small.map(one -> one.stretch().length()).orElse(0);
+      small.ifPresent(last.smallReads()::add);
+      freeBytes -= small.map(smallRead -> smallRead.range().length()).orElse(0);
     }
-    return portions;
+    return batches;
   }
 
-  /** Asking for many small contents at once costs hardly more than asking for one. */
+  /**
+   * Reads and searches a batch's small contents in one request, which costs hardly more than
+   * reading one.
+   */
   private CompletionStage<List<SearchCandidate>> readSmall(
-      SearchPlan plan, AccountId account, ReadBatch portion) {
-    if (portion.small().isEmpty()) {
-      return CompletableFuture.completedStage(portion.all());
+      SearchPlan plan, AccountId account, ReadBatch batch) {
+    if (batch.smallReads().isEmpty()) {
+      return CompletableFuture.completedStage(batch.candidates());
     }
     return contents
-        .readSmall(account, portion.small().stream().map(SmallRead::stretch).toList())
+        .readSmall(account, batch.smallReads().stream().map(SmallRead::range).toList())
         .thenApplyAsync(
             read -> {
               for (int i = 0; i < read.size(); i++) {
-                SmallRead small = portion.small().get(i);
+                SmallRead small = batch.smallReads().get(i);
                 read.get(i).ifPresent(bytes -> searchSmall(plan, small, bytes));
               }
-              return portion.all();
+              return batch.candidates();
             },
             executor);
   }
@@ -237,13 +246,16 @@ public final class MessageSearcher {
         search.isPresent();
         search = nextSearch(plan, candidate, small.regions())) {
       SearchRegion region = search.get().region();
-      int from = (int) (region.offset() - small.stretch().offset());
+      int from = (int) (region.offset() - small.range().offset());
       search.get().offer(bytes.slice(from, from + (int) region.length()).toArrayUnsafe());
       search.get().finish();
     }
   }
 
-  /** Reads as much of a candidate's content as is needed to tell; none if it is gone. */
+  /**
+   * Reads as much of a candidate's content as is needed to decide it. Missing content is not an
+   * error.
+   */
   private CompletionStage<SearchCandidate> read(
       SearchPlan plan, AccountId account, SearchCandidate candidate) {
     if (candidate.summary().isEmpty() || plan.evaluate(candidate) != MatchOutcome.UNKNOWN) {
@@ -270,13 +282,14 @@ public final class MessageSearcher {
         .map(
             search ->
                 readRegion(plan, account, candidate, search)
-                    // Async: where reads complete at once, each region would deepen the stack.
+                    // Async, because reads that complete immediately would deepen the stack with
+                    // each region.
                     .thenComposeAsync(
                         done -> readRegions(plan, account, candidate, regions), executor))
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
-  /** What to look for next, and where; empty: it can be told whether the candidate matches. */
+  /** Returns a searcher for the next relevant region; empty once the candidate is decided. */
   private static Optional<RegionSearcher> nextSearch(
       SearchPlan plan, SearchCandidate candidate, Iterator<SearchRegion> regions) {
     while (regions.hasNext()) {
@@ -314,19 +327,19 @@ public final class MessageSearcher {
     }
     return contents
         .read(account, candidate.message().content(), region.offset(), region.length())
-        .via(end.flow())
+        .via(killSwitch.flow())
         .takeWhile(
             chunk ->
                 search.offer(chunk.toArrayUnsafe())
                     && plan.evaluate(candidate) == MatchOutcome.UNKNOWN)
         .toMat(Sink.ignore(), Keep.right())
-        .addAttributes(onDispatcher)
+        .addAttributes(dispatcherAttributes)
         .run(materializer)
         .thenAcceptAsync(done -> search.finish(), executor);
   }
 
-  /** Stops searches under way: their stages fail. For the end of the connection. */
+  /** Aborts running searches, whose stages fail. Called when the connection closes. */
   public void close() {
-    end.abort(new IllegalStateException("the connection ended during a search"));
+    killSwitch.abort(new IllegalStateException("the connection ended during a search"));
   }
 }

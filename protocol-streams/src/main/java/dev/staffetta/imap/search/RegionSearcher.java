@@ -15,11 +15,11 @@ final class RegionSearcher {
   private final SearchCandidate candidate;
   private final boolean isHeader;
 
-  /** Not yet found. */
-  private final List<ContentSearchString> wanted;
+  /** The search strings that have not been found yet. */
+  private final List<ContentSearchString> remainingStrings;
 
-  private final HeaderFieldReader fields = new HeaderFieldReader(this::field);
-  private final TextViewReader reader;
+  private final HeaderFieldReader fieldReader = new HeaderFieldReader(this::searchField);
+  private final TextViewReader textReader;
   private final List<ViewSearch> searches = new ArrayList<>();
 
   /** The search for one string in one form of a text part. */
@@ -27,13 +27,13 @@ final class RegionSearcher {
       ContentSearchString text, View view, SubstringMatcher.StreamingMatch match) {}
 
   /**
-   * @param texts those that the region may hold and that were not found before
+   * @param texts the strings that the region may contain and that have not been found yet
    */
   RegionSearcher(SearchRegion region, List<ContentSearchString> texts, SearchCandidate candidate) {
     this.candidate = candidate;
     this.region = region;
     this.isHeader = region.kind() != SearchRegion.Kind.TEXT;
-    this.wanted = new ArrayList<>(texts);
+    this.remainingStrings = new ArrayList<>(texts);
     Set<View> views = EnumSet.noneOf(View.class);
     for (ContentSearchString text : texts) {
       for (View view : viewsOf(text)) {
@@ -41,7 +41,7 @@ final class RegionSearcher {
         searches.add(new ViewSearch(text, view, text.needle().search()));
       }
     }
-    this.reader = new TextViewReader(region.part(), views);
+    this.textReader = new TextViewReader(region.part(), views);
   }
 
   private static List<View> viewsOf(ContentSearchString text) {
@@ -50,42 +50,41 @@ final class RegionSearcher {
         : List.of(View.SOURCE, View.RENDERED);
   }
 
-  /** Takes the next chunk; whether there is still something to look for. */
+  /** Searches the next chunk; returns whether any string is still to be found. */
   boolean offer(byte[] bytes) {
     if (isHeader) {
-      fields.offer(bytes);
+      fieldReader.offer(bytes);
     } else {
-      text(reader.read(bytes));
+      searchText(textReader.read(bytes));
     }
-    return !wanted.isEmpty();
+    return !remainingStrings.isEmpty();
   }
 
-  /** Where it looks. */
   SearchRegion region() {
     return region;
   }
 
-  /** The region has ended. */
+  /** Searches the buffered input at the end of the region. */
   void finish() {
     if (isHeader) {
-      fields.finish();
+      fieldReader.finish();
     } else {
-      text(reader.readLast(new byte[0]));
+      searchText(textReader.readLast(new byte[0]));
     }
   }
 
-  private void text(Map<View, String> views) {
+  private void searchText(Map<View, String> views) {
     for (ViewSearch search : searches) {
       if (!isFound(search.text()) && search.match().offer(views.get(search.view()))) {
         candidate.markFound(search.text());
       }
     }
-    wanted.removeIf(this::isFound);
+    remainingStrings.removeIf(this::isFound);
   }
 
-  private void field(String name, String octets) {
+  private void searchField(String name, String octets) {
     String value = EncodedWords.decode(octets);
-    for (ContentSearchString text : wanted) {
+    for (ContentSearchString text : remainingStrings) {
       boolean matches =
           switch (text.where()) {
             case FIELD -> text.field().equals(name) && text.needle().isIn(value);
@@ -96,7 +95,7 @@ final class RegionSearcher {
         candidate.markFound(text);
       }
     }
-    wanted.removeIf(this::isFound);
+    remainingStrings.removeIf(this::isFound);
   }
 
   private boolean isFound(ContentSearchString text) {

@@ -13,18 +13,18 @@ final class SearchCandidate {
   private final Message message;
   private final Optional<MessageSummary> summary;
 
-  /** For each text that is looked for in the content: whether it was found. */
-  private final boolean[] found;
+  /** Whether each content search string has been found, by its index. */
+  private final boolean[] isStringFound;
 
   private boolean isHeaderRead;
   private boolean isAllRead;
 
   SearchCandidate(
-      int sequenceNumber, Message message, Optional<MessageSummary> summary, int texts) {
+      int sequenceNumber, Message message, Optional<MessageSummary> summary, int stringCount) {
     this.sequenceNumber = sequenceNumber;
     this.message = message;
     this.summary = summary;
-    this.found = new boolean[texts];
+    this.isStringFound = new boolean[stringCount];
   }
 
   int sequenceNumber() {
@@ -35,29 +35,31 @@ final class SearchCandidate {
     return message;
   }
 
-  /** Empty while only the table has been looked at. */
+  /** Empty until the summary has been loaded. */
   Optional<MessageSummary> summary() {
     return summary;
   }
 
   void markFound(ContentSearchString text) {
-    found[text.index()] = true;
+    isStringFound[text.index()] = true;
   }
 
-  /** The message's header has been read to its end. */
+  /** Records that the message's header has been searched completely. */
   void markHeaderRead() {
     isHeaderRead = true;
   }
 
-  /** There is nothing more to read. */
+  /** Records that the whole message has been searched. */
   void markFullyRead() {
     isHeaderRead = true;
     isAllRead = true;
   }
 
-  /** Whether a text is in the content. */
+  /**
+   * Whether the content contains a string; UNKNOWN until it is found or its scope has been read.
+   */
   MatchOutcome match(ContentSearchString text) {
-    if (found[text.index()]) {
+    if (isStringFound[text.index()]) {
       return MatchOutcome.YES;
     }
     boolean isRead = text.where() == ContentSearchString.Scope.FIELD ? isHeaderRead : isAllRead;

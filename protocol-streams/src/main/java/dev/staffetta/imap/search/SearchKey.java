@@ -28,27 +28,30 @@ public sealed interface SearchKey {
   SearchKey OLD = new Not(RECENT);
   SearchKey NEW = new And(List.of(RECENT, UNSEEN));
 
-  /** Calls the method of the visitor that is this key's. */
+  /** Calls the visitor's method for this key. */
   <R> R accept(Visitor<R> visitor);
 
-  /** The keys that one is made of, but for those that only combine others; however deep it is. */
+  /**
+   * Returns all keys nested in a key except AND, OR and NOT themselves. Iterative, so any depth is
+   * safe.
+   */
   static List<SearchKey> leafKeys(SearchKey key) {
-    List<SearchKey> simple = new ArrayList<>();
-    Deque<SearchKey> left = new ArrayDeque<>(List.of(key));
-    while (!left.isEmpty()) {
-      SearchKey next = left.pop();
+    List<SearchKey> leaves = new ArrayList<>();
+    Deque<SearchKey> pending = new ArrayDeque<>(List.of(key));
+    while (!pending.isEmpty()) {
+      SearchKey next = pending.pop();
       if (next instanceof And and) {
-        and.keys().forEach(left::push);
+        and.keys().forEach(pending::push);
       } else if (next instanceof Or or) {
-        left.push(or.left());
-        left.push(or.right());
+        pending.push(or.left());
+        pending.push(or.right());
       } else if (next instanceof Not not) {
-        left.push(not.key());
+        pending.push(not.key());
       } else {
-        simple.add(next);
+        leaves.add(next);
       }
     }
-    return simple;
+    return leaves;
   }
 
   /** How a date is compared: by the day alone, without time and zone. */
@@ -58,7 +61,7 @@ public sealed interface SearchKey {
     /** On that day or later. */
     SINCE;
 
-    /** Whether {@code date} stands so to {@code day}. */
+    /** Whether {@code date} satisfies this comparison with {@code day}. */
     public boolean holds(LocalDate date, LocalDate day) {
       return switch (this) {
         case BEFORE -> date.isBefore(day);
@@ -84,7 +87,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** All of these: keys one after the other, or in parentheses. */
+  /** Matches if all keys match: keys in sequence, or in parentheses. */
   record And(List<SearchKey> keys) implements SearchKey {
     public And {
       keys = List.copyOf(keys);
@@ -112,7 +115,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** Has a system flag, a bit of {@link SystemFlags}. */
+  /** Matches messages with a system flag, given as a bit of {@link SystemFlags}. */
   record Flag(long bit) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -120,7 +123,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** {@code KEYWORD name}; UNKEYWORD is its negation. Names are the same in any case. */
+  /** {@code KEYWORD name}; UNKEYWORD is its negation. Names are case-insensitive. */
   record Keyword(String name) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -128,7 +131,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** Has \Recent (RFC 3501 2.3.2). */
+  /** Matches messages that are \Recent (RFC 3501 2.3.2). */
   record Recent() implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -217,8 +220,7 @@ public sealed interface SearchKey {
   }
 
   /**
-   * {@code OLDER n} and {@code YOUNGER n} (RFC 5032): received so many seconds ago or longer, or no
-   * longer.
+   * {@code OLDER n} and {@code YOUNGER n} (RFC 5032): received at least, or at most, n seconds ago.
    */
   record Age(boolean isOlder, long seconds) implements SearchKey {
     @Override
@@ -251,7 +253,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** {@code HEADER name text}; with an empty text: has that field at all. */
+  /** {@code HEADER name text}; an empty text matches any message that has the field. */
   record Header(String name, String text) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -286,7 +288,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** Something to do for each kind of key. */
+  /** A visitor with one method for each kind of key. */
   interface Visitor<R> {
     R all(All key);
 

@@ -34,88 +34,92 @@ import java.util.function.Predicate;
  * summary, or the content.
  */
 final class SearchPlan {
-  private static final int FEW_KEYS = 16;
+  private static final int KEYS_PER_WEIGHT_UNIT = 16;
 
   /**
-   * Building the index reads every message of the account. A search of no more than so many
-   * subjects does not start that: they are quick to read, and cached afterwards.
+   * Building the index reads every message of the account. A search of at most this many subjects
+   * does not trigger a build: they are quick to read, and cached afterwards.
    */
   private static final int MAX_UNINDEXED_ENVELOPES = 50_000;
 
-  private static final Set<TextIndex.TextField> HEADERS = Set.of(TextIndex.TextField.HEADER);
+  private static final Set<TextIndex.TextField> HEADER_INDEX_FIELDS =
+      Set.of(TextIndex.TextField.HEADER);
 
   private final SearchRequest request;
-  private final HeaderCache cache;
+  private final HeaderCache headerCache;
   private final Map<EnvelopeText, HeaderCache.Column<EnvelopeText.Value>> columns =
       new EnumMap<>(EnvelopeText.class);
-  private final List<ContentSearchString> texts = new ArrayList<>();
+  private final List<ContentSearchString> contentStrings = new ArrayList<>();
 
-  /** What an index may know before anything is read. */
-  private final List<SearchTerm> sought = new ArrayList<>();
+  /** The terms that the text index may be able to answer without reading messages. */
+  private final List<SearchTerm> indexTerms = new ArrayList<>();
 
-  /** What it knows, once it was asked. */
-  private List<IndexMatches> found = List.of();
+  /** The text index's matches for each indexable term; empty until it has been queried. */
+  private List<IndexMatches> indexMatches = List.of();
 
-  private final CompiledSearchTerm term;
+  private final CompiledSearchTerm rootTerm;
   private final int weight;
 
-  SearchPlan(SearchRequest request, HeaderCache cache) {
+  SearchPlan(SearchRequest request, HeaderCache headerCache) {
     this.request = request;
-    this.cache = cache;
-    this.term = request.key().accept(new Compiler());
-    this.weight = 1 + SearchKey.leafKeys(request.key()).size() / FEW_KEYS;
+    this.headerCache = headerCache;
+    this.rootTerm = request.key().accept(new Compiler());
+    this.weight = 1 + SearchKey.leafKeys(request.key()).size() / KEYS_PER_WEIGHT_UNIT;
   }
 
-  /** Whether an index may know something. */
+  /** Whether the search has any term that the text index may answer. */
   boolean canUseIndex() {
-    return !sought.isEmpty();
+    return !indexTerms.isEmpty();
   }
 
   /**
-   * Asks an index for all that it may know.
+   * Queries the index for all indexable terms.
    *
-   * @param undecided how many messages would be read without it
+   * @param undecided how many messages would be read without the index
    */
   CompletionStage<Void> queryIndex(TextIndex index, int undecided) {
-    boolean isWorthBuilding = !texts.isEmpty() || undecided > MAX_UNINDEXED_ENVELOPES;
+    boolean isWorthBuilding = !contentStrings.isEmpty() || undecided > MAX_UNINDEXED_ENVELOPES;
     return (isWorthBuilding
-            ? index.find(request.account(), sought)
-            : index.findIfIndexed(request.account(), sought))
-        .thenAccept(known -> found = known);
+            ? index.find(request.account(), indexTerms)
+            : index.findIfIndexed(request.account(), indexTerms))
+        .thenAccept(matches -> indexMatches = matches);
   }
 
-  /** Texts to be looked for in contents. */
+  /** The strings to search for in message contents. */
   List<ContentSearchString> texts() {
-    return texts;
+    return contentStrings;
   }
 
   /**
-   * How many times the work of a search for a few keys it is to look at a message. So many fewer
-   * are looked at in one go, in which others wait for the thread.
+   * The cost of evaluating one message, relative to a search with few keys. Batches shrink by this
+   * factor, so that a search does not hold its thread for long.
    */
   int weight() {
     return weight;
   }
 
-  /** A message of the table, of which nothing but its row and its summary is known yet. */
+  /** Creates a candidate from a table row and, if loaded, its summary. */
   SearchCandidate candidate(int sequenceNumber, Optional<MessageSummary> summary) {
     return new SearchCandidate(
-        sequenceNumber, request.table().get(sequenceNumber), summary, texts.size());
+        sequenceNumber, request.table().get(sequenceNumber), summary, contentStrings.size());
   }
 
-  /** Whether a message matches, by what is known of it. */
+  /** Whether a message matches, given the data loaded for it so far. */
   MatchOutcome evaluate(SearchCandidate candidate) {
-    return term.evaluate(candidate);
+    return rootTerm.evaluate(candidate);
   }
 
   private static CompiledSearchTerm ofTable(Predicate<Message> matches) {
     return candidate -> MatchOutcome.of(matches.test(candidate.message()));
   }
 
-  /** From the header cache, or else from the summary. A message without that field is no match. */
+  /**
+   * Matches an envelope field from the header cache, or else from the summary. A message without
+   * the field does not match.
+   */
   private CompiledSearchTerm ofEnvelope(EnvelopeText field, Predicate<String> matches) {
     HeaderCache.Column<EnvelopeText.Value> column =
-        columns.computeIfAbsent(field, first -> field.column(cache, request.account()));
+        columns.computeIfAbsent(field, first -> field.column(headerCache, request.account()));
     return candidate -> {
       ContentId content = candidate.message().content();
       Optional<EnvelopeText.Value> cached = column.get(content);
@@ -130,30 +134,33 @@ final class SearchPlan {
     };
   }
 
-  private CompiledSearchTerm ofContent(Scope where, String field, String text) {
+  private CompiledSearchTerm ofContent(Scope scope, String field, String text) {
     ContentSearchString wanted =
-        new ContentSearchString(texts.size(), where, field, new SubstringMatcher(text));
-    texts.add(wanted);
+        new ContentSearchString(contentStrings.size(), scope, field, new SubstringMatcher(text));
+    contentStrings.add(wanted);
     return candidate -> candidate.match(wanted);
   }
 
   /**
-   * What an index knows, and else another term.
+   * Answers from the text index where possible, and otherwise from a fallback term.
    *
-   * @param isProof whether who has the text there surely matches
+   * @param isConclusive whether a hit in the index guarantees a match
    */
-  private CompiledSearchTerm known(
-      Set<TextIndex.TextField> where, String text, boolean isProof, CompiledSearchTerm otherwise) {
-    int number = sought.size();
-    sought.add(new SearchTerm(where, text));
+  private CompiledSearchTerm viaIndex(
+      Set<TextIndex.TextField> fields,
+      String text,
+      boolean isConclusive,
+      CompiledSearchTerm fallback) {
+    int number = indexTerms.size();
+    indexTerms.add(new SearchTerm(fields, text));
     return candidate -> {
-      MatchResult has =
-          found.isEmpty()
+      MatchResult indexed =
+          indexMatches.isEmpty()
               ? MatchResult.UNKNOWN
-              : found.get(number).of(candidate.message().content());
-      return has == MatchResult.UNKNOWN || (has == MatchResult.YES && !isProof)
-          ? otherwise.evaluate(candidate)
-          : MatchOutcome.of(has == MatchResult.YES);
+              : indexMatches.get(number).of(candidate.message().content());
+      return indexed == MatchResult.UNKNOWN || (indexed == MatchResult.YES && !isConclusive)
+          ? fallback.evaluate(candidate)
+          : MatchOutcome.of(indexed == MatchResult.YES);
     };
   }
 
@@ -264,20 +271,21 @@ final class SearchPlan {
 
     @Override
     public CompiledSearchTerm age(SearchKey.Age key) {
-      Instant then = request.now().minusSeconds(key.seconds());
+      Instant cutoff = request.now().minusSeconds(key.seconds());
       return ofTable(
           message ->
               key.isOlder()
-                  ? !message.internalDate().isAfter(then)
-                  : !message.internalDate().isBefore(then));
+                  ? !message.internalDate().isAfter(cutoff)
+                  : !message.internalDate().isBefore(cutoff));
     }
 
     @Override
     public CompiledSearchTerm sentDate(SearchKey.SentDate key) {
-      DateComparison when = key.when();
+      DateComparison comparison = key.when();
       return ofEnvelope(
           EnvelopeText.DATE,
-          date -> DateFieldParser.day(date).filter(d -> when.holds(d, key.day())).isPresent());
+          date ->
+              DateFieldParser.day(date).filter(d -> comparison.holds(d, key.day())).isPresent());
     }
 
     @Override
@@ -301,23 +309,27 @@ final class SearchPlan {
       CompiledSearchTerm read = ofEnvelope(EnvelopeText.SUBJECT, needle::isInFolded);
       return needle.isEmpty()
           ? read
-          : known(Set.of(TextIndex.TextField.SUBJECT), key.text(), true, read);
+          : viaIndex(Set.of(TextIndex.TextField.SUBJECT), key.text(), true, read);
     }
 
     @Override
     public CompiledSearchTerm header(SearchKey.Header key) {
       String name = Unicode.toLowerCase(key.name());
       SubstringMatcher needle = new SubstringMatcher(key.text());
-      // What clients look for most is in the summary (RFC 5322 3.6: at most one of each).
+      // The fields that clients search most are in the summary (RFC 5322 3.6: at most one of each).
       return switch (name) {
         case "message-id" -> ofEnvelope(EnvelopeText.MESSAGE_ID, needle::isInFolded);
         case "in-reply-to" -> ofEnvelope(EnvelopeText.IN_REPLY_TO, needle::isInFolded);
         default ->
-            known(
-                HEADERS,
+            viaIndex(
+                HEADER_INDEX_FIELDS,
                 name,
                 false,
-                known(HEADERS, key.text(), false, ofContent(Scope.FIELD, name, key.text())));
+                viaIndex(
+                    HEADER_INDEX_FIELDS,
+                    key.text(),
+                    false,
+                    ofContent(Scope.FIELD, name, key.text())));
       };
     }
 
@@ -325,7 +337,7 @@ final class SearchPlan {
     public CompiledSearchTerm body(SearchKey.Body key) {
       return key.text().isEmpty()
           ? all(new SearchKey.All())
-          : known(
+          : viaIndex(
               Set.of(TextIndex.TextField.BODY),
               key.text(),
               true,
@@ -337,7 +349,7 @@ final class SearchPlan {
       String folded = AccentFolder.fold(key.text());
       return folded.isEmpty()
           ? all(new SearchKey.All())
-          : known(
+          : viaIndex(
               Set.of(TextIndex.TextField.VISIBLE_BODY),
               key.text(),
               true,
@@ -348,7 +360,7 @@ final class SearchPlan {
     public CompiledSearchTerm text(SearchKey.Text key) {
       return key.text().isEmpty()
           ? all(new SearchKey.All())
-          : known(
+          : viaIndex(
               Set.of(TextIndex.TextField.HEADER, TextIndex.TextField.BODY),
               key.text(),
               true,

@@ -9,11 +9,10 @@ import java.util.List;
 /**
  * A byte range of a message that may contain a search string: a header, or the body of a text part.
  *
- * @param kind what it is
- * @param part whose header or body
+ * @param part the part whose header or body this is
  */
 record SearchRegion(Kind kind, BodyPart part) {
-  /** What a region is, and so which texts are looked for in it. */
+  /** The kind of a region, which determines the strings searched for in it. */
   enum Kind {
     MESSAGE_HEADER,
     PART_HEADER,
@@ -23,8 +22,8 @@ record SearchRegion(Kind kind, BodyPart part) {
     boolean mayContain(ContentSearchString text) {
       return switch (text.where()) {
         case FIELD -> this == MESSAGE_HEADER;
-        // Fields of a part belong to TEXT, not to BODY (RFC 9051 6.4.4); those of a message in the
-        // message are its body.
+        // A part's header belongs to TEXT, not to BODY (RFC 9051 6.4.4); an embedded message's
+        // header counts as body.
         case BODY, VISIBLE_BODY -> this == EMBEDDED_HEADER || this == TEXT;
         case ANYWHERE -> true;
       };
@@ -39,7 +38,7 @@ record SearchRegion(Kind kind, BodyPart part) {
     return kind == Kind.TEXT ? part.bodySize() : part.headerSize();
   }
 
-  /** The regions of a message in their order that may hold any of these texts. */
+  /** Returns the regions of a message that may contain any of these strings, in order. */
   static List<SearchRegion> of(MessageSummary summary, List<ContentSearchString> texts) {
     List<SearchRegion> regions = new ArrayList<>();
     regions.add(new SearchRegion(Kind.MESSAGE_HEADER, summary.body()));

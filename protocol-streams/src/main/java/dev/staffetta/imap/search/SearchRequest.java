@@ -13,14 +13,14 @@ import java.util.Set;
  * What one SEARCH command asks for, together with the parts of the session's view that the result
  * depends on.
  *
- * @param account whose contents
- * @param table what the client knows of the mailbox
- * @param numbered as the client knew it when it wrote the command: sequence numbers in the key are
- *     this table's
+ * @param account the owner of the contents
+ * @param table the client's view of the mailbox
+ * @param numbered the view when the client sent the command, to which sequence numbers in the key
+ *     refer
  * @param recent which messages are \Recent
- * @param saved UIDs that the last SEARCH saved
- * @param now when the command came
- * @param threads the messages of the threads that the key names, by their ids
+ * @param saved the UIDs that the last SEARCH saved
+ * @param now when the command arrived
+ * @param threads the messages of the threads that the key names, by thread id
  */
 public record SearchRequest(
     AccountId account,
@@ -31,7 +31,7 @@ public record SearchRequest(
     SearchKey key,
     Instant now,
     Map<String, Set<ContentId>> threads) {
-  /** One that names no threads, or whose threads nobody has looked up yet. */
+  /** Creates a request that names no threads, or whose threads are not resolved yet. */
   public SearchRequest(
       AccountId account,
       MessageTable table,
@@ -43,8 +43,8 @@ public record SearchRequest(
     this(account, table, numbered, recent, saved, key, now, Map.of());
   }
 
-  /** The same with the messages of threads. */
-  public SearchRequest withThreads(Map<String, Set<ContentId>> known) {
-    return new SearchRequest(account, table, numbered, recent, saved, key, now, known);
+  /** Returns a copy with the resolved messages of its threads. */
+  public SearchRequest withThreads(Map<String, Set<ContentId>> resolved) {
+    return new SearchRequest(account, table, numbered, recent, saved, key, now, resolved);
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Looks up the threads that a SEARCH names (RFC 8474 6), before it begins. */
 public record SearchThreadResolver(EmailIndex mails) {
-  /** The request with the messages of its threads. */
+  /** Adds the messages of the named threads to a request. */
   public CompletionStage<SearchRequest> resolve(SearchRequest request) {
     Map<String, Set<ContentId>> threads = new HashMap<>();
     for (SearchKey key : SearchKey.leafKeys(request.key())) {
@@ -35,18 +35,18 @@ public record SearchThreadResolver(EmailIndex mails) {
       return CompletableFuture.completedStage(null);
     }
     int end = Math.min(table.size(), first + EmailIndex.MAX_BATCH_SIZE - 1);
-    List<ContentId> some = new ArrayList<>(end - first + 1);
+    List<ContentId> batch = new ArrayList<>(end - first + 1);
     for (int number = first; number <= end; number++) {
-      some.add(table.get(number).content());
+      batch.add(table.get(number).content());
     }
     return mails
-        .threadsOf(request.account(), some)
+        .threadsOf(request.account(), batch)
         .thenCompose(
             found -> {
-              for (int i = 0; i < some.size(); i++) {
-                Set<ContentId> wanted = threads.get(ImapObjectIds.ofThread(found.get(i)));
-                if (wanted != null) {
-                  wanted.add(some.get(i));
+              for (int i = 0; i < batch.size(); i++) {
+                Set<ContentId> members = threads.get(ImapObjectIds.ofThread(found.get(i)));
+                if (members != null) {
+                  members.add(batch.get(i));
                 }
               }
               return lookUp(request, end + 1, threads);

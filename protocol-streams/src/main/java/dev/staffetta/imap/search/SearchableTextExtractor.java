@@ -20,43 +20,44 @@ public final class SearchableTextExtractor {
           new ContentSearchString(
               0, ContentSearchString.Scope.ANYWHERE, "", new SubstringMatcher("")));
 
-  /** So much between two texts is rather read than left out, in bytes. */
-  private static final int GAP = 4096;
+  /** Regions separated by at most this many bytes are read as one extent. */
+  private static final int MAX_GAP_BYTES = 4096;
 
   private final List<SearchRegion> regions;
   private final List<Extent> extents = new ArrayList<>();
 
-  /** A stretch of the message that has to be read, in bytes. */
+  /** A byte range of the message that must be read. */
   public record Extent(long offset, long length) {
     private long end() {
       return offset + length;
     }
 
-    private boolean holds(SearchRegion region) {
+    private boolean contains(SearchRegion region) {
       return region.offset() >= offset && region.offset() + region.length() <= end();
     }
   }
 
-  /** Who is told of the texts, each once and whole. */
+  /** Receives the extracted texts, each once and complete. */
   public interface Listener {
     /** A field of the message's header or of a part's, as {@code name: value}. */
     void header(String text);
 
-    /** What BODY looks in (RFC 9051 6.4.4). */
+    /** Text that the BODY key searches (RFC 9051 6.4.4). */
     void body(String text);
 
-    /** What JMAP's {@code body} looks in, folded by {@link AccentFolder}. */
+    /** Text that JMAP's {@code body} filter searches, folded by {@link AccentFolder}. */
     void visibleBody(String text);
   }
 
-  /** The texts of a message. */
   public SearchableTextExtractor(MessageSummary summary) {
     regions = SearchRegion.of(summary, ANY_TEXT);
     for (SearchRegion region : regions) {
       Extent last =
-          extents.isEmpty() ? new Extent(-GAP - 1, 0) : extents.remove(extents.size() - 1);
+          extents.isEmpty()
+              ? new Extent(-MAX_GAP_BYTES - 1, 0)
+              : extents.remove(extents.size() - 1);
       long end = region.offset() + region.length();
-      if (region.offset() >= last.offset() && region.offset() <= last.end() + GAP) {
+      if (region.offset() >= last.offset() && region.offset() <= last.end() + MAX_GAP_BYTES) {
         extents.add(new Extent(last.offset(), Math.max(end, last.end()) - last.offset()));
       } else {
         if (last.offset() >= 0) {
@@ -67,53 +68,53 @@ public final class SearchableTextExtractor {
     }
   }
 
-  /** What of the message has to be read. */
+  /** The byte ranges of the message that must be read. */
   public List<Extent> extents() {
     return List.copyOf(extents);
   }
 
-  /** How much that is, in bytes. */
+  /** The total size of the extents, in bytes. */
   public long size() {
     return extents.stream().mapToLong(Extent::length).sum();
   }
 
   /**
-   * Tells all texts.
+   * Passes all texts to a listener.
    *
-   * @param read the bytes of each extent
+   * @param extentBytes the bytes of each extent
    */
-  public void extract(List<byte[]> read, Listener to) {
+  public void extract(List<byte[]> extentBytes, Listener listener) {
     for (SearchRegion region : regions) {
-      int in = 0;
-      while (!extents.get(in).holds(region)) {
-        in++;
+      int extentIndex = 0;
+      while (!extents.get(extentIndex).contains(region)) {
+        extentIndex++;
       }
-      byte[] bytes = read.get(in);
-      int from = (int) Math.min(bytes.length, region.offset() - extents.get(in).offset());
+      byte[] bytes = extentBytes.get(extentIndex);
+      int from = (int) Math.min(bytes.length, region.offset() - extents.get(extentIndex).offset());
       int end = (int) Math.min(bytes.length, from + region.length());
-      extract(region, Arrays.copyOfRange(bytes, from, end), to);
+      extract(region, Arrays.copyOfRange(bytes, from, end), listener);
     }
   }
 
-  private static void extract(SearchRegion region, byte[] bytes, Listener to) {
+  private static void extract(SearchRegion region, byte[] bytes, Listener listener) {
     if (region.kind() == SearchRegion.Kind.TEXT) {
       Map<View, String> views =
           new TextViewReader(region.part(), EnumSet.allOf(View.class)).readLast(bytes);
-      to.body(views.get(View.SOURCE));
-      to.body(views.get(View.RENDERED));
-      to.visibleBody(views.get(View.VISIBLE));
+      listener.body(views.get(View.SOURCE));
+      listener.body(views.get(View.RENDERED));
+      listener.visibleBody(views.get(View.VISIBLE));
       return;
     }
-    boolean isOfBody = region.kind() == SearchRegion.Kind.EMBEDDED_HEADER;
+    boolean countsAsBody = region.kind() == SearchRegion.Kind.EMBEDDED_HEADER;
     HeaderFieldReader fields =
         new HeaderFieldReader(
             (name, octets) -> {
               String field = CaseFolder.fold(name + ": " + EncodedWords.decode(octets));
-              if (isOfBody) {
-                to.body(field);
-                to.visibleBody(AccentFolder.foldCaseFolded(field));
+              if (countsAsBody) {
+                listener.body(field);
+                listener.visibleBody(AccentFolder.foldCaseFolded(field));
               } else {
-                to.header(field);
+                listener.header(field);
               }
             });
     fields.offer(bytes);

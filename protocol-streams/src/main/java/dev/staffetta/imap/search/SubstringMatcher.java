@@ -2,68 +2,70 @@ package dev.staffetta.imap.search;
 
 /** Finds a string in other text, ignoring case, in linear time (Knuth, Morris, Pratt). */
 final class SubstringMatcher {
-  private final String text;
+  private final String foldedNeedle;
 
-  /** For each length of a matched beginning: how much of it still matches after a mismatch. */
+  /**
+   * The failure function: for each matched prefix length, how much still matches after a mismatch.
+   */
   private final int[] fallbacks;
 
-  SubstringMatcher(String wanted) {
-    text = CaseFolder.fold(wanted);
-    fallbacks = new int[text.length() + 1];
+  SubstringMatcher(String needle) {
+    foldedNeedle = CaseFolder.fold(needle);
+    fallbacks = new int[foldedNeedle.length() + 1];
     int length = 0;
-    for (int i = 1; i < text.length(); i++) {
-      length = longer(length, text.charAt(i));
+    for (int i = 1; i < foldedNeedle.length(); i++) {
+      length = advance(length, foldedNeedle.charAt(i));
       fallbacks[i + 1] = length;
     }
   }
 
   boolean isEmpty() {
-    return text.isEmpty();
+    return foldedNeedle.isEmpty();
   }
 
-  /** Whether it is somewhere in a text. */
+  /** Whether the needle occurs in a text. */
   boolean isIn(String haystack) {
     return isInFolded(CaseFolder.fold(haystack));
   }
 
-  /** The same for a text that {@link CaseFolder} has folded. */
+  /** Like {@link #isIn}, for text that {@link CaseFolder} has already folded. */
   boolean isInFolded(String haystack) {
-    return haystack.contains(text);
+    return haystack.contains(foldedNeedle);
   }
 
-  /** A search through a text that comes in pieces. */
+  /** Starts a search through text that arrives in chunks. */
   StreamingMatch search() {
     return new StreamingMatch();
   }
 
-  /** How much matches when a char follows a match of {@code length}, which is not the whole. */
-  private int longer(int length, char next) {
-    int matched = length;
-    while (matched > 0 && text.charAt(matched) != next) {
-      matched = fallbacks[matched];
+  /** Returns the match length after one more char follows a partial match of {@code length}. */
+  private int advance(int length, char next) {
+    int matchedLength = length;
+    while (matchedLength > 0 && foldedNeedle.charAt(matchedLength) != next) {
+      matchedLength = fallbacks[matchedLength];
     }
-    return text.charAt(matched) == next ? matched + 1 : 0;
+    return foldedNeedle.charAt(matchedLength) == next ? matchedLength + 1 : 0;
   }
 
-  /** One search. Used by one thread, for one text. */
+  /** The state of one chunked search. Used by one thread, for one text. */
   final class StreamingMatch {
-    private int matched;
+    private int matchedLength;
 
-    /** Takes the next piece, folded; whether the needle has been found by its end. */
+    /** Searches the next folded chunk; returns whether the needle has been found so far. */
     boolean offer(String folded) {
-      int length = text.length();
+      int length = foldedNeedle.length();
       int i = 0;
-      while (i < folded.length() && matched < length) {
-        if (matched == 0) {
-          i = folded.indexOf(text.charAt(0), i);
+      while (i < folded.length() && matchedLength < length) {
+        if (matchedLength == 0) {
+          i = folded.indexOf(foldedNeedle.charAt(0), i);
           if (i < 0) {
             return false;
           }
         }
-        matched = longer(matched, folded.charAt(i));
+        matchedLength = advance(matchedLength, folded.charAt(i));
         i++;
       }
-      return matched == length;
+      return matchedLength == length;
     }
   }
 }

@@ -12,9 +12,9 @@ import java.util.Set;
  * thread, for one part.
  */
 final class TextViewReader {
-  /** A form of the text. */
+  /** A form in which a text part is searched. */
   enum View {
-    /** As it was sent, markup included; folded by {@link CaseFolder}. */
+    /** The text as it was sent, markup included; folded by {@link CaseFolder}. */
     SOURCE,
     /** The text of HTML, folded by {@link CaseFolder}; empty for other types. */
     RENDERED,
@@ -25,7 +25,7 @@ final class TextViewReader {
   private final Set<View> views;
   private final TextDecoder decoder;
   private final boolean isHtml;
-  private final HtmlTextExtractor html = new HtmlTextExtractor();
+  private final HtmlTextExtractor htmlExtractor = new HtmlTextExtractor();
   private boolean isAfterSpace;
 
   /**
@@ -37,12 +37,12 @@ final class TextViewReader {
     this.isHtml = part.type().is("text", "html");
   }
 
-  /** The text that the next bytes of the part's body complete. */
+  /** Decodes the next bytes of the part's body and returns the new text of each view. */
   Map<View, String> read(byte[] bytes) {
     return views(decoder.decode(bytes, 0, bytes.length), false);
   }
 
-  /** The same for the last bytes, which may be none. */
+  /** Like {@link #read}, for the last bytes, which may be empty. */
   Map<View, String> readLast(byte[] bytes) {
     return views(decoder.decode(bytes, 0, bytes.length) + decoder.finish(), true);
   }
@@ -50,10 +50,12 @@ final class TextViewReader {
   private Map<View, String> views(String text, boolean isLast) {
     String source = !isHtml || views.contains(View.SOURCE) ? CaseFolder.fold(text) : "";
     String rendered =
-        isHtml ? CaseFolder.fold(html.extract(text) + (isLast ? html.finish() : "")) : "";
-    Map<View, String> read = new EnumMap<>(View.class);
+        isHtml
+            ? CaseFolder.fold(htmlExtractor.extract(text) + (isLast ? htmlExtractor.finish() : ""))
+            : "";
+    Map<View, String> texts = new EnumMap<>(View.class);
     for (View view : views) {
-      read.put(
+      texts.put(
           view,
           switch (view) {
             case SOURCE -> source;
@@ -61,10 +63,10 @@ final class TextViewReader {
             case VISIBLE -> visible(isHtml ? rendered : source);
           });
     }
-    return read;
+    return texts;
   }
 
-  /** White space is collapsed across chunks too. */
+  /** Folds accents, collapsing white space across chunk boundaries too. */
   private String visible(String caseFolded) {
     String folded = AccentFolder.foldCaseFolded(caseFolded);
     int start = isAfterSpace && folded.startsWith(" ") ? 1 : 0;

@@ -24,27 +24,27 @@ import java.util.concurrent.CompletionStage;
  */
 final class AclHandler {
   /** Any of these allows MYRIGHTS (RFC 4314 4). */
-  private static final Rights SHOW_OWN_RIGHTS = Rights.of("lrikxa");
+  private static final Rights RIGHTS_ALLOWING_MYRIGHTS = Rights.of("lrikxa");
 
-  /** What the obsolete right d stands for (RFC 4314 2.1.1). */
+  /** The rights that the obsolete right d stands for (RFC 4314 2.1.1). */
   private static final Rights OBSOLETE_DELETE = Rights.of("d");
 
-  private final String name;
+  private final String mailboxName;
   private final MailboxId mailbox;
 
   /** The owner's access, and then each grantee's. */
-  private final List<Access> entries = new ArrayList<>();
+  private final List<Access> aclEntries = new ArrayList<>();
 
-  private AclHandler(String name, MailboxId mailbox, AccountId owner, List<Access> grants) {
-    this.name = name;
+  private AclHandler(String mailboxName, MailboxId mailbox, AccountId owner, List<Access> grants) {
+    this.mailboxName = mailboxName;
     this.mailbox = mailbox;
-    entries.add(Access.own(owner));
-    entries.addAll(grants);
+    aclEntries.add(Access.own(owner));
+    aclEntries.addAll(grants);
   }
 
-  static void begin(ImapStepBuilder turn, AclRequest request) {
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), request.mailbox()),
+  static void begin(ImapStepBuilder step, AclRequest request) {
+    step.ask(
+        ReadVisibleFolders.named(step.account(), request.mailbox()),
         (t, folders) -> {
           if (request instanceof AclRequest.MyRights) {
             myRights(t, folders, request.mailbox());
@@ -55,103 +55,111 @@ final class AclHandler {
         });
   }
 
-  /** Sends the MYRIGHTS response for a name, if the user may have it. */
-  static boolean sendMyRights(ImapStepBuilder turn, VisibleFolders folders, String name) {
+  /** Sends the MYRIGHTS response for a name, if the user is allowed to see it. */
+  static boolean sendMyRights(ImapStepBuilder step, VisibleFolders folders, String mailboxName) {
     Optional<Rights> rights =
-        folders.find(name).map(FolderAccess::rights).filter(SHOW_OWN_RIGHTS::hasAny);
-    rights.ifPresent(r -> turn.send("* MYRIGHTS " + turn.formatMailboxName(name) + " " + text(r)));
+        folders
+            .find(mailboxName)
+            .map(FolderAccess::rights)
+            .filter(RIGHTS_ALLOWING_MYRIGHTS::hasAny);
+    rights.ifPresent(
+        r ->
+            step.send("* MYRIGHTS " + step.formatMailboxName(mailboxName) + " " + formatRights(r)));
     return rights.isPresent();
   }
 
-  private static void myRights(ImapStepBuilder turn, VisibleFolders folders, String name) {
-    if (sendMyRights(turn, folders, name)) {
-      turn.ok("MYRIGHTS completed");
+  private static void myRights(ImapStepBuilder step, VisibleFolders folders, String mailboxName) {
+    if (sendMyRights(step, folders, mailboxName)) {
+      step.ok("MYRIGHTS completed");
     } else {
-      turn.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
+      step.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
     }
   }
 
   private static void administer(
-      ImapStepBuilder turn, VisibleFolders folders, AclRequest request, MailboxId mailbox) {
+      ImapStepBuilder step, VisibleFolders folders, AclRequest request, MailboxId mailbox) {
     AccountId owner = folders.locate(request.mailbox()).orElseThrow().owner();
-    turn.ask(
+    step.ask(
         new ReadGrants(owner),
         (t, grants) ->
             new AclHandler(request.mailbox(), mailbox, owner, grants).handle(t, request));
   }
 
-  private void handle(ImapStepBuilder turn, AclRequest request) {
+  private void handle(ImapStepBuilder step, AclRequest request) {
     if (request instanceof AclRequest.SetAcl set) {
-      change(turn, set, "SETACL");
+      change(step, set, "SETACL");
     } else if (request instanceof AclRequest.DeleteAcl delete) {
       change(
-          turn,
-          new AclRequest.SetAcl(name, delete.identifier(), StoreMode.REPLACE, Rights.NONE),
+          step,
+          new AclRequest.SetAcl(mailboxName, delete.identifier(), StoreMode.REPLACE, Rights.NONE),
           "DELETEACL");
     } else if (request instanceof AclRequest.ListRights list) {
-      listRights(turn, list.identifier());
+      listRights(step, list.identifier());
     } else {
-      getAcl(turn);
+      getAcl(step);
     }
   }
 
-  private void getAcl(ImapStepBuilder turn) {
-    StringBuilder line = new StringBuilder("* ACL " + turn.formatMailboxName(name));
-    for (Access entry : entries) {
+  private void getAcl(ImapStepBuilder step) {
+    StringBuilder line = new StringBuilder("* ACL " + step.formatMailboxName(mailboxName));
+    for (Access entry : aclEntries) {
       Rights rights = entry.rightsOn(mailbox);
       if (!rights.isEmpty()) {
         line.append(' ')
             .append(ImapFormatter.astring(entry.user().address()))
             .append(' ')
-            .append(text(rights));
+            .append(formatRights(rights));
       }
     }
-    turn.send(line.toString());
-    turn.ok("GETACL completed");
+    step.send(line.toString());
+    step.ok("GETACL completed");
   }
 
-  /** The reply does not depend on whether the account exists. No rights are tied together. */
-  private void listRights(ImapStepBuilder turn, String identifier) {
-    Rights always = entry(identifier).map(Access::accountRights).orElse(Rights.NONE);
-    Rights optional = address(identifier).isPresent() ? Rights.ALL.minus(always) : Rights.NONE;
-    StringBuilder line = new StringBuilder("* LISTRIGHTS " + turn.formatMailboxName(name));
+  /**
+   * Handles LISTRIGHTS. The reply does not reveal whether the account exists. No rights are tied
+   * together.
+   */
+  private void listRights(ImapStepBuilder step, String identifier) {
+    Rights fixedRights = entry(identifier).map(Access::accountRights).orElse(Rights.NONE);
+    Rights optional = address(identifier).isPresent() ? Rights.ALL.minus(fixedRights) : Rights.NONE;
+    StringBuilder line = new StringBuilder("* LISTRIGHTS " + step.formatMailboxName(mailboxName));
     line.append(' ')
         .append(ImapFormatter.astring(identifier))
         .append(' ')
-        .append(ImapFormatter.astring(text(always)));
-    text(optional).chars().forEach(letter -> line.append(' ').append((char) letter));
-    turn.send(line.toString());
-    turn.ok("LISTRIGHTS completed");
+        .append(ImapFormatter.astring(formatRights(fixedRights)));
+    formatRights(optional).chars().forEach(letter -> line.append(' ').append((char) letter));
+    step.send(line.toString());
+    step.ok("LISTRIGHTS completed");
   }
 
-  private void change(ImapStepBuilder turn, AclRequest.SetAcl change, String command) {
+  private void change(ImapStepBuilder step, AclRequest.SetAcl change, String command) {
     Optional<Access> entry = entry(change.identifier());
-    Rights always = entry.map(Access::accountRights).orElse(Rights.NONE);
-    if (!change.applyTo(always).has(always)) {
-      turn.no(
+    Rights fixedRights = entry.map(Access::accountRights).orElse(Rights.NONE);
+    if (!change.applyTo(fixedRights).has(fixedRights)) {
+      step.no(
           ImapResponseCode.CANNOT,
           entry.orElseThrow().isOwn()
               ? "The owner's rights cannot be removed"
               : "These rights come from a team grant, which only an administrator can change");
     } else if (entry.isPresent() && !entry.get().isOwn()) {
-      store(turn, entry.get().user(), change, always, command);
+      store(step, entry.get().user(), change, fixedRights, command);
     } else if (entry.isPresent() || change.applyTo(Rights.NONE).isEmpty()) {
-      turn.ok(command + " completed");
+      step.ok(command + " completed");
     } else {
-      addGrantee(turn, change, command);
+      addGrantee(step, change, command);
     }
   }
 
-  private void addGrantee(ImapStepBuilder turn, AclRequest.SetAcl change, String command) {
+  private void addGrantee(ImapStepBuilder step, AclRequest.SetAcl change, String command) {
     Optional<AccountId> address = address(change.identifier());
     if (address.isEmpty()) {
-      turn.no(
+      step.no(
           ImapResponseCode.CANNOT,
           "The identifier must be a user's address; anyone, groups and negative rights are not"
               + " supported");
       return;
     }
-    turn.ask(
+    step.ask(
         new FindGrantee(owner(), address.get()),
         (t, grantee) -> {
           if (grantee.isPresent()) {
@@ -165,25 +173,25 @@ final class AclHandler {
   }
 
   private void store(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       AccountId grantee,
       AclRequest.SetAcl change,
-      Rights always,
+      Rights fixedRights,
       String command) {
-    turn.ask(
-        new ChangeRights(turn.account(), mailbox, grantee, change, always),
+    step.ask(
+        new ChangeRights(step.account(), mailbox, grantee, change, fixedRights),
         (t, done) -> t.ok(command + " completed"));
   }
 
   private AccountId owner() {
-    return entries.get(0).user();
+    return aclEntries.get(0).user();
   }
 
   private Optional<Access> entry(String identifier) {
     return address(identifier)
         .flatMap(
             wanted ->
-                entries.stream()
+                aclEntries.stream()
                     .filter(entry -> entry.user().address().equals(wanted.address()))
                     .findFirst());
   }
@@ -200,8 +208,10 @@ final class AclHandler {
         new AccountId(identifier.contains("@") ? identifier : identifier + "@" + owner().domain()));
   }
 
-  /** With the obsolete c and d, which a client of RFC 2086 looks for (RFC 4314 2.1.1). */
-  private static String text(Rights rights) {
+  /**
+   * Formats rights, adding the obsolete c and d that RFC 2086 clients look for (RFC 4314 2.1.1).
+   */
+  private static String formatRights(Rights rights) {
     return rights
         + (rights.has(Rights.CREATE) ? "c" : "")
         + (rights.hasAny(OBSOLETE_DELETE) ? "d" : "");
@@ -225,13 +235,17 @@ final class AclHandler {
 
   /** The rights of a team grant are not stored with the folder, so that they end with the grant. */
   private record ChangeRights(
-      AccountId actor, MailboxId mailbox, AccountId grantee, AclRequest.SetAcl change, Rights team)
+      AccountId actor,
+      MailboxId mailbox,
+      AccountId grantee,
+      AclRequest.SetAcl change,
+      Rights teamRights)
       implements SessionEffect<ImapEnvironment, Boolean> {
     @Override
     public CompletionStage<Boolean> run(ImapEnvironment environment) {
       return environment
           .sharing()
-          .changeRights(actor, mailbox, grantee, old -> change.applyTo(old).minus(team))
+          .changeRights(actor, mailbox, grantee, old -> change.applyTo(old).minus(teamRights))
           .thenApply(done -> true);
     }
   }

@@ -32,11 +32,11 @@ import java.util.stream.LongStream;
  * <p>With several messages (RFC 3502), each is stored as it ends and all are added to the mailbox
  * with the last one: after any earlier failure the mailbox has none of them.
  *
- * @param append what it said of the message that comes in
- * @param place where to
- * @param before those that came before it
- * @param message where it is gathered
- * @param toCome octets of it that are still to come
+ * @param append the command's arguments for the current message
+ * @param place the destination mailbox
+ * @param before the earlier messages of the same command
+ * @param message spools the current message
+ * @param toCome the octets of the current message not yet received
  */
 record AppendHandler(
     AppendCommandPrefix append,
@@ -46,77 +46,82 @@ record AppendHandler(
     long toCome)
     implements ImapInputHandler {
   /**
-   * Where a message goes.
+   * The destination of an appended message.
    *
-   * @param rights the user's on the mailbox
-   * @param replaced what goes from the selected mailbox then
+   * @param rights the user's rights on the mailbox
+   * @param replaced the message that REPLACE removes from the selected mailbox
    */
   record AppendTarget(MailboxId mailbox, Rights rights, Optional<Message> replaced) {}
 
-  /** Internal dates are kept as seconds in 32 bits: what is outside counts as the nearest. */
+  /** Internal dates are stored as 32-bit seconds; dates outside that range are clamped. */
   private static final Instant FIRST_DATE = Instant.EPOCH;
 
   private static final Instant LAST_DATE = Instant.ofEpochSecond(0xFFFF_FFFFL);
 
-  /** The message was announced. */
-  static void begin(ImapStepBuilder turn, AppendCommandPrefix append, ImapFrame.Literal literal) {
+  /** Starts an APPEND or REPLACE whose message literal has been announced. */
+  static void begin(ImapStepBuilder step, AppendCommandPrefix append, ImapFrame.Literal literal) {
     boolean isByUid =
         append.replaced().filter(AppendCommandPrefix.ReplacedMessage::byUid).isPresent();
-    ImapCommandHandler.begin(turn, append.tag(), MailboxUpdates.ExpungePolicy.TOLD, isByUid);
-    if (!turn.state().isAuthenticated()) {
-      refuse(turn, literal, t -> t.bad("Log in first"));
-    } else if (!isRight(turn, append, literal)) {
+    ImapCommandHandler.begin(step, append.tag(), MailboxUpdates.ExpungePolicy.TOLD, isByUid);
+    if (!step.state().isAuthenticated()) {
+      refuse(step, literal, t -> t.bad("Log in first"));
+    } else if (!checkMessage(step, append, literal)) {
       return;
     } else if (append.replaced().isPresent()) {
       RightsCheck.refreshSelection(
-          turn,
+          step,
           refreshed ->
               ReplaceHandler.find(
                   refreshed,
                   append.replaced().get(),
-                  (t, old) -> find(t, append, Optional.of(old), literal),
+                  (t, old) -> findTarget(t, append, Optional.of(old), literal),
                   (t, refusal) -> refuse(t, literal, refusal)),
           (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
     } else {
-      find(turn, append, Optional.empty(), literal);
+      findTarget(step, append, Optional.empty(), literal);
     }
   }
 
-  /** Refuses a message that is too large, or empty, by which a client may cancel (RFC 3502). */
-  private static boolean isRight(
-      ImapStepBuilder turn, AppendCommandPrefix append, ImapFrame.Literal literal) {
-    if (append.form() == AppendCommandPrefix.LiteralKind.UTF8 && !turn.state().acceptsUtf8()) {
-      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "Enable UTF8=ACCEPT first"));
+  /**
+   * Checks an announced message. Refuses it and returns false if it needs UTF8=ACCEPT, is too
+   * large, or is empty, which is how a client cancels (RFC 3502).
+   */
+  private static boolean checkMessage(
+      ImapStepBuilder step, AppendCommandPrefix append, ImapFrame.Literal literal) {
+    if (append.form() == AppendCommandPrefix.LiteralKind.UTF8 && !step.state().acceptsUtf8()) {
+      refuse(step, literal, t -> t.no(ImapResponseCode.CANNOT, "Enable UTF8=ACCEPT first"));
       return false;
     }
-    long most = turn.settings().maxMessageInBytes();
-    if (literal.size() > most) {
+    long maxBytes = step.settings().maxMessageInBytes();
+    if (literal.size() > maxBytes) {
       refuse(
-          turn,
+          step,
           literal,
           t ->
-              t.no(ImapResponseCode.TOOBIG, "Message too large: the limit is " + most + " octets"));
+              t.no(
+                  ImapResponseCode.TOOBIG,
+                  "Message too large: the limit is " + maxBytes + " octets"));
       return false;
     }
     if (literal.size() == 0) {
-      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "The message must not be empty"));
+      refuse(step, literal, t -> t.no(ImapResponseCode.CANNOT, "The message must not be empty"));
       return false;
     }
     return true;
   }
 
   private static void refuse(
-      ImapStepBuilder turn, ImapFrame.Literal literal, Consumer<ImapStepBuilder> refusal) {
-    RejectedCommandSkipper.refuse(turn, Optional.of(literal), refusal);
+      ImapStepBuilder step, ImapFrame.Literal literal, Consumer<ImapStepBuilder> refusal) {
+    RejectedCommandSkipper.refuse(step, Optional.of(literal), refusal);
   }
 
-  private static void find(
-      ImapStepBuilder turn,
+  private static void findTarget(
+      ImapStepBuilder step,
       AppendCommandPrefix append,
       Optional<Message> replaced,
       ImapFrame.Literal literal) {
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), append.mailbox()),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), append.mailbox()),
         (t, folders) -> {
           Optional<FolderAccess> folder = folders.find(append.mailbox());
           if (folder.isPresent() && folder.get().rights().has(Rights.INSERT)) {
@@ -134,7 +139,7 @@ record AppendHandler(
   }
 
   private static void start(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       AppendCommandPrefix append,
       AppendTarget place,
       MultiAppendBatch before,
@@ -143,17 +148,17 @@ record AppendHandler(
     long freed =
         place
             .replaced()
-            .filter(old -> turn.selection().id().account().equals(owner))
+            .filter(old -> step.selection().id().account().equals(owner))
             .map(Message::size)
             .orElse(0L);
-    turn.ask(
+    step.ask(
         new ImapEffect.CheckQuota(owner, before.octets() + literal.size() - freed),
         (t, hasRoom) -> {
           if (hasRoom) {
             t.ask(
                 new ImapEffect.StartMessage(append.isBinary()),
                 (u, message) ->
-                    take(
+                    receiveLiteral(
                         u,
                         new AppendHandler(append, place, before, message, literal.size()),
                         literal),
@@ -165,172 +170,176 @@ record AppendHandler(
         (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
   }
 
-  private static void take(
-      ImapStepBuilder turn, AppendHandler appending, ImapFrame.Literal literal) {
+  private static void receiveLiteral(
+      ImapStepBuilder step, AppendHandler appending, ImapFrame.Literal literal) {
     if (literal.synchronizing()) {
-      turn.send("+ Ready for " + literal.size() + " octets");
+      step.send("+ Ready for " + literal.size() + " octets");
     }
-    turn.emit(new ImapReply.SetFramingMode(new ImapFramingMode.Literal(literal.size())));
-    turn.setInputHandler(appending);
+    step.emit(new ImapReply.SetFramingMode(new ImapFramingMode.Literal(literal.size())));
+    step.setInputHandler(appending);
   }
 
   @Override
-  public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+  public void onFrame(ImapStepBuilder step, ImapFrame frame) {
     if (frame instanceof ImapFrame.Chunk chunk) {
-      chunk(turn, chunk);
+      onChunk(step, chunk);
     } else if (frame instanceof ImapFrame.Line line && append.endsWith(line.text())) {
-      turn.setInputHandler(ImapInputHandler.COMMAND);
-      end(turn);
-    } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
-      another(turn, ahead);
+      step.setInputHandler(ImapInputHandler.COMMAND);
+      end(step);
+    } else if (frame instanceof ImapFrame.LineWithLiteral nextLine) {
+      onNextMessage(step, nextLine);
     } else {
       Optional<ImapFrame.Literal> literal =
           frame instanceof ImapFrame.OverlongLine overlong ? overlong.literal() : Optional.empty();
-      giveUp(turn);
+      discardMessage(step);
       RejectedCommandSkipper.refuse(
-          turn, literal, t -> t.bad("Expected another message or the end of the line"));
+          step, literal, t -> t.bad("Expected another message or the end of the line"));
     }
   }
 
-  private void chunk(ImapStepBuilder turn, ImapFrame.Chunk chunk) {
+  private void onChunk(ImapStepBuilder step, ImapFrame.Chunk chunk) {
     long rest = toCome - chunk.bytes().size();
-    turn.setInputHandler(new AppendHandler(append, place, before, message, rest));
-    turn.ask(
+    step.setInputHandler(new AppendHandler(append, place, before, message, rest));
+    step.ask(
         new ImapEffect.WriteChunk(message, chunk.bytes()),
         (t, done) -> {},
         (t, refusal) -> {
-          giveUp(t);
+          discardMessage(t);
           RejectedCommandSkipper.skip(t, rest, u -> u.no(refusal));
         });
   }
 
-  private void giveUp(ImapStepBuilder turn) {
-    turn.start(new ImapEffect.Discard(message));
+  private void discardMessage(ImapStepBuilder step) {
+    step.start(new ImapEffect.Discard(message));
   }
 
-  /** Another message was announced. */
-  private void another(ImapStepBuilder turn, ImapFrame.LineWithLiteral ahead) {
-    ImapFrame.Literal literal = ahead.literal();
-    AppendCommandPrefix.PrefixParseResult reading = append.next(ahead.text());
-    if (reading instanceof AppendCommandPrefix.MessageLiteral next) {
-      int text = ahead.text().size();
-      if (!before.hasRoomFor(text)) {
-        giveUp(turn);
-        refuse(turn, literal, AppendHandler::tooMany);
-      } else if (isRight(turn, next.append(), literal)) {
-        keep(
-            turn,
-            text,
-            (t, gathered) -> start(t, next.append(), place, gathered, literal),
-            (t, refusal) -> refuse(t, literal, u -> refused(u, refusal)));
+  /** Handles the announcement of the next message of a MULTIAPPEND. */
+  private void onNextMessage(ImapStepBuilder step, ImapFrame.LineWithLiteral nextLine) {
+    ImapFrame.Literal literal = nextLine.literal();
+    AppendCommandPrefix.PrefixParseResult parsed = append.next(nextLine.text());
+    if (parsed instanceof AppendCommandPrefix.MessageLiteral next) {
+      int commandTextBytes = nextLine.text().size();
+      if (!before.hasRoomFor(commandTextBytes)) {
+        discardMessage(step);
+        refuse(step, literal, AppendHandler::rejectTooMany);
+      } else if (checkMessage(step, next.append(), literal)) {
+        storeInBatch(
+            step,
+            commandTextBytes,
+            (t, batch) -> start(t, next.append(), place, batch, literal),
+            (t, refusal) -> refuse(t, literal, u -> sendRefusal(u, refusal)));
       } else {
-        giveUp(turn);
+        discardMessage(step);
       }
     } else {
-      giveUp(turn);
-      String why =
-          reading instanceof AppendCommandPrefix.Malformed wrong
-              ? wrong.bad().why()
+      discardMessage(step);
+      String reason =
+          parsed instanceof AppendCommandPrefix.Malformed malformed
+              ? malformed.bad().why()
               : "a message was expected";
-      refuse(turn, literal, t -> t.bad(why));
+      refuse(step, literal, t -> t.bad(reason));
     }
   }
 
-  private static void tooMany(ImapStepBuilder turn) {
-    turn.no(
+  private static void rejectTooMany(ImapStepBuilder step) {
+    step.no(
         ImapResponseCode.LIMIT,
         "At most " + MultiAppendBatch.MAX_MESSAGES + " messages can be appended at once");
   }
 
-  /** The message is whole, but not alone. */
-  private void keep(
-      ImapStepBuilder turn,
-      int text,
+  /** Stores a complete message of a MULTIAPPEND and adds it to the batch. */
+  private void storeInBatch(
+      ImapStepBuilder step,
+      int commandTextBytes,
       Continuation<ImapStepBuilder, MultiAppendBatch> then,
       Continuation<ImapStepBuilder, Refusal> refused) {
     FlagSet flags = FlagSet.of(append.flags());
-    Instant date = date(turn);
-    turn.ask(
+    Instant date = date(step);
+    step.ask(
         new ImapEffect.StoreContent(message, place.mailbox().account()),
-        (t, kept) -> {
+        (t, stored) -> {
           Message row =
               new Message(
-                  0, flags.system(), flags.keywords(), 0, kept.size(), date, kept.content());
-          then.resume(t, before.plus(row, text));
+                  0, flags.system(), flags.keywords(), 0, stored.size(), date, stored.content());
+          then.resume(t, before.plus(row, commandTextBytes));
         },
         (t, refusal) -> {
-          giveUp(t);
+          discardMessage(t);
           refused.resume(t, refusal);
         });
   }
 
-  /** The message may have taken long to arrive, so the rights are checked again. */
-  private void end(ImapStepBuilder turn) {
+  /**
+   * Completes the command. The message may have taken long to arrive, so the rights are checked
+   * again.
+   */
+  private void end(ImapStepBuilder step) {
     if (place.replaced().isPresent()
-        && !RightsCheck.mayChangeSelected(turn, RightsCheck.REMOVE_MESSAGES)) {
-      giveUp(turn);
-      RightsCheck.refuseChange(turn, RightsCheck.REMOVE_MESSAGES);
-    } else if (place.mailbox().account().equals(turn.account())) {
-      store(turn);
+        && !RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
+      discardMessage(step);
+      RightsCheck.refuseChange(step, RightsCheck.REMOVE_MESSAGES);
+    } else if (place.mailbox().account().equals(step.account())) {
+      store(step);
     } else {
-      turn.ask(
-          new RightsCheck.ReadRights(turn.account(), place.mailbox(), Rights.INSERT),
+      step.ask(
+          new RightsCheck.ReadRights(step.account(), place.mailbox(), Rights.INSERT),
           (t, rights) -> {
-            AppendTarget now = new AppendTarget(place.mailbox(), rights, place.replaced());
-            new AppendHandler(append, now, before, message, toCome).store(t);
+            AppendTarget refreshedTarget =
+                new AppendTarget(place.mailbox(), rights, place.replaced());
+            new AppendHandler(append, refreshedTarget, before, message, toCome).store(t);
           },
-          this::failed);
+          this::discardAndRefuse);
     }
   }
 
-  private void store(ImapStepBuilder turn) {
+  private void store(ImapStepBuilder step) {
     if (before.rows().isEmpty()) {
       OptionalLong replaced =
-          place.replaced().isPresent() && ReplaceHandler.isSameMailbox(turn, place.mailbox())
+          place.replaced().isPresent() && ReplaceHandler.isSameMailbox(step, place.mailbox())
               ? OptionalLong.of(place.replaced().get().uid())
               : OptionalLong.empty();
       Set<String> flags = FlagRights.permitted(place.rights(), append.flags());
-      turn.ask(
-          new ImapEffect.Append(message, place.mailbox(), replaced, flags, date(turn)),
-          (t, appended) -> appended(t, appended, 1),
-          (t, refusal) -> failed(t, refusal));
+      step.ask(
+          new ImapEffect.Append(message, place.mailbox(), replaced, flags, date(step)),
+          (t, appended) -> onAppended(t, appended, 1),
+          (t, refusal) -> discardAndRefuse(t, refusal));
     } else {
-      keep(turn, 0, this::placeAll, this::failed);
+      storeInBatch(step, 0, this::appendAll, this::discardAndRefuse);
     }
   }
 
-  private void placeAll(ImapStepBuilder turn, MultiAppendBatch all) {
-    if (all.isExpired(turn.now())) {
-      turn.no(ImapResponseCode.LIMIT, "All messages of one APPEND must arrive within 50 minutes");
+  private void appendAll(ImapStepBuilder step, MultiAppendBatch all) {
+    if (all.isExpired(step.now())) {
+      step.no(ImapResponseCode.LIMIT, "All messages of one APPEND must arrive within 50 minutes");
       return;
     }
     List<Message> rows =
         all.rows().stream().map(row -> FlagRights.restrict(place.rights(), row)).toList();
-    turn.ask(
+    step.ask(
         new ImapEffect.AppendAll(place.mailbox(), rows),
-        (t, appended) -> appended(t, appended, all.rows().size()),
-        this::failed);
+        (t, appended) -> onAppended(t, appended, all.rows().size()),
+        this::discardAndRefuse);
   }
 
-  private Instant date(ImapStepBuilder turn) {
-    Instant date = append.internalDate().orElse(turn.now());
+  private Instant date(ImapStepBuilder step) {
+    Instant date = append.internalDate().orElse(step.now());
     if (date.isBefore(FIRST_DATE)) {
       return FIRST_DATE;
     }
     return date.isAfter(LAST_DATE) ? LAST_DATE : date;
   }
 
-  private void appended(ImapStepBuilder turn, Mailboxes.Appended appended, int count) {
+  private void onAppended(ImapStepBuilder step, Mailboxes.Appended appended, int count) {
     Notifier.onOwnMessages(
-        turn, place.mailbox(), LongStream.range(appended.uid(), appended.uid() + count));
+        step, place.mailbox(), LongStream.range(appended.uid(), appended.uid() + count));
     String uids = appended.uid() + (count > 1 ? ":" + (appended.uid() + count - 1) : "");
-    // RFC 4315 3: the UIDs would tell about a mailbox that the user may not read.
+    // RFC 4315 3: the UIDs would leak information about a mailbox that the user may not read.
     ImapResponseCode code =
         place.rights().has(Rights.READ)
             ? new ImapResponseCode("APPENDUID " + appended.uidValidity() + " " + uids)
             : ImapResponseCode.NONE;
     if (place.replaced().isPresent()) {
-      ReplaceHandler.onAppended(turn, place.mailbox(), appended, code, place.replaced().get());
+      ReplaceHandler.onAppended(step, place.mailbox(), appended, code, place.replaced().get());
       return;
     }
     String done =
@@ -339,27 +348,27 @@ record AppendHandler(
                 + " keyword limit"
             : "APPEND completed";
     boolean isSelected =
-        turn.state().selection().filter(s -> s.id().equals(place.mailbox())).isPresent();
+        step.state().selection().filter(s -> s.id().equals(place.mailbox())).isPresent();
     if (isSelected) {
-      turn.afterViewAt(appended.modseq(), t -> t.ok(code, done));
+      step.afterViewAt(appended.modseq(), t -> t.ok(code, done));
     } else {
-      turn.ok(code, done);
+      step.ok(code, done);
     }
   }
 
-  private void failed(ImapStepBuilder turn, Refusal refusal) {
-    giveUp(turn);
-    refused(turn, refusal);
+  private void discardAndRefuse(ImapStepBuilder step, Refusal refusal) {
+    discardMessage(step);
+    sendRefusal(step, refusal);
   }
 
-  private void refused(ImapStepBuilder turn, Refusal refusal) {
+  private void sendRefusal(ImapStepBuilder step, Refusal refusal) {
     if (refusal.code() == Refusal.Code.NONEXISTENT) {
-      // Deleted since it was looked up.
-      turn.no(ImapResponseCode.TRYCREATE, "No such mailbox");
+      // The mailbox was deleted after it was looked up.
+      step.no(ImapResponseCode.TRYCREATE, "No such mailbox");
     } else if (append.isBinary() && refusal.code() == Refusal.Code.CANNOT) {
-      turn.no(ImapResponseCode.UNKNOWN_CTE, refusal.getMessage());
+      step.no(ImapResponseCode.UNKNOWN_CTE, refusal.getMessage());
     } else {
-      turn.no(refusal);
+      step.no(refusal);
     }
   }
 }

@@ -22,22 +22,22 @@ import java.util.Optional;
 final class CopyMoveHandler {
   private CopyMoveHandler() {}
 
-  static void copy(ImapStepBuilder turn, ImapCommand.Copy command) {
-    begin(turn, command.byUid(), command.messages(), command.mailbox(), false);
+  static void copy(ImapStepBuilder step, ImapCommand.Copy command) {
+    begin(step, command.byUid(), command.messages(), command.mailbox(), false);
   }
 
-  static void move(ImapStepBuilder turn, ImapCommand.Move command) {
-    if (RightsCheck.mayChangeSelected(turn, RightsCheck.REMOVE_MESSAGES)) {
-      begin(turn, command.byUid(), command.messages(), command.mailbox(), true);
+  static void move(ImapStepBuilder step, ImapCommand.Move command) {
+    if (RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
+      begin(step, command.byUid(), command.messages(), command.mailbox(), true);
     } else {
-      RightsCheck.refuseChange(turn, RightsCheck.REMOVE_MESSAGES);
+      RightsCheck.refuseChange(step, RightsCheck.REMOVE_MESSAGES);
     }
   }
 
   private static void begin(
-      ImapStepBuilder turn, boolean byUid, SequenceSet messages, String target, boolean isMove) {
+      ImapStepBuilder step, boolean byUid, SequenceSet messages, String target, boolean isMove) {
     SequenceSetResolver.awaitForUpdate(
-        turn,
+        step,
         byUid,
         messages,
         t ->
@@ -46,27 +46,28 @@ final class CopyMoveHandler {
                     uids ->
                         t.ask(
                             ReadVisibleFolders.named(t.account(), target),
-                            (u, folders) -> found(u, folders.find(target), uids, isMove))));
+                            (u, folders) ->
+                                onTargetResolved(u, folders.find(target), uids, isMove))));
   }
 
-  private static void found(
-      ImapStepBuilder turn, Optional<FolderAccess> to, UidSet uids, boolean isMove) {
+  private static void onTargetResolved(
+      ImapStepBuilder step, Optional<FolderAccess> to, UidSet uids, boolean isMove) {
     if (to.isEmpty() || !to.get().rights().has(Rights.INSERT)) {
-      RightsCheck.refuse(turn, to, Rights.INSERT, ImapResponseCode.TRYCREATE);
+      RightsCheck.refuse(step, to, Rights.INSERT, ImapResponseCode.TRYCREATE);
     } else if (uids.isEmpty()) {
-      // By UID a set may name what is not there (RFC 3501 6.4.8).
-      turn.ok("Completed, no messages matched");
-    } else if (isMove && isWithinAccount(turn, to.get())) {
-      transfer(turn, to.get(), uids, true);
+      // A UID set may name messages that do not exist (RFC 3501 6.4.8).
+      step.ok("Completed, no messages matched");
+    } else if (isMove && isWithinAccount(step, to.get())) {
+      transfer(step, to.get(), uids, true);
     } else {
-      transferIfRoom(turn, to.get(), uids, isMove);
+      transferIfRoom(step, to.get(), uids, isMove);
     }
   }
 
   private static void transferIfRoom(
-      ImapStepBuilder turn, FolderAccess to, UidSet uids, boolean isMove) {
-    long octets = turn.selection().current().messages().stream(uids).mapToLong(Message::size).sum();
-    turn.ask(
+      ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
+    long octets = step.selection().current().messages().stream(uids).mapToLong(Message::size).sum();
+    step.ask(
         new ImapEffect.CheckQuota(to.id().account(), octets),
         (t, hasRoom) -> {
           if (hasRoom) {
@@ -77,57 +78,57 @@ final class CopyMoveHandler {
         });
   }
 
-  private static void transfer(ImapStepBuilder turn, FolderAccess to, UidSet uids, boolean isMove) {
+  private static void transfer(ImapStepBuilder step, FolderAccess to, UidSet uids, boolean isMove) {
     Continuation<ImapStepBuilder, Mailboxes.Copied> then =
         (t, done) -> {
           Notifier.onOwnMessages(t, to.id(), done.target().stream().mapToLong(Long::longValue));
           if (isMove) {
-            moved(t, to, done);
+            onMoved(t, to, done);
           } else {
-            copied(t, to, done);
+            onCopied(t, to, done);
           }
         };
-    MailboxId from = turn.selection().id();
-    if (isWithinAccount(turn, to) && to.rights().has(FlagRights.ALL)) {
-      turn.ask(
+    MailboxId from = step.selection().id();
+    if (isWithinAccount(step, to) && to.rights().has(FlagRights.ALL)) {
+      step.ask(
           isMove
               ? new ImapEffect.Move(from, uids, to.id())
               : new ImapEffect.Copy(from, uids, to.id()),
           then);
     } else {
-      turn.ask(
-          new SharedTransfer(turn.account(), turn.selection().current(), uids, to, isMove), then);
+      step.ask(
+          new SharedTransfer(step.account(), step.selection().current(), uids, to, isMove), then);
     }
   }
 
-  private static boolean isWithinAccount(ImapStepBuilder turn, FolderAccess to) {
-    return turn.selection().id().account().equals(to.id().account());
+  private static boolean isWithinAccount(ImapStepBuilder step, FolderAccess to) {
+    return step.selection().id().account().equals(to.id().account());
   }
 
-  private static void copied(ImapStepBuilder turn, FolderAccess to, Mailboxes.Copied copied) {
+  private static void onCopied(ImapStepBuilder step, FolderAccess to, Mailboxes.Copied copied) {
     if (copied.source().isEmpty()) {
-      allExpunged(turn);
-    } else if (turn.selection().id().equals(to.id())) {
-      turn.afterViewAt(copied.targetModseq(), t -> t.ok(copyUid(copied), "COPY completed"));
+      rejectAllExpunged(step);
+    } else if (step.selection().id().equals(to.id())) {
+      step.afterViewAt(copied.targetModseq(), t -> t.ok(copyUid(copied), "COPY completed"));
     } else {
-      // RFC 4315 3: the UIDs would tell about a mailbox that the user may not read.
-      turn.ok(to.isReadable() ? copyUid(copied) : ImapResponseCode.NONE, "COPY completed");
+      // RFC 4315 3: the UIDs would leak information about a mailbox that the user may not read.
+      step.ok(to.isReadable() ? copyUid(copied) : ImapResponseCode.NONE, "COPY completed");
     }
   }
 
-  /** The UIDs are told before the EXPUNGEs that say what happened to them (RFC 6851 4.3). */
-  private static void moved(ImapStepBuilder turn, FolderAccess to, Mailboxes.Copied moved) {
+  /** Completes a MOVE. COPYUID is sent before the EXPUNGE responses (RFC 6851 4.3). */
+  private static void onMoved(ImapStepBuilder step, FolderAccess to, Mailboxes.Copied moved) {
     if (moved.source().isEmpty()) {
-      allExpunged(turn);
+      rejectAllExpunged(step);
       return;
     }
     if (to.isReadable()) {
-      turn.send("* OK " + copyUid(moved) + "Moved UIDs");
+      step.send("* OK " + copyUid(moved) + "Moved UIDs");
     }
-    boolean isWithin = turn.selection().id().equals(to.id());
+    boolean isSameMailbox = step.selection().id().equals(to.id());
     long modseq =
-        isWithin ? Math.max(moved.sourceModseq(), moved.targetModseq()) : moved.sourceModseq();
-    turn.afterViewAt(
+        isSameMailbox ? Math.max(moved.sourceModseq(), moved.targetModseq()) : moved.sourceModseq();
+    step.afterViewAt(
         modseq,
         t ->
             t.ok(
@@ -137,8 +138,8 @@ final class CopyMoveHandler {
                 "MOVE completed"));
   }
 
-  private static void allExpunged(ImapStepBuilder turn) {
-    turn.no(ImapResponseCode.EXPUNGEISSUED, "The messages no longer exist");
+  private static void rejectAllExpunged(ImapStepBuilder step) {
+    step.no(ImapResponseCode.EXPUNGEISSUED, "The messages no longer exist");
   }
 
   private static ImapResponseCode copyUid(Mailboxes.Copied copied) {

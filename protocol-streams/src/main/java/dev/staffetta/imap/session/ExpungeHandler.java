@@ -9,13 +9,13 @@ import dev.staffetta.ports.Mailboxes;
 final class ExpungeHandler {
   private ExpungeHandler() {}
 
-  static void begin(ImapStepBuilder turn, Mailboxes.Expunge which) {
-    if (!RightsCheck.mayChangeSelected(turn, Rights.EXPUNGE)) {
-      RightsCheck.refuseChange(turn, Rights.EXPUNGE);
+  static void begin(ImapStepBuilder step, Mailboxes.Expunge scope) {
+    if (!RightsCheck.mayChangeSelected(step, Rights.EXPUNGE)) {
+      RightsCheck.refuseChange(step, Rights.EXPUNGE);
       return;
     }
-    turn.ask(
-        new ImapEffect.Expunge(turn.selection().id(), which),
+    step.ask(
+        new ImapEffect.Expunge(step.selection().id(), scope),
         (t, expunged) ->
             t.afterViewAt(
                 expunged.modseq(),
@@ -25,27 +25,27 @@ final class ExpungeHandler {
                         "EXPUNGE completed")));
   }
 
-  /** As EXPUNGE, but nothing is told, and no mailbox is selected afterwards. */
-  static void close(ImapStepBuilder turn) {
-    if (!RightsCheck.mayChangeSelected(turn, Rights.EXPUNGE)) {
-      closed(turn);
+  /** Handles CLOSE: expunges without untagged responses, then deselects the mailbox. */
+  static void close(ImapStepBuilder step) {
+    if (!RightsCheck.mayChangeSelected(step, Rights.EXPUNGE)) {
+      finishClose(step);
       return;
     }
-    turn.ask(
-        new ImapEffect.Expunge(turn.selection().id(), new Mailboxes.Expunge.AllDeleted()),
-        (t, expunged) -> closed(t),
+    step.ask(
+        new ImapEffect.Expunge(step.selection().id(), new Mailboxes.Expunge.AllDeleted()),
+        (t, expunged) -> finishClose(t),
         (t, refusal) -> {
           if (refusal.code() == Refusal.Code.NONEXISTENT) {
-            // Deleted meanwhile: as closed as can be.
-            closed(t);
+            // The mailbox was deleted meanwhile, which counts as closed.
+            finishClose(t);
           } else {
             t.no(refusal);
           }
         });
   }
 
-  private static void closed(ImapStepBuilder turn) {
-    turn.unselect();
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "CLOSE completed");
+  private static void finishClose(ImapStepBuilder step) {
+    step.unselect();
+    step.okWithoutUpdates(ImapResponseCode.NONE, "CLOSE completed");
   }
 }

@@ -24,70 +24,74 @@ import java.util.Set;
 final class FetchHandler {
   private FetchHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.Fetch command) {
+  static void begin(ImapStepBuilder step, ImapCommand.Fetch command) {
     boolean asksVanished = command.modifiers().changedSince().filter(c -> c.vanished()).isPresent();
-    if (asksVanished && !turn.state().hasEnabled(ImapExtension.QRESYNC)) {
-      turn.bad("Enable QRESYNC first");
+    if (asksVanished && !step.state().hasEnabled(ImapExtension.QRESYNC)) {
+      step.bad("Enable QRESYNC first");
       return;
     }
     boolean asksModseq =
         command.items().contains(Attribute.MODSEQ)
             || command.modifiers().changedSince().isPresent();
     if (asksModseq) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
-    boolean asksWhatMayChange =
+    boolean needsCurrentView =
         asksModseq
             || command.items().contains(Attribute.FLAGS)
             || command.items().stream().anyMatch(FetchItem::setsSeen);
-    if (asksWhatMayChange) {
-      turn.whenUpToDate(
+    if (needsCurrentView) {
+      step.whenUpToDate(
           t -> {
             t.sendUpdatesWithoutExpunges();
-            named(t, command);
+            resolveMessages(t, command);
           });
     } else {
       SequenceSetResolver.awaitForRead(
-          turn, command.byUid(), command.messages(), t -> named(t, command));
+          step, command.byUid(), command.messages(), t -> resolveMessages(t, command));
     }
   }
 
-  private static void named(ImapStepBuilder turn, ImapCommand.Fetch command) {
-    SequenceSetResolver.uids(turn, command.byUid(), command.messages())
-        .ifPresent(uids -> begin(turn, command, limited(turn, command, uids)));
+  private static void resolveMessages(ImapStepBuilder step, ImapCommand.Fetch command) {
+    SequenceSetResolver.uids(step, command.byUid(), command.messages())
+        .ifPresent(uids -> begin(step, command, applyModifiers(step, command, uids)));
   }
 
-  /** Only those that the modifiers leave; what is gone is told before (RFC 7162 3.2.6). */
-  private static UidSet limited(ImapStepBuilder turn, ImapCommand.Fetch command, UidSet uids) {
+  /**
+   * Applies the FETCH modifiers to the UIDs, sending VANISHED first if requested (RFC 7162 3.2.6).
+   */
+  private static UidSet applyModifiers(
+      ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids) {
     FetchModifiers modifiers = command.modifiers();
-    UidSet part = modifiers.partial().map(p -> part(turn.selection().told(), uids, p)).orElse(uids);
+    UidSet part =
+        modifiers.partial().map(p -> applyPartial(step.selection().told(), uids, p)).orElse(uids);
     if (modifiers.changedSince().isEmpty()) {
       return part;
     }
     ChangedSinceModifier since = modifiers.changedSince().get();
     if (since.vanished()) {
-      QresyncHandler.sendVanished(turn, command.messages());
+      QresyncHandler.sendVanished(step, command.messages());
     }
-    return QresyncHandler.changedSince(turn.selection().current().messages(), part, since.modseq());
+    return QresyncHandler.changedSince(step.selection().current().messages(), part, since.modseq());
   }
 
-  private static UidSet part(MessageTable told, UidSet uids, PartialRange partial) {
-    List<Integer> numbers = SequenceNumberList.of(uids, told);
+  private static UidSet applyPartial(MessageTable reported, UidSet uids, PartialRange partial) {
+    List<Integer> numbers = SequenceNumberList.of(uids, reported);
     return UidSet.ofAscending(
         numbers.subList(partial.from(numbers.size()), partial.to(numbers.size())).stream()
-            .mapToLong(told::uid));
+            .mapToLong(reported::uid));
   }
 
-  private static void begin(ImapStepBuilder turn, ImapCommand.Fetch command, UidSet uids) {
-    SelectedMailbox selection = turn.selection();
+  private static void begin(ImapStepBuilder step, ImapCommand.Fetch command, UidSet uids) {
+    SelectedMailbox selection = step.selection();
     boolean setsSeen =
-        RightsCheck.mayChangeSelected(turn, Rights.SEEN)
+        RightsCheck.mayChangeSelected(step, Rights.SEEN)
             && command.items().stream().anyMatch(FetchItem::setsSeen);
     UidSet unseen = setsSeen ? unseen(selection, uids) : UidSet.EMPTY;
     if (unseen.isEmpty()) {
-      fetch(turn, uids, items(turn, command, false));
+      fetch(step, uids, items(step, command, false));
     } else {
-      turn.ask(
+      step.ask(
           new ImapEffect.Store(
               selection.id(),
               unseen,
@@ -107,44 +111,45 @@ final class FetchHandler {
   }
 
   /**
-   * The items in the order of the answer.
+   * Returns the items in response order.
    *
-   * @param flagsChange the fetch changes them, so the answer has them (RFC 3501 6.4.5, BODY)
+   * @param flagsChange whether the FETCH sets \Seen, so that the response must include FLAGS (RFC
+   *     3501 6.4.5, BODY)
    */
   private static List<FetchItem> items(
-      ImapStepBuilder turn, ImapCommand.Fetch command, boolean flagsChange) {
+      ImapStepBuilder step, ImapCommand.Fetch command, boolean flagsChange) {
     List<FetchItem> items = new ArrayList<>(command.items());
     if (flagsChange && !items.contains(Attribute.FLAGS)) {
       items.add(0, Attribute.FLAGS);
     }
-    if (command.byUid() && !turn.state().isUidOnly() && !items.contains(Attribute.UID)) {
+    if (command.byUid() && !step.state().isUidOnly() && !items.contains(Attribute.UID)) {
       items.add(0, Attribute.UID);
     }
-    boolean tellsModseq =
+    boolean includesModseq =
         command.modifiers().changedSince().isPresent()
-            || (flagsChange && turn.state().hasEnabled(ImapExtension.CONDSTORE))
-            || (command.byUid() && turn.state().hasEnabled(ImapExtension.QRESYNC));
-    if (tellsModseq && !items.contains(Attribute.MODSEQ)) {
+            || (flagsChange && step.state().hasEnabled(ImapExtension.CONDSTORE))
+            || (command.byUid() && step.state().hasEnabled(ImapExtension.QRESYNC));
+    if (includesModseq && !items.contains(Attribute.MODSEQ)) {
       items.add(Attribute.MODSEQ);
     }
     return items;
   }
 
-  private static void fetch(ImapStepBuilder turn, UidSet uids, List<FetchItem> items) {
+  private static void fetch(ImapStepBuilder step, UidSet uids, List<FetchItem> items) {
     if (uids.isEmpty()) {
-      turn.ok("FETCH completed");
+      step.ok("FETCH completed");
       return;
     }
     if (items.contains(Attribute.FLAGS)) {
-      // The answer tells the flags as they are now, so they are not news afterwards.
-      MailboxUpdates.keywords(turn.selection())
-          .forEach(line -> turn.emit(new ImapReply.Text(line)));
-      turn.select(turn.selection().withReportedFlags(uids));
+      // The response reports the current flags, so no unsolicited update is needed afterwards.
+      MailboxUpdates.keywords(step.selection())
+          .forEach(line -> step.emit(new ImapReply.Text(line)));
+      step.select(step.selection().withReportedFlags(uids));
     }
-    SelectedMailbox selection = turn.selection();
+    SelectedMailbox selection = step.selection();
     MessageTable table = selection.told();
-    long ticket = turn.newNumber();
-    turn.emit(
+    long ticket = step.newNumber();
+    step.emit(
         new ImapReply.FetchResponses(
             ticket,
             new FetchRequest(
@@ -153,24 +158,24 @@ final class FetchHandler {
                 SequenceNumberList.of(uids, table),
                 items,
                 selection.recent(),
-                turn.state().isRev2(),
-                turn.state().isUidOnly())));
-    turn.ask(new ImapEffect.AwaitConsumed(ticket), (t, taken) -> taken(t, table, taken));
+                step.state().isRev2(),
+                step.state().isUidOnly())));
+    step.ask(new ImapEffect.AwaitConsumed(ticket), (t, outcome) -> onConsumed(t, table, outcome));
   }
 
-  private static void taken(
-      ImapStepBuilder turn, MessageTable table, ImapEffect.FetchOutcome taken) {
-    MessageTable now = turn.selection().current().messages();
-    if (taken.isComplete()) {
-      turn.ok("FETCH completed");
-    } else if (taken.isUndecodable()) {
-      turn.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
-    } else if (!taken.isBroken()
-        && taken.missing().stream().allMatch(n -> now.sequenceNumber(table.uid(n)) == 0)) {
+  private static void onConsumed(
+      ImapStepBuilder step, MessageTable table, ImapEffect.FetchOutcome outcome) {
+    MessageTable now = step.selection().current().messages();
+    if (outcome.isComplete()) {
+      step.ok("FETCH completed");
+    } else if (outcome.isUndecodable()) {
+      step.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
+    } else if (!outcome.isBroken()
+        && outcome.missing().stream().allMatch(n -> now.sequenceNumber(table.uid(n)) == 0)) {
       // RFC 2180 4.1.2, RFC 5530 3.
-      turn.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
+      step.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
     } else {
-      turn.no(ImapResponseCode.UNAVAILABLE, "Some messages are temporarily unavailable");
+      step.no(ImapResponseCode.UNAVAILABLE, "Some messages are temporarily unavailable");
     }
   }
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
 public record FolderWatchEvent(long watcher, Optional<FolderSnapshot> snapshot)
     implements SessionInput<ImapStepBuilder> {
   @Override
-  public void on(ImapStepBuilder turn) {
-    if (turn.state()
+  public void on(ImapStepBuilder step) {
+    if (step.state()
         .notifications()
         .flatMap(NotifyState::watch)
         .filter(watch -> watch.number() == watcher)
@@ -21,11 +21,11 @@ public record FolderWatchEvent(long watcher, Optional<FolderSnapshot> snapshot)
       return;
     }
     if (snapshot.isEmpty()) {
-      NotifyHandler.overflow(turn);
+      NotifyHandler.overflow(step);
       return;
     }
-    Notifier.record(turn, snapshot.get());
-    Notifier.resume(turn, watcher);
-    Notifier.push(turn);
+    Notifier.record(step, snapshot.get());
+    Notifier.resume(step, watcher);
+    Notifier.push(step);
   }
 }

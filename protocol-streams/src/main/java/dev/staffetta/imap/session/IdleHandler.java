@@ -9,28 +9,28 @@ import java.util.Optional;
  * Handles IDLE (RFC 2177): changes in the selected mailbox are reported immediately, until DONE.
  */
 record IdleHandler() implements ImapInputHandler {
-  static void begin(ImapStepBuilder turn) {
-    turn.send("+ idling");
-    turn.setInputHandler(new IdleHandler());
-    turn.sendUpdates();
-    Notifier.push(turn);
+  static void begin(ImapStepBuilder step) {
+    step.send("+ idling");
+    step.setInputHandler(new IdleHandler());
+    step.sendUpdates();
+    Notifier.push(step);
   }
 
   @Override
-  public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+  public void onFrame(ImapStepBuilder step, ImapFrame frame) {
     if (frame instanceof ImapFrame.Line line) {
-      turn.setInputHandler(ImapInputHandler.COMMAND);
+      step.setInputHandler(ImapInputHandler.COMMAND);
       if (Unicode.toUpperCase(line.text().utf8String()).equals("DONE")) {
-        turn.ok(ImapResponseCode.NONE, "IDLE completed");
+        step.ok(ImapResponseCode.NONE, "IDLE completed");
       } else {
-        turn.bad("Expected DONE to end IDLE");
+        step.bad("Expected DONE to end IDLE");
       }
-    } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
+    } else if (frame instanceof ImapFrame.LineWithLiteral withLiteral) {
       RejectedCommandSkipper.refuse(
-          turn, Optional.of(ahead.literal()), t -> t.bad("Expected DONE to end IDLE"));
+          step, Optional.of(withLiteral.literal()), t -> t.bad("Expected DONE to end IDLE"));
     } else if (frame instanceof ImapFrame.OverlongLine overlong) {
       RejectedCommandSkipper.refuse(
-          turn, overlong.literal(), t -> t.bad("Expected DONE to end IDLE"));
+          step, overlong.literal(), t -> t.bad("Expected DONE to end IDLE"));
     }
   }
 }

@@ -10,9 +10,9 @@ import java.util.List;
  */
 final class ImapCapabilities {
   /**
-   * Told by the greeting, what clients do otherwise for lack of it: some (isync, fetchmail) read no
-   * other list, not even once they have logged in. Not all, since Commons Net takes a greeting of
-   * more than some 160 octets for none.
+   * The capabilities listed in the greeting: those whose absence changes client behaviour, since
+   * some clients (isync, fetchmail) read no other list, even after login. The list is kept short
+   * because Commons Net does not recognize a greeting longer than about 160 octets.
    */
   private static final List<String> IN_GREETING =
       List.of(
@@ -69,37 +69,37 @@ final class ImapCapabilities {
 
   private ImapCapabilities() {}
 
-  /** With spaces between, as the session stands. */
-  static String of(ImapStepBuilder turn) {
+  /** Returns the space-separated capabilities for the session's current state. */
+  static String of(ImapStepBuilder step) {
     List<String> capabilities = new ArrayList<>(IN_GREETING);
     capabilities.addAll(OMITTED_FROM_GREETING);
-    capabilities.add("APPENDLIMIT=" + turn.settings().maxMessageInBytes());
-    if (turn.state().isAuthenticated() && turn.settings().offersUnauthenticate()) {
+    capabilities.add("APPENDLIMIT=" + step.settings().maxMessageInBytes());
+    if (step.state().isAuthenticated() && step.settings().offersUnauthenticate()) {
       capabilities.add("UNAUTHENTICATE");
     }
-    if (turn.state().isAuthenticated() && !turn.state().isCompressed()) {
-      // Only after login: it takes memory.
+    if (step.state().isAuthenticated() && !step.state().isCompressed()) {
+      // Only after login, because compression costs memory.
       capabilities.add("COMPRESS=DEFLATE");
     }
-    capabilities.addAll(ofLogin(turn.state()));
+    capabilities.addAll(loginCapabilities(step.state()));
     return String.join(" ", capabilities);
   }
 
   /**
-   * The greeting's response code: only what there is room for. The OAuth mechanisms do not fit, and
-   * a client that got a list would not ask for them; so with them there is none.
+   * Returns the greeting's CAPABILITY response code. With OAuth it is omitted: the mechanisms do
+   * not fit, and a client that got a list would not ask for them.
    */
   static String inGreeting(ImapState state) {
     if (state.connection().offersOAuth()) {
       return "";
     }
     List<String> capabilities = new ArrayList<>(IN_GREETING);
-    capabilities.addAll(ofLogin(state));
+    capabilities.addAll(loginCapabilities(state));
     return "[CAPABILITY " + String.join(" ", capabilities) + "] ";
   }
 
-  /** How to log in; nothing once that is done. */
-  private static List<String> ofLogin(ImapState state) {
+  /** Returns the capabilities for logging in; empty once authenticated. */
+  private static List<String> loginCapabilities(ImapState state) {
     List<String> capabilities = new ArrayList<>();
     if (!state.isAuthenticated()) {
       if (isTlsOffered(state)) {

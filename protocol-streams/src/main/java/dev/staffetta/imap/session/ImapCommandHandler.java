@@ -16,63 +16,65 @@ import java.util.Optional;
  * classes.
  */
 final class ImapCommandHandler implements ImapCommandVisitor {
-  private final ImapStepBuilder turn;
+  private final ImapStepBuilder step;
 
-  private ImapCommandHandler(ImapStepBuilder turn) {
-    this.turn = turn;
+  private ImapCommandHandler(ImapStepBuilder step) {
+    this.step = step;
   }
 
-  /** A command came. */
-  static void begin(ImapStepBuilder turn, String tag, ImapCommand command) {
-    begin(turn, tag, expunges(command), isByUid(command));
-    Notifier.onCommand(turn, command);
-    ImapState state = turn.state();
+  /** Starts a parsed command, if it is valid in the session's state. */
+  static void begin(ImapStepBuilder step, String tag, ImapCommand command) {
+    begin(step, tag, expungePolicy(command), isByUid(command));
+    Notifier.onCommand(step, command);
+    ImapState state = step.state();
     if (command instanceof ImapCommand.NotAuthenticated && state.isAuthenticated()) {
-      turn.bad("Already logged in");
+      step.bad("Already logged in");
     } else if (command instanceof ImapCommand.Authenticated && !state.isAuthenticated()) {
-      turn.bad("Log in first");
+      step.bad("Log in first");
     } else if (command instanceof ImapCommand.Selected && state.selection().isEmpty()) {
-      turn.bad(state.isAuthenticated() ? "Select a mailbox first" : "Log in first");
+      step.bad(state.isAuthenticated() ? "Select a mailbox first" : "Log in first");
     } else if (state.isUidOnly() && UidOnlyCheck.usesSequenceNumbers(command)) {
-      UidOnlyCheck.reject(turn);
+      UidOnlyCheck.reject(step);
     } else {
-      RightsCheck.refreshSelection(turn, command, t -> command.accept(new ImapCommandHandler(t)));
+      RightsCheck.refreshSelection(step, command, t -> command.accept(new ImapCommandHandler(t)));
     }
   }
 
-  /** A command with this tag is under way. */
+  /** Records that the command with this tag is running. */
   static void begin(
-      ImapStepBuilder turn, String tag, MailboxUpdates.ExpungePolicy expunges, boolean isByUid) {
-    turn.state(
-        turn.state()
+      ImapStepBuilder step, String tag, MailboxUpdates.ExpungePolicy expunges, boolean isByUid) {
+    step.state(
+        step.state()
             .withRunningCommand(Optional.of(new ImapState.RunningCommand(tag, expunges, isByUid))));
   }
 
-  /** What came is no command. */
-  static void rejectMalformed(ImapStepBuilder turn, Optional<String> tag, String why) {
+  /** Answers a malformed command with BAD. */
+  static void rejectMalformed(ImapStepBuilder step, Optional<String> tag, String reason) {
     if (tag.isPresent()) {
-      begin(turn, tag.get(), MailboxUpdates.ExpungePolicy.KEPT_BACK, false);
-      turn.bad(why);
+      begin(step, tag.get(), MailboxUpdates.ExpungePolicy.KEPT_BACK, false);
+      step.bad(reason);
     } else {
-      turn.untaggedBad(why);
+      step.untaggedBad(reason);
     }
   }
 
   /**
-   * RFC 3501 7.4.1: EXPUNGE is not sent while FETCH, STORE or SEARCH is under way; nor while
-   * messages are searched to be sorted.
+   * Returns a command's expunge policy. EXPUNGE is not sent during FETCH, STORE or SEARCH (RFC 3501
+   * 7.4.1), nor during SORT or THREAD, unless they are by UID.
    */
-  private static MailboxUpdates.ExpungePolicy expunges(ImapCommand command) {
-    boolean keptBack =
+  private static MailboxUpdates.ExpungePolicy expungePolicy(ImapCommand command) {
+    boolean defersExpunges =
         (command instanceof ImapCommand.Fetch fetch && !fetch.byUid())
             || (command instanceof ImapCommand.Store store && !store.byUid())
             || (command instanceof ImapCommand.Search search && !search.byUid())
             || (command instanceof ImapCommand.Sort sort && !sort.byUid())
             || (command instanceof ImapCommand.Threads thread && !thread.byUid());
-    return keptBack ? MailboxUpdates.ExpungePolicy.KEPT_BACK : MailboxUpdates.ExpungePolicy.TOLD;
+    return defersExpunges
+        ? MailboxUpdates.ExpungePolicy.KEPT_BACK
+        : MailboxUpdates.ExpungePolicy.TOLD;
   }
 
-  /** RFC 3501 6.4.8: whatever FETCH response a UID command causes names the UID. */
+  /** RFC 3501 6.4.8: every FETCH response that a UID command causes includes the UID. */
   private static boolean isByUid(ImapCommand command) {
     return (command instanceof ImapCommand.Fetch fetch && fetch.byUid())
         || (command instanceof ImapCommand.Store store && store.byUid())
@@ -86,204 +88,207 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void capability(ImapCommand.Capability command) {
-    turn.send("* CAPABILITY " + ImapCapabilities.of(turn));
-    turn.ok("CAPABILITY completed");
+    step.send("* CAPABILITY " + ImapCapabilities.of(step));
+    step.ok("CAPABILITY completed");
   }
 
   @Override
   public void noop(ImapCommand.Noop command) {
-    turn.whenUpToDate(t -> Notifier.catchUp(t, u -> u.ok("NOOP completed")));
+    step.whenUpToDate(t -> Notifier.catchUp(t, u -> u.ok("NOOP completed")));
   }
 
   @Override
   public void logout(ImapCommand.Logout command) {
-    turn.send("* BYE Logging out");
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "LOGOUT completed");
-    if (!turn.state().isClosing()) {
-      turn.close();
+    step.send("* BYE Logging out");
+    step.okWithoutUpdates(ImapResponseCode.NONE, "LOGOUT completed");
+    if (!step.state().isClosing()) {
+      step.close();
     }
   }
 
   @Override
   public void id(ImapCommand.Id command) {
-    turn.send("* ID (\"name\" \"Staffetta\")");
-    turn.ok("ID completed");
+    step.send("* ID (\"name\" \"Staffetta\")");
+    step.ok("ID completed");
   }
 
   @Override
   public void startTls(ImapCommand.StartTls command) {
-    if (!ImapCapabilities.isTlsOffered(turn.state())) {
-      turn.bad(turn.state().isTls() ? "TLS is already active" : "TLS is not available");
+    if (!ImapCapabilities.isTlsOffered(step.state())) {
+      step.bad(step.state().isTls() ? "TLS is already active" : "TLS is not available");
       return;
     }
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "Begin TLS negotiation now");
-    turn.emit(new ImapReply.StartTls());
-    turn.state(turn.state().withTls());
+    step.okWithoutUpdates(ImapResponseCode.NONE, "Begin TLS negotiation now");
+    step.emit(new ImapReply.StartTls());
+    step.state(step.state().withTls());
   }
 
   @Override
   public void authenticate(ImapCommand.Authenticate command) {
-    ImapLoginHandler.authenticate(turn, command);
+    ImapLoginHandler.authenticate(step, command);
   }
 
   @Override
   public void login(ImapCommand.Login command) {
-    ImapLoginHandler.login(turn, command.user(), command.password(), "LOGIN");
+    ImapLoginHandler.login(step, command.user(), command.password(), "LOGIN");
   }
 
-  /** What is not known, or enabled already, is passed over (RFC 5161 3.1, RFC 9051 7.2.1). */
+  /** Unknown and already enabled capabilities are ignored (RFC 5161 3.1, RFC 9051 7.2.1). */
   @Override
   public void enable(ImapCommand.Enable command) {
     StringBuilder enabled = new StringBuilder("* ENABLED");
     for (ImapExtension extension : ImapExtension.values()) {
-      if (extension.isAmong(command.capabilities()) && !turn.state().hasEnabled(extension)) {
-        turn.enable(extension);
+      if (extension.isAmong(command.capabilities()) && !step.state().hasEnabled(extension)) {
+        step.enable(extension);
         enabled.append(' ').append(extension);
       }
     }
-    turn.send(enabled.toString());
-    turn.ok("ENABLE completed");
+    step.send(enabled.toString());
+    step.ok("ENABLE completed");
   }
 
   @Override
   public void compress(ImapCommand.Compress command) {
-    if (turn.state().isCompressed()) {
-      turn.no(ImapResponseCode.COMPRESSIONACTIVE, "Compression is already active");
+    if (step.state().isCompressed()) {
+      step.no(ImapResponseCode.COMPRESSIONACTIVE, "Compression is already active");
     } else if (!command.mechanism().equals("DEFLATE")) {
-      turn.no(ImapResponseCode.CANNOT, "Only DEFLATE is supported");
+      step.no(ImapResponseCode.CANNOT, "Only DEFLATE is supported");
     } else {
-      turn.ok("DEFLATE active");
-      turn.emit(new ImapReply.Compress(true));
-      turn.state(turn.state().compressed());
+      step.ok("DEFLATE active");
+      step.emit(new ImapReply.Compress(true));
+      step.state(step.state().compressed());
     }
   }
 
   @Override
   public void select(ImapCommand.Select command) {
-    SelectHandler.begin(turn, command);
+    SelectHandler.begin(step, command);
   }
 
   @Override
   public void create(ImapCommand.Create command) {
-    MailboxManagementHandler.create(turn, command);
+    MailboxManagementHandler.create(step, command);
   }
 
   @Override
   public void delete(ImapCommand.Delete command) {
-    MailboxManagementHandler.delete(turn, command);
+    MailboxManagementHandler.delete(step, command);
   }
 
   @Override
   public void rename(ImapCommand.Rename command) {
-    MailboxManagementHandler.rename(turn, command);
+    MailboxManagementHandler.rename(step, command);
   }
 
   @Override
   public void subscribe(ImapCommand.Subscribe command) {
-    MailboxManagementHandler.subscribe(turn, command);
+    MailboxManagementHandler.subscribe(step, command);
   }
 
   @Override
   public void unsubscribe(ImapCommand.Unsubscribe command) {
-    MailboxManagementHandler.unsubscribe(turn, command);
+    MailboxManagementHandler.unsubscribe(step, command);
   }
 
   @Override
   public void listMailboxes(ImapCommand.ListMailboxes command) {
-    ListHandler.begin(turn, command.request());
+    ListHandler.begin(step, command.request());
   }
 
   @Override
   public void listSubscribed(ImapCommand.ListSubscribed command) {
-    LsubHandler.begin(turn, command);
+    LsubHandler.begin(step, command);
   }
 
   @Override
   public void status(ImapCommand.Status command) {
-    StatusHandler.begin(turn, command);
+    StatusHandler.begin(step, command);
   }
 
   @Override
   public void namespace(ImapCommand.Namespace command) {
     String delimiter = ImapFormatter.quoted("" + Folders.DELIMITER);
     String others = ImapFormatter.quoted(OtherUsersNamespace.PREFIX);
-    turn.send("* NAMESPACE ((\"\" " + delimiter + ")) ((" + others + " " + delimiter + ")) NIL");
-    turn.ok("NAMESPACE completed");
+    step.send("* NAMESPACE ((\"\" " + delimiter + ")) ((" + others + " " + delimiter + ")) NIL");
+    step.ok("NAMESPACE completed");
   }
 
   @Override
   public void getQuota(ImapCommand.GetQuota command) {
-    QuotaHandler.getQuota(turn, command);
+    QuotaHandler.getQuota(step, command);
   }
 
   @Override
   public void getQuotaRoot(ImapCommand.GetQuotaRoot command) {
-    QuotaHandler.getQuotaRoot(turn, command);
+    QuotaHandler.getQuotaRoot(step, command);
   }
 
   @Override
   public void setQuota(ImapCommand.SetQuota command) {
-    QuotaAdministrationHandler.setQuota(turn, command);
+    QuotaAdministrationHandler.setQuota(step, command);
   }
 
   @Override
   public void setNotify(ImapCommand.Notify command) {
-    NotifyHandler.begin(turn, command);
+    NotifyHandler.begin(step, command);
   }
 
   @Override
   public void metadata(ImapCommand.Metadata command) {
-    MetadataHandler.begin(turn, command.request());
+    MetadataHandler.begin(step, command.request());
   }
 
   @Override
   public void acl(ImapCommand.Acl command) {
-    AclHandler.begin(turn, command.request());
+    AclHandler.begin(step, command.request());
   }
 
   @Override
   public void idle(ImapCommand.Idle command) {
-    IdleHandler.begin(turn);
+    IdleHandler.begin(step);
   }
 
-  /** A change that was answered is durable: there is nothing to check (RFC 3501 6.4.1). */
+  /**
+   * Every acknowledged change is already durable, so there is nothing to checkpoint (RFC 3501
+   * 6.4.1).
+   */
   @Override
   public void check(ImapCommand.Check command) {
-    turn.whenUpToDate(t -> t.ok("CHECK completed"));
+    step.whenUpToDate(t -> t.ok("CHECK completed"));
   }
 
   @Override
   public void close(ImapCommand.Close command) {
-    ExpungeHandler.close(turn);
+    ExpungeHandler.close(step);
   }
 
-  /** Somebody else may log in, as on a new connection (RFC 8437 3). */
+  /** Ends the login, so that another user can log in as on a new connection (RFC 8437 3). */
   @Override
   public void unauthenticate(ImapCommand.Unauthenticate command) {
-    if (!turn.settings().offersUnauthenticate()) {
-      turn.bad("UNAUTHENTICATE is not available");
+    if (!step.settings().offersUnauthenticate()) {
+      step.bad("UNAUTHENTICATE is not available");
       return;
     }
-    turn.unselect();
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "UNAUTHENTICATE completed");
-    turn.logOut();
+    step.unselect();
+    step.okWithoutUpdates(ImapResponseCode.NONE, "UNAUTHENTICATE completed");
+    step.logOut();
   }
 
   @Override
   public void unselect(ImapCommand.Unselect command) {
-    turn.unselect();
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "UNSELECT completed");
+    step.unselect();
+    step.okWithoutUpdates(ImapResponseCode.NONE, "UNSELECT completed");
   }
 
   @Override
   public void expunge(ImapCommand.Expunge command) {
-    ExpungeHandler.begin(turn, new Mailboxes.Expunge.AllDeleted());
+    ExpungeHandler.begin(step, new Mailboxes.Expunge.AllDeleted());
   }
 
   @Override
   public void uidExpunge(ImapCommand.UidExpunge command) {
     SequenceSetResolver.awaitForUpdate(
-        turn,
+        step,
         true,
         command.uids(),
         t ->
@@ -294,58 +299,58 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void search(ImapCommand.Search command) {
-    SearchHandler.begin(turn, command);
+    SearchHandler.begin(step, command);
   }
 
   @Override
   public void searchMailboxes(ImapCommand.SearchMailboxes command) {
-    MultiMailboxSearchHandler.begin(turn, command.search());
+    MultiMailboxSearchHandler.begin(step, command.search());
   }
 
   @Override
   public void sort(ImapCommand.Sort command) {
-    SortThreadHandler.sort(turn, command);
+    SortThreadHandler.sort(step, command);
   }
 
   @Override
   public void thread(ImapCommand.Threads command) {
-    SortThreadHandler.thread(turn, command);
+    SortThreadHandler.thread(step, command);
   }
 
   @Override
   public void uidBatches(ImapCommand.UidBatches command) {
-    UidBatchesHandler.begin(turn, command);
+    UidBatchesHandler.begin(step, command);
   }
 
   @Override
   public void unknownCharset(ImapCommand.UnknownCharset command) {
-    if (turn.state().hasEnabled(ImapExtension.UTF8)) {
-      SearchHandler.rejectCharset(turn);
+    if (step.state().hasEnabled(ImapExtension.UTF8)) {
+      SearchHandler.rejectCharset(step);
       return;
     }
     if (command.isSaved()) {
-      turn.select(turn.selection().withSavedResult(UidSet.EMPTY));
+      step.select(step.selection().withSavedResult(UidSet.EMPTY));
     }
-    turn.no(ImapResponseCode.BADCHARSET, "The search charset must be US-ASCII or UTF-8");
+    step.no(ImapResponseCode.BADCHARSET, "The search charset must be US-ASCII or UTF-8");
   }
 
   @Override
   public void fetch(ImapCommand.Fetch command) {
-    FetchHandler.begin(turn, command);
+    FetchHandler.begin(step, command);
   }
 
   @Override
   public void store(ImapCommand.Store command) {
-    StoreFlagsHandler.begin(turn, command);
+    StoreFlagsHandler.begin(step, command);
   }
 
   @Override
   public void copy(ImapCommand.Copy command) {
-    CopyMoveHandler.copy(turn, command);
+    CopyMoveHandler.copy(step, command);
   }
 
   @Override
   public void move(ImapCommand.Move command) {
-    CopyMoveHandler.move(turn, command);
+    CopyMoveHandler.move(step, command);
   }
 }

@@ -8,15 +8,15 @@ import java.util.Locale;
  * capability.
  */
 enum ImapExtension {
-  /** FETCH responses that nobody asked for tell the modseq too (RFC 7162 3.1). */
+  /** Unsolicited FETCH responses include the modseq (RFC 7162 3.1). */
   CONDSTORE("CONDSTORE"),
   /** VANISHED takes the place of EXPUNGE, and FETCH always names the UID (RFC 7162 3.2.3). */
   QRESYNC("QRESYNC"),
-  /** Strings are in UTF-8, those of mailboxes' names too (RFC 6855 3). */
+  /** Strings, including mailbox names, are in UTF-8 (RFC 6855 3). */
   UTF8("UTF8=ACCEPT"),
   /** Sequence numbers are neither accepted nor sent (RFC 9586 3). */
   UIDONLY("UIDONLY"),
-  /** All that differs from IMAP4rev1 (RFC 9051 E). */
+  /** Enables all differences from IMAP4rev1 (RFC 9051 E). */
   IMAP4REV2("IMAP4rev2");
 
   private final String capability;
@@ -26,7 +26,7 @@ enum ImapExtension {
   }
 
   /**
-   * Whether a client that enables these means it.
+   * Whether this extension is in a list of capabilities.
    *
    * @param capabilities in upper case
    */
@@ -34,7 +34,7 @@ enum ImapExtension {
     return capabilities.contains(capability.toUpperCase(Locale.ROOT));
   }
 
-  /** As CAPABILITY writes it. */
+  /** The name in a CAPABILITY response. */
   @Override
   public String toString() {
     return capability;

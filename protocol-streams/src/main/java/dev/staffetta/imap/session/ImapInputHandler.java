@@ -10,9 +10,8 @@ sealed interface ImapInputHandler
         ImapLoginHandler.SaslResponseHandler,
         IdleHandler,
         AppendHandler {
-  /** The start of a command. */
+  /** The handler at the start of a command. */
   ImapInputHandler COMMAND = new ImapCommandAssembler(ByteString.emptyByteString(), 0);
 
-  /** Takes the frame. */
-  void onFrame(ImapStepBuilder turn, ImapFrame frame);
+  void onFrame(ImapStepBuilder step, ImapFrame frame);
 }

@@ -18,25 +18,25 @@ import java.util.function.BiConsumer;
 final class ImapLoginHandler {
   private ImapLoginHandler() {}
 
-  /** AUTHENTICATE: with an initial response, or asks for the response. */
-  static void authenticate(ImapStepBuilder turn, ImapCommand.Authenticate command) {
-    boolean offersOAuth = turn.state().connection().offersOAuth();
+  /** Handles AUTHENTICATE, prompting for the response if there is no initial one. */
+  static void authenticate(ImapStepBuilder step, ImapCommand.Authenticate command) {
+    boolean offersOAuth = step.state().connection().offersOAuth();
     Optional<BearerMechanism> bearer = BearerMechanism.named(command.mechanism(), offersOAuth);
     BiConsumer<ImapStepBuilder, String> exchange =
         bearer.isPresent()
             ? (t, response) -> bearer(t, bearer.get(), response)
             : ImapLoginHandler::plain;
     if (bearer.isEmpty() && !command.mechanism().equals("PLAIN")) {
-      turn.no(
+      step.no(
           ImapResponseCode.CANNOT,
           offersOAuth ? "Unsupported mechanism" : "Only the PLAIN mechanism is supported");
-    } else if (!turn.state().allowsPassword()) {
-      refusePlainText(turn);
+    } else if (!step.state().allowsPassword()) {
+      refusePlainText(step);
     } else if (command.initialResponse().isPresent()) {
-      exchange.accept(turn, command.initialResponse().get());
+      exchange.accept(step, command.initialResponse().get());
     } else {
-      turn.send("+ ");
-      turn.setInputHandler(new SaslResponseHandler(exchange));
+      step.send("+ ");
+      step.setInputHandler(new SaslResponseHandler(exchange));
     }
   }
 
@@ -44,108 +44,108 @@ final class ImapLoginHandler {
   record SaslResponseHandler(BiConsumer<ImapStepBuilder, String> exchange)
       implements ImapInputHandler {
     @Override
-    public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+    public void onFrame(ImapStepBuilder step, ImapFrame frame) {
       if (frame instanceof ImapFrame.Line line) {
-        turn.setInputHandler(ImapInputHandler.COMMAND);
+        step.setInputHandler(ImapInputHandler.COMMAND);
         String response = line.text().decodeString(StandardCharsets.ISO_8859_1);
         if (response.equals("*")) {
-          turn.bad("AUTHENTICATE was cancelled");
+          step.bad("AUTHENTICATE was cancelled");
         } else {
-          exchange.accept(turn, response);
+          exchange.accept(step, response);
         }
-      } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
+      } else if (frame instanceof ImapFrame.LineWithLiteral withLiteral) {
         RejectedCommandSkipper.refuse(
-            turn,
-            Optional.of(ahead.literal()),
+            step,
+            Optional.of(withLiteral.literal()),
             t -> t.bad("The response must be one line of Base64"));
       } else if (frame instanceof ImapFrame.OverlongLine overlong) {
         RejectedCommandSkipper.refuse(
-            turn, overlong.literal(), t -> t.bad("The response must be one short line of Base64"));
+            step, overlong.literal(), t -> t.bad("The response must be one short line of Base64"));
       }
     }
   }
 
-  private static void plain(ImapStepBuilder turn, String response) {
+  private static void plain(ImapStepBuilder step, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad(
+      step.bad(
           "The PLAIN response must be [authzid] NUL user NUL password, in UTF-8 and" + " Base64");
     } else if (credentials.get().isImpersonation()) {
-      failed(
-          turn,
+      failLogin(
+          step,
           ImapResponseCode.AUTHORIZATIONFAILED,
           "Logging in as another user (authzid) is not permitted");
     } else {
-      login(turn, credentials.get().user(), credentials.get().password(), "AUTHENTICATE");
+      login(step, credentials.get().user(), credentials.get().password(), "AUTHENTICATE");
     }
   }
 
-  private static void bearer(ImapStepBuilder turn, BearerMechanism mechanism, String response) {
+  private static void bearer(ImapStepBuilder step, BearerMechanism mechanism, String response) {
     Optional<BearerCredentials> credentials = mechanism.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("The " + mechanism + " response is malformed");
+      step.bad("The " + mechanism + " response is malformed");
       return;
     }
-    turn.ask(
-        new ImapEffect.LogIn(credentials.get(), turn.state().connection().remote().getAddress()),
-        (t, login) -> loggedIn(t, login, "AUTHENTICATE"),
+    step.ask(
+        new ImapEffect.LogIn(credentials.get(), step.state().connection().remote().getAddress()),
+        (t, login) -> onLoggedIn(t, login, "AUTHENTICATE"),
         (t, refusal) -> {
           if (Accounts.isWrongCredentials(refusal)) {
             t.send("+ " + mechanism.errorChallenge());
             t.setInputHandler(
                 new SaslResponseHandler(
                     (last, any) ->
-                        failed(
+                        failLogin(
                             last, ImapResponseCode.AUTHENTICATIONFAILED, BearerMechanism.REFUSED)));
           } else {
-            refused(t, refusal);
+            onRefused(t, refusal);
           }
         });
   }
 
-  /** Logs in by a password. */
-  static void login(ImapStepBuilder turn, String user, String password, String command) {
-    if (!turn.state().allowsPassword()) {
-      refusePlainText(turn);
+  /** Logs in with a password. */
+  static void login(ImapStepBuilder step, String user, String password, String command) {
+    if (!step.state().allowsPassword()) {
+      refusePlainText(step);
       return;
     }
-    turn.ask(
+    step.ask(
         new ImapEffect.LogIn(
             new ClientCredentials.Password(user, password),
-            turn.state().connection().remote().getAddress()),
-        (t, login) -> loggedIn(t, login, command),
-        ImapLoginHandler::refused);
+            step.state().connection().remote().getAddress()),
+        (t, login) -> onLoggedIn(t, login, command),
+        ImapLoginHandler::onRefused);
   }
 
-  private static void loggedIn(ImapStepBuilder turn, ConnectionLogin login, String command) {
-    turn.logIn(login);
-    // No CAPABILITY code here (RFC 3501 7.1 allows it): Commons Net takes a tagged line of more
-    // than some 80 octets for no reply at all. Clients ask anew for what changed by logging in.
-    turn.okWithoutUpdates(ImapResponseCode.NONE, command + " completed");
+  private static void onLoggedIn(ImapStepBuilder step, ConnectionLogin login, String command) {
+    step.logIn(login);
+    // No CAPABILITY code here (RFC 3501 7.1 allows it): Commons Net does not recognize a tagged
+    // line longer than about 80 octets. Clients request the capabilities again after login.
+    step.okWithoutUpdates(ImapResponseCode.NONE, command + " completed");
   }
 
-  private static void refused(ImapStepBuilder turn, Refusal refusal) {
+  private static void onRefused(ImapStepBuilder step, Refusal refusal) {
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
-      turn.no(refusal);
+      step.no(refusal);
     } else if (Accounts.isSuspension(refusal)) {
-      failed(turn, ImapResponseCode.CONTACTADMIN, Accounts.SUSPENDED);
+      failLogin(step, ImapResponseCode.CONTACTADMIN, Accounts.SUSPENDED);
     } else {
-      // Whether the user or the password was wrong is nobody's business (RFC 5530 3).
-      failed(turn, ImapResponseCode.AUTHENTICATIONFAILED, "Invalid user name or password");
+      // Do not reveal whether the user name or the password was wrong (RFC 5530 3).
+      failLogin(step, ImapResponseCode.AUTHENTICATIONFAILED, "Invalid user name or password");
     }
   }
 
-  private static void failed(ImapStepBuilder turn, ImapResponseCode code, String text) {
-    turn.no(code, text);
-    int failures = turn.state().failedLogins() + 1;
-    turn.state(turn.state().withFailedLogins(failures));
-    if (failures >= turn.settings().maxFailedLogins()) {
-      turn.bye(ImapResponseCode.NONE, "Too many failed logins");
+  private static void failLogin(ImapStepBuilder step, ImapResponseCode code, String text) {
+    step.no(code, text);
+    int failures = step.state().failedLogins() + 1;
+    step.state(step.state().withFailedLogins(failures));
+    if (failures >= step.settings().maxFailedLogins()) {
+      step.bye(ImapResponseCode.NONE, "Too many failed logins");
     }
   }
 
-  private static void refusePlainText(ImapStepBuilder turn) {
-    turn.no(
+  private static void refusePlainText(ImapStepBuilder step) {
+    step.no(
         ImapResponseCode.PRIVACYREQUIRED,
         "Plaintext authentication is disabled; use STARTTLS first");
   }

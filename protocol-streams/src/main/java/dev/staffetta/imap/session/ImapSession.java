@@ -27,9 +27,9 @@ public final class ImapSession
 
   @Override
   public ImapStepBuilder greeting(ConnectionInfo connection, Instant now) {
-    ImapStepBuilder turn = newStep(ImapState.of(connection, now), now);
-    turn.send("* OK " + ImapCapabilities.inGreeting(turn.state()) + "Staffetta is ready");
-    return turn;
+    ImapStepBuilder step = newStep(ImapState.of(connection, now), now);
+    step.send("* OK " + ImapCapabilities.inGreeting(step.state()) + "Staffetta is ready");
+    return step;
   }
 
   @Override
@@ -42,30 +42,33 @@ public final class ImapSession
     return state.isClosing();
   }
 
-  /** The client sent something. */
+  /** The input for a frame from the client. */
   public static SessionInput<ImapStepBuilder> received(ImapFrame frame) {
-    return turn -> {
-      if (turn.isLoginOverdue()) {
-        turn.bye(ImapResponseCode.NONE, "Login timed out");
+    return step -> {
+      if (step.isLoginOverdue()) {
+        step.bye(ImapResponseCode.NONE, "Login timed out");
       } else {
-        turn.state().reading().onFrame(turn, frame);
+        step.state().reading().onFrame(step, frame);
       }
     };
   }
 
-  /** The client said nothing for too long. */
+  /** The input for an inactivity timeout. */
   public static SessionInput<ImapStepBuilder> timedOut() {
-    return turn -> turn.bye(ImapResponseCode.NONE, "Disconnected for inactivity");
+    return step -> step.bye(ImapResponseCode.NONE, "Disconnected for inactivity");
   }
 
-  /** A search takes long. An untagged OK may be sent at any time (RFC 9051 7.1.1). */
+  /**
+   * The input that reports progress of a long search. An untagged OK may be sent at any time (RFC
+   * 9051 7.1.1).
+   */
   public static SessionInput<ImapStepBuilder> stillSearching() {
-    return turn -> turn.send("* OK Still searching");
+    return step -> step.send("* OK Still searching");
   }
 
-  /** The server stops. */
+  /** The input for a server shutdown. */
   public static SessionInput<ImapStepBuilder> shutdown() {
-    return turn -> turn.bye(ImapResponseCode.UNAVAILABLE, "Server shutting down");
+    return step -> step.bye(ImapResponseCode.UNAVAILABLE, "Server shutting down");
   }
 
   /** The login is no longer valid. RFC 9051 7.1.5; the codes are those of RFC 5530 3. */
@@ -76,6 +79,6 @@ public final class ImapSession
           case PROVIDER_UNAVAILABLE -> ImapResponseCode.UNAVAILABLE;
           default -> ImapResponseCode.NONE;
         };
-    return turn -> turn.bye(code, reason.text());
+    return step -> step.bye(code, reason.text());
   }
 }

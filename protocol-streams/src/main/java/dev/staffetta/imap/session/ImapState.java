@@ -12,18 +12,18 @@ import java.util.function.Consumer;
 /**
  * The complete state of a session (RFC 3501 3).
  *
- * @param since when the client connected, or logged out
- * @param isTls whether what is said now is secret
- * @param isCompressed whether it is compressed (RFC 4978)
- * @param login empty: not authenticated
- * @param enabled what the client has enabled, for good
- * @param selection empty: no mailbox is selected
- * @param notifications empty: the client has not used NOTIFY
- * @param reading what the next frame is
+ * @param since when the client connected or last unauthenticated
+ * @param isTls whether TLS is active
+ * @param isCompressed whether compression is active (RFC 4978)
+ * @param login empty if not authenticated
+ * @param enabled the extensions that the client has enabled
+ * @param selection empty if no mailbox is selected
+ * @param notifications empty if the client has not used NOTIFY
+ * @param reading handles the next frame
  * @param underWay the command that has not had its tagged reply
- * @param badCommands in a row
- * @param lastNumber given to a subscription or a ticket
- * @param isClosing whether the farewell was said
+ * @param badCommands the number of consecutive bad commands
+ * @param lastNumber the last number assigned to a subscription or a ticket
+ * @param isClosing whether the session has asked to close the connection
  */
 public record ImapState(
     ConnectionInfo connection,
@@ -41,9 +41,9 @@ public record ImapState(
     long lastNumber,
     boolean isClosing) {
   /**
-   * A command that was begun.
+   * A command in progress.
    *
-   * @param expunges whether other sessions' expunges may be told at its end
+   * @param expunges whether other sessions' expunges may be reported at its end
    * @param byUid whether it names messages by UID
    */
   record RunningCommand(String tag, MailboxUpdates.ExpungePolicy expunges, boolean byUid) {}
@@ -67,7 +67,7 @@ public record ImapState(
         false);
   }
 
-  /** Whether a password may be said: it is secret, or never leaves this machine. */
+  /** Whether a password may be sent: over TLS, or on a loopback connection. */
   boolean allowsPassword() {
     return isTls || connection.isLoopback();
   }
@@ -77,7 +77,7 @@ public record ImapState(
     return selection.map(SelectedMailbox::open);
   }
 
-  /** Whether the client idles (RFC 2177). */
+  /** Whether the client is in IDLE (RFC 2177). */
   public boolean isIdling() {
     return reading instanceof IdleHandler;
   }
@@ -100,17 +100,17 @@ public record ImapState(
     return hasEnabled(ImapExtension.UIDONLY);
   }
 
-  /** Whether the client takes UTF-8 in strings (RFC 9051 4.3, RFC 6855 3). */
+  /** Whether the client accepts UTF-8 in strings (RFC 9051 4.3, RFC 6855 3). */
   boolean acceptsUtf8() {
     return isRev2() || hasEnabled(ImapExtension.UTF8);
   }
 
-  /** How the names of mailboxes are written, both ways. */
+  /** The encoding of mailbox names, in both directions. */
   MailboxNameEncoding nameEncoding() {
     return acceptsUtf8() ? MailboxNameEncoding.UTF8 : MailboxNameEncoding.MODIFIED_UTF7;
   }
 
-  /** Whether a FETCH response that nobody asked for names the UID (RFC 7162 3.2.4, RFC 9051 E). */
+  /** Whether unsolicited FETCH responses include the UID (RFC 7162 3.2.4, RFC 9051 E). */
   boolean includesUidInUpdates() {
     return isRev2() || hasEnabled(ImapExtension.QRESYNC);
   }
@@ -127,19 +127,19 @@ public record ImapState(
     return with(next -> next.login = Optional.of(newLogin));
   }
 
-  /** As on a new connection, but for TLS and what the client did wrong. */
+  /** Resets the login, compression and enabled extensions. TLS and the error counters are kept. */
   ImapState loggedOut(Instant now) {
     return with(
         next -> {
-          next.since = now;
+          next.loginPhaseStartedAt = now;
           next.isCompressed = false;
           next.login = Optional.empty();
-          next.enabled = Set.of();
+          next.enabledExtensions = Set.of();
         });
   }
 
   ImapState withEnabled(Set<ImapExtension> newEnabled) {
-    return with(next -> next.enabled = Set.copyOf(newEnabled));
+    return with(next -> next.enabledExtensions = Set.copyOf(newEnabled));
   }
 
   ImapState withSelection(Optional<SelectedMailbox> newSelection) {
@@ -150,12 +150,12 @@ public record ImapState(
     return with(next -> next.notifications = newNotifications);
   }
 
-  ImapState with(ImapInputHandler newReading) {
-    return with(next -> next.reading = newReading);
+  ImapState with(ImapInputHandler newInputHandler) {
+    return with(next -> next.inputHandler = newInputHandler);
   }
 
-  ImapState withRunningCommand(Optional<RunningCommand> newUnderWay) {
-    return with(next -> next.underWay = newUnderWay);
+  ImapState withRunningCommand(Optional<RunningCommand> newRunningCommand) {
+    return with(next -> next.runningCommand = newRunningCommand);
   }
 
   ImapState withBadCommands(int newBadCommands) {
@@ -167,7 +167,7 @@ public record ImapState(
   }
 
   ImapState withLastNumber(long newLastNumber) {
-    return with(next -> next.lastNumber = newLastNumber);
+    return with(next -> next.lastAssignedNumber = newLastNumber);
   }
 
   ImapState closing() {
@@ -179,52 +179,50 @@ public record ImapState(
     change.accept(next);
     return new ImapState(
         connection,
-        next.since,
+        next.loginPhaseStartedAt,
         next.isTls,
         next.isCompressed,
         next.login,
-        next.enabled,
+        next.enabledExtensions,
         next.selection,
         next.notifications,
-        next.reading,
-        next.underWay,
+        next.inputHandler,
+        next.runningCommand,
         next.badCommands,
         next.failedLogins,
-        next.lastNumber,
+        next.lastAssignedNumber,
         next.isClosing);
   }
 
-  /**
-   * A state in the making: changed by one call of {@link #with(Consumer)} only, and gone with it.
-   */
+  /** A mutable copy of a state, used within one call of {@link #with(Consumer)}. */
   private static final class Builder {
-    private Instant since;
+    private Instant loginPhaseStartedAt;
     private boolean isTls;
     private boolean isCompressed;
     private Optional<ConnectionLogin> login;
-    private Set<ImapExtension> enabled;
+    private Set<ImapExtension> enabledExtensions;
     private Optional<SelectedMailbox> selection;
     private Optional<NotifyState> notifications;
-    private ImapInputHandler reading;
-    private Optional<RunningCommand> underWay;
+    private ImapInputHandler inputHandler;
+    private Optional<RunningCommand> runningCommand;
     private int badCommands;
     private int failedLogins;
-    private long lastNumber;
+    private long lastAssignedNumber;
     private boolean isClosing;
 
     private Builder(ImapState before) {
-      since = before.since;
+      loginPhaseStartedAt = before.since;
       isTls = before.isTls;
       isCompressed = before.isCompressed;
       login = before.login;
-      enabled = before.enabled;
+      enabledExtensions = before.enabled;
       selection = before.selection;
       notifications = before.notifications;
-      reading = before.reading;
-      underWay = before.underWay;
+      inputHandler = before.reading;
+      runningCommand = before.underWay;
       badCommands = before.badCommands;
       failedLogins = before.failedLogins;
-      lastNumber = before.lastNumber;
+      lastAssignedNumber = before.lastNumber;
       isClosing = before.isClosing;
     }
   }

@@ -24,7 +24,10 @@ import org.apache.pekko.util.ByteString;
 /** Builds the step that an IMAP session takes in response to one input. */
 public final class ImapStepBuilder
     extends StepBuilder<ImapStepBuilder, ImapState, ImapReply, ImapEnvironment> {
-  /** Up to so many update lines are made at once, more only as the client takes them. */
+  /**
+   * Up to this many update lines are rendered at once; longer updates are rendered as the client
+   * consumes them.
+   */
   private static final int MAX_EAGER_LINES = 64;
 
   private final ImapSettings settings;
@@ -43,13 +46,15 @@ public final class ImapStepBuilder
     return state().login().orElseThrow().account();
   }
 
-  /** The client acts for an account from now on, and is trusted with longer lines. */
+  /** Marks the session as authenticated, which raises the line length limit. */
   void logIn(ConnectionLogin login) {
     state(state().with(login));
     readLines();
   }
 
-  /** The client acts for nobody; what it said since the login counts no more (RFC 8437 4.1). */
+  /**
+   * Returns to the unauthenticated state, discarding what was set up since login (RFC 8437 4.1).
+   */
   void logOut() {
     NotifyHandler.replace(this, Optional.empty());
     state().login().ifPresent(login -> start(login.endEffect()));
@@ -60,7 +65,6 @@ public final class ImapStepBuilder
     readLines();
   }
 
-  /** The selected mailbox. */
   SelectedMailbox selection() {
     return state().selection().orElseThrow();
   }
@@ -74,7 +78,10 @@ public final class ImapStepBuilder
     state(state().withSelection(Optional.of(selection)));
   }
 
-  /** Changes what is known of the selected mailbox; false: the subscription is an earlier one. */
+  /**
+   * Updates the selected mailbox's state; returns false if the subscription is no longer the
+   * current one.
+   */
   boolean updateSelection(long subscription, UnaryOperator<SelectedMailbox> change) {
     Optional<SelectedMailbox> selection =
         state().selection().filter(s -> s.subscription() == subscription);
@@ -82,7 +89,7 @@ public final class ImapStepBuilder
     return selection.isPresent();
   }
 
-  /** No mailbox is selected any more. */
+  /** Closes the selected mailbox, if any. */
   void unselect() {
     if (isSharedSelected()) {
       start(new ImapEffect.StopWatchingRights());
@@ -94,8 +101,8 @@ public final class ImapStepBuilder
   }
 
   /**
-   * The client makes use of an extension, which stays enabled. Who has a mailbox selected is told
-   * from where on it hears of modseqs (RFC 7162 3.1.2.1).
+   * Enables an extension for the rest of the login. If that turns on CONDSTORE while a mailbox is
+   * selected, HIGHESTMODSEQ is sent (RFC 7162 3.1.2.1).
    */
   void enable(ImapExtension extension) {
     Set<ImapExtension> enabled = EnumSet.of(extension);
@@ -103,41 +110,41 @@ public final class ImapStepBuilder
     if (extension == ImapExtension.QRESYNC) {
       enabled.add(ImapExtension.CONDSTORE);
     }
-    boolean knewModseqs = state().hasEnabled(ImapExtension.CONDSTORE);
+    boolean hadCondstore = state().hasEnabled(ImapExtension.CONDSTORE);
     state(state().withEnabled(enabled));
     if (state().selection().isEmpty()) {
       return;
     }
-    if (!knewModseqs && state().hasEnabled(ImapExtension.CONDSTORE)) {
-      sayHighestModseq();
+    if (!hadCondstore && state().hasEnabled(ImapExtension.CONDSTORE)) {
+      sendHighestModseq();
     }
     if (state().isRev2()) {
       select(selection().withoutRecent());
     }
   }
 
-  /** A mailbox's name as the client reads it. */
+  /** Formats a mailbox name in the client's encoding. */
   String formatMailboxName(String name) {
     return ImapFormatter.mailbox(name, state().nameEncoding());
   }
 
-  private void sayHighestModseq() {
+  private void sendHighestModseq() {
     send(
         "* OK [HIGHESTMODSEQ "
             + selection().toldUpTo()
             + "] All changes up to this modseq have been reported");
   }
 
-  /** For the reply to a command that expunged something (RFC 7162 3.2.7). */
+  /** The HIGHESTMODSEQ code for the reply to a command that expunged messages (RFC 7162 3.2.7). */
   ImapResponseCode highestModseq() {
     return state().hasEnabled(ImapExtension.CONDSTORE)
         ? new ImapResponseCode("HIGHESTMODSEQ " + selection().current().highestModseq())
         : ImapResponseCode.NONE;
   }
 
-  /** What the next frame will be. */
-  void setInputHandler(ImapInputHandler reading) {
-    state(state().with(reading));
+  /** Sets the handler of the next frame. */
+  void setInputHandler(ImapInputHandler handler) {
+    state(state().with(handler));
   }
 
   boolean isLoginOverdue() {
@@ -145,7 +152,7 @@ public final class ImapStepBuilder
         && now().isAfter(state().since().plus(settings.loginTimeout()));
   }
 
-  /** What comes next is lines, as long as whoever is there may send them. */
+  /** Switches the framer to lines, with the length limit of the current authentication state. */
   void readLines() {
     emit(
         new ImapReply.SetFramingMode(
@@ -155,25 +162,25 @@ public final class ImapStepBuilder
                     : settings.maxCommandBeforeLoginInBytes())));
   }
 
-  /** A number that nothing else in this session has. */
+  /** Returns a number that is unique within this session. */
   long newNumber() {
     state(state().withLastNumber(state().lastNumber() + 1));
     return state().lastNumber();
   }
 
-  /** Says a line. */
+  /** Sends a response line. */
   void send(String line) {
     emit(ImapReply.Text.line(line));
   }
 
-  /** Asks a port and goes on with its answer; when there is none, the command ends with NO. */
+  /** Runs an effect and continues with its result; if it is refused, the command ends with NO. */
   <A> void ask(SessionEffect<ImapEnvironment, A> effect, Continuation<ImapStepBuilder, A> then) {
     ask(effect, then, ImapStepBuilder::no);
   }
 
   /**
-   * Goes on once the session knows the selected mailbox as it was at a modseq, so that what its own
-   * command did is told before the tagged reply.
+   * Continues once the session's view of the selected mailbox has reached a modseq, so that the
+   * command's own changes are reported before the tagged reply.
    */
   void afterViewAt(long modseq, Consumer<ImapStepBuilder> then) {
     SelectedMailbox selection = selection();
@@ -183,17 +190,16 @@ public final class ImapStepBuilder
     }
     ask(
         new ImapEffect.AwaitView(selection.subscription(), modseq),
-        (turn, stands) -> {
-          turn.select(turn.selection().withView(stands));
-          then.accept(turn);
+        (step, update) -> {
+          step.select(step.selection().withView(update));
+          then.accept(step);
         });
   }
 
   /**
-   * Goes on once the session knows all that the selected mailbox has acknowledged to anybody: who
-   * asks for news (NOOP), or for what the session knows, must not miss what another session was
-   * told is done. When the mailbox cannot say, the command ends with NO, since its answer might not
-   * be true any more. The client is not told of it yet.
+   * Continues once the session's view includes every change that the selected mailbox has
+   * acknowledged to any session, so that NOOP and reads never miss one. If the mailbox is
+   * unavailable, the command ends with NO rather than a stale answer. Sends no updates itself.
    */
   void whenUpToDate(Consumer<ImapStepBuilder> then) {
     if (state().selection().isEmpty() || selection().isGone()) {
@@ -202,63 +208,64 @@ public final class ImapStepBuilder
     }
     ask(
         new ImapEffect.HighestModseq(selection().id()),
-        (turn, modseq) ->
-            turn.afterViewAt(
+        (step, modseq) ->
+            step.afterViewAt(
                 modseq,
-                sure -> {
-                  if (sure.selection().isGone()
-                      || sure.selection().current().highestModseq() >= modseq) {
-                    then.accept(sure);
+                caughtUp -> {
+                  if (caughtUp.selection().isGone()
+                      || caughtUp.selection().current().highestModseq() >= modseq) {
+                    then.accept(caughtUp);
                   } else {
-                    sure.no(
+                    caughtUp.no(
                         ImapResponseCode.UNAVAILABLE,
                         "The mailbox is moving to another node, try again later");
                   }
                 }),
-        (turn, refusal) -> {
+        (step, refusal) -> {
           if (refusal.code() == Refusal.Code.NONEXISTENT) {
-            // Just deleted, which the session has not heard yet.
-            turn.select(turn.selection().asGone());
-            then.accept(turn);
+            // The mailbox was just deleted, and that event has not arrived yet.
+            step.select(step.selection().asGone());
+            then.accept(step);
           } else {
-            turn.no(refusal);
+            step.no(refusal);
           }
         });
   }
 
-  /** Tells what happened in the selected mailbox, as far as the command under way allows. */
+  /** Reports changes in the selected mailbox, as far as the running command allows. */
   void sendUpdates() {
     sendUpdates(UidSet.EMPTY);
   }
 
   /**
-   * The same, and the flags of some messages in any case.
+   * Reports changes in the selected mailbox, and the flags of some messages even if unchanged.
    *
-   * @param flagsOf UIDs
+   * @param forcedFlagUids the UIDs of those messages
    */
-  void sendUpdates(UidSet flagsOf) {
+  void sendUpdates(UidSet forcedFlagUids) {
     sendUpdates(
-        mayTellExpunges()
+        mayReportExpunges()
             ? MailboxUpdates.ExpungePolicy.TOLD
             : MailboxUpdates.ExpungePolicy.KEPT_BACK,
-        flagsOf);
+        forcedFlagUids);
   }
 
   /**
-   * Tells what leaves sequence numbers as they are: those of the command are yet to be looked up.
+   * Reports only changes that keep sequence numbers stable, since the command's numbers are not
+   * resolved yet.
    */
   void sendUpdatesWithoutExpunges() {
     sendUpdates(MailboxUpdates.ExpungePolicy.KEPT_BACK, UidSet.EMPTY);
   }
 
-  /** Tells what happened if messages were expunged, and the command under way allows to say so. */
+  /** Reports all changes if expunges are pending and the running command allows reporting them. */
   void sendExpunges() {
-    if (mayTellExpunges() && selection().hasPendingExpunges()) {
+    if (mayReportExpunges() && selection().hasPendingExpunges()) {
       sendUpdates();
     }
   }
 
-  /** Tells what happened while no command is under way, as NOTIFY asks (RFC 5465 6.1). */
+  /** Reports changes while no command is running, as NOTIFY asks (RFC 5465 6.1). */
   void pushUpdates(MailboxUpdates.ExpungePolicy expunges) {
     if (state().selection().isEmpty() || selection().isGone()) {
       return;
@@ -268,18 +275,18 @@ public final class ImapStepBuilder
     if (!before.equals(selection().told())
         && state().hasEnabled(ImapExtension.CONDSTORE)
         && selection().hasPendingExpunges()) {
-      sayHighestModseq();
+      sendHighestModseq();
     }
   }
 
-  private boolean mayTellExpunges() {
+  private boolean mayReportExpunges() {
     return state()
         .underWay()
         .filter(u -> u.expunges() == MailboxUpdates.ExpungePolicy.TOLD)
         .isPresent();
   }
 
-  private void sendUpdates(MailboxUpdates.ExpungePolicy expunges, UidSet flagsOf) {
+  private void sendUpdates(MailboxUpdates.ExpungePolicy expunges, UidSet forcedFlagUids) {
     Optional<NotifyState> notifications = state().notifications();
     if (state().selection().isEmpty()
         || notifications.filter(NotifyState::holdsUpdates).isPresent()) {
@@ -287,7 +294,7 @@ public final class ImapStepBuilder
     }
     MessageTable known = selection().told();
     boolean withUid = state().underWay().map(ImapState.RunningCommand::byUid).orElse(false);
-    boolean byVanished = state().hasEnabled(ImapExtension.QRESYNC) || state().isUidOnly();
+    boolean usesVanished = state().hasEnabled(ImapExtension.QRESYNC) || state().isUidOnly();
     send(
         MailboxUpdates.of(
             selection(),
@@ -297,14 +304,14 @@ public final class ImapStepBuilder
                     || state().includesUidInUpdates()
                     || notifications.filter(NotifyState::reportsFlags).isPresent(),
                 state().hasEnabled(ImapExtension.CONDSTORE),
-                byVanished,
+                usesVanished,
                 state().isUidOnly(),
                 notifications.map(NotifyState::reportsFlags).orElse(true)),
-            flagsOf));
+            forcedFlagUids));
     notifications.ifPresent(wanted -> Notifier.fetchNewMessages(this, wanted, known));
   }
 
-  /** Tells a part of what happened, which the client then knows. */
+  /** Sends updates and records them as reported. */
   void send(MailboxUpdates updates) {
     select(updates.after());
     if (updates.count() > MAX_EAGER_LINES) {
@@ -318,7 +325,7 @@ public final class ImapStepBuilder
     }
   }
 
-  /** The command under way is done: tells what happened meanwhile, and then so. */
+  /** Reports pending changes, then ends the running command with OK. */
   void ok(ImapResponseCode code, String text) {
     sendUpdates();
     okWithoutUpdates(code, text);
@@ -328,45 +335,45 @@ public final class ImapStepBuilder
     ok(ImapResponseCode.NONE, text);
   }
 
-  /** The command under way is done; what happened in the mailbox is no matter any more. */
+  /** Ends the running command with OK, without reporting mailbox changes. */
   void okWithoutUpdates(ImapResponseCode code, String text) {
     state(state().withBadCommands(0));
-    end("OK", code, text);
+    sendTaggedReply("OK", code, text);
   }
 
-  /** The command under way is refused. */
+  /** Reports pending changes, then ends the running command with NO. */
   void no(ImapResponseCode code, String text) {
     sendUpdates();
-    end("NO", code, text);
+    sendTaggedReply("NO", code, text);
   }
 
   void no(Refusal refusal) {
     no(ImapResponseCode.of(refusal), refusal.getMessage());
   }
 
-  /** The command under way is none, or does not fit here. */
+  /** Ends the running command with BAD: it is malformed, or invalid in this state. */
   void bad(String text) {
     bad(ImapResponseCode.NONE, text);
   }
 
   void bad(ImapResponseCode code, String text) {
-    end("BAD", code, text);
+    sendTaggedReply("BAD", code, text);
     countBad();
   }
 
-  /** What came is not even a command. */
+  /** Sends an untagged BAD, for input without a usable tag. */
   void untaggedBad(String text) {
     send("* BAD " + ImapFormatter.responseText(text));
     countBad();
   }
 
-  /** Says farewell and closes. */
+  /** Sends BYE and closes the connection. */
   void bye(ImapResponseCode code, String text) {
     send("* BYE " + code + ImapFormatter.responseText(text));
     close();
   }
 
-  /** Nothing more is said or heard. */
+  /** Closes the connection. */
   void close() {
     emit(new ImapReply.Close());
     state(state().closing());
@@ -379,16 +386,16 @@ public final class ImapStepBuilder
     }
   }
 
-  private void end(String condition, ImapResponseCode code, String text) {
-    ImapState.RunningCommand underWay = state().underWay().orElseThrow();
-    if (underWay.expunges() == MailboxUpdates.ExpungePolicy.KEPT_BACK
+  private void sendTaggedReply(String condition, ImapResponseCode code, String text) {
+    ImapState.RunningCommand running = state().underWay().orElseThrow();
+    if (running.expunges() == MailboxUpdates.ExpungePolicy.KEPT_BACK
         && state().hasEnabled(ImapExtension.CONDSTORE)
         && state().selection().filter(SelectedMailbox::hasPendingExpunges).isPresent()) {
-      // From the modseqs that it saw the client would conclude that it knows of the expunges
-      // (RFC 7162 6).
-      sayHighestModseq();
+      // Otherwise the client would infer from the modseqs it has seen that it knows of the deferred
+      // expunges (RFC 7162 6).
+      sendHighestModseq();
     }
-    String tag = underWay.tag();
+    String tag = running.tag();
     send(tag + " " + condition + " " + code + ImapFormatter.responseText(text));
     state(state().withRunningCommand(Optional.empty()));
     Notifier.onCommandEnd(this, condition.equals("OK"));

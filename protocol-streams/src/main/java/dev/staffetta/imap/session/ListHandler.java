@@ -30,70 +30,75 @@ final class ListHandler {
   private final FolderTree tree;
   private final List<ListPattern> patterns;
 
-  /** The names that are there, and where it is about subscriptions those and their superiors. */
-  private final NavigableSet<String> candidates;
+  /**
+   * The existing names, plus the subscribed names and their ancestors if LIST selects by
+   * SUBSCRIBED.
+   */
+  private final NavigableSet<String> candidateNames;
 
-  /** Those of them that the patterns mean. */
-  private final Set<String> matching = new HashSet<>();
+  /** The candidate names that match a pattern. */
+  private final Set<String> matchingNames = new HashSet<>();
 
-  /** Those that get no STATUS for lack of the r right, and so are \Noselect (RFC 5819 2). */
-  private final Set<String> unreadable = new HashSet<>();
+  /** The names that get no STATUS for lack of the r right, and so are \Noselect (RFC 5819 2). */
+  private final Set<String> unreadableNames = new HashSet<>();
 
   private ListHandler(ListRequest request, FolderTree tree) {
     this.request = request;
     this.tree = tree;
     patterns =
         request.patterns().stream()
-            // RFC 5258 3: it asks for the delimiter in the old LIST only, and matches no name.
+            // RFC 5258 3: an empty pattern asks for the delimiter only in a basic LIST, and matches
+            // no name.
             .filter(pattern -> !pattern.isEmpty())
             .map(pattern -> ListPattern.of(request.reference(), pattern))
             .toList();
-    candidates = new TreeSet<>(tree.folders().keySet());
+    candidateNames = new TreeSet<>(tree.folders().keySet());
     if (selects(SelectionOption.SUBSCRIBED)) {
-      candidates.addAll(withSuperiors(tree.subscriptions()));
+      candidateNames.addAll(withSuperiors(tree.subscriptions()));
     }
   }
 
-  static void begin(ImapStepBuilder turn, ListRequest request) {
+  static void begin(ImapStepBuilder step, ListRequest request) {
     if (!request.isExtended() && request.patterns().get(0).isEmpty()) {
       // An empty name asks for the delimiter and the root (RFC 3501 6.3.8).
-      turn.send("* LIST (\\Noselect) \"" + Folders.DELIMITER + "\" \"\"");
-      turn.ok("LIST completed");
+      step.send("* LIST (\\Noselect) \"" + Folders.DELIMITER + "\" \"\"");
+      step.ok("LIST completed");
       return;
     }
     if (request.status().contains(StatusItem.HIGHESTMODSEQ)) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
-    turn.ask(
-        ReadVisibleFolders.matching(turn.account(), request.reference(), request.patterns()),
+    step.ask(
+        ReadVisibleFolders.matching(step.account(), request.reference(), request.patterns()),
         (t, folders) -> new ListHandler(request, folders.tree()).list(t, folders));
   }
 
   /**
-   * The response for a folder that is there, when it is not LIST that tells it.
+   * Builds an unsolicited LIST response for an existing folder.
    *
-   * @param called by the client; that it stands under another name is said (RFC 9051 6.3.9.7)
+   * @param requestedName the name as the client wrote it; OLDNAME is added if the stored name
+   *     differs (RFC 9051 6.3.9.7)
    */
-  static String line(ImapStepBuilder turn, FolderTree tree, String called) {
-    String name = tree.nameOf(called);
-    String line = new ListHandler(ListRequest.plain("", name), tree).line(turn, name, false);
-    return name.equals(called) ? line : line + oldName(turn, called);
+  static String line(ImapStepBuilder step, FolderTree tree, String requestedName) {
+    String name = tree.nameOf(requestedName);
+    String line = new ListHandler(ListRequest.plain("", name), tree).line(step, name, false);
+    return name.equals(requestedName) ? line : line + oldName(step, requestedName);
   }
 
-  /** Tells which name the folder was called by until now. */
-  static String oldName(ImapStepBuilder turn, String name) {
-    return " (\"OLDNAME\" (" + turn.formatMailboxName(name) + "))";
+  /** Formats the OLDNAME item with a folder's previous name. */
+  static String oldName(ImapStepBuilder step, String name) {
+    return " (\"OLDNAME\" (" + step.formatMailboxName(name) + "))";
   }
 
-  private void list(ImapStepBuilder turn, VisibleFolders folders) {
-    if (ListPattern.isTooExpensive(patterns, candidates)) {
-      turn.no(ImapResponseCode.LIMIT, TOO_LONG);
+  private void list(ImapStepBuilder step, VisibleFolders folders) {
+    if (ListPattern.isTooExpensive(patterns, candidateNames)) {
+      step.no(ImapResponseCode.LIMIT, TOO_LONG);
       return;
     }
-    candidates.stream().filter(this::matches).forEach(matching::add);
+    candidateNames.stream().filter(this::matches).forEach(matchingNames::add);
     List<String> selectable = new ArrayList<>();
-    for (String name : candidates) {
-      if (!matching.contains(name)) {
+    for (String name : candidateNames) {
+      if (!matchingNames.contains(name)) {
         continue;
       }
       boolean isSelected = isSelected(name);
@@ -101,34 +106,34 @@ final class ListHandler {
           selects(SelectionOption.RECURSIVEMATCH) && selectedInferiors(name).findAny().isPresent();
       if (isSelected) {
         if (!request.status().isEmpty() && tree.mailbox(name).isPresent()) {
-          (folders.readable(name).isPresent() ? selectable : unreadable).add(name);
+          (folders.readable(name).isPresent() ? selectable : unreadableNames).add(name);
         }
-        turn.send(line(turn, name, hasSelectedInferiors));
+        step.send(line(step, name, hasSelectedInferiors));
         if (request.returned().contains(ListReturnOption.MYRIGHTS)
             && tree.mailbox(name).isPresent()) {
-          AclHandler.sendMyRights(turn, folders, name);
+          AclHandler.sendMyRights(step, folders, name);
         }
       } else if (hasSelectedInferiors
           // RFC 5258 3.5: only for inferiors that are not listed themselves.
-          && selectedInferiors(name).anyMatch(inferior -> !matching.contains(inferior))) {
-        turn.send(line(turn, name, true));
+          && selectedInferiors(name).anyMatch(inferior -> !matchingNames.contains(inferior))) {
+        step.send(line(step, name, true));
       }
     }
     if (request.status().isEmpty()) {
-      turn.ok("LIST completed");
+      step.ok("LIST completed");
     } else {
-      tellStatus(turn, selectable, 0);
+      sendStatuses(step, selectable, 0);
     }
   }
 
-  /** These names and all above them. */
+  /** Returns these names and all their ancestors. */
   static NavigableSet<String> withSuperiors(Collection<String> names) {
     NavigableSet<String> all = new TreeSet<>(names);
     names.forEach(name -> all.addAll(superiors(name)));
     return all;
   }
 
-  /** The names above a name, lowest first. */
+  /** Returns a name's ancestors, nearest first. */
   static List<String> superiors(String name) {
     List<String> superiors = new ArrayList<>();
     int end = name.lastIndexOf(Folders.DELIMITER);
@@ -153,7 +158,7 @@ final class ListHandler {
 
   private Stream<String> selectedInferiors(String name) {
     String prefix = name + Folders.DELIMITER;
-    return candidates.tailSet(prefix).stream()
+    return candidateNames.tailSet(prefix).stream()
         .takeWhile(inferior -> inferior.startsWith(prefix))
         .filter(this::isSelected);
   }
@@ -166,29 +171,29 @@ final class ListHandler {
     return Optional.ofNullable(tree.folders().get(name));
   }
 
-  private String line(ImapStepBuilder turn, String name, boolean hasSelectedInferiors) {
+  private String line(ImapStepBuilder step, String name, boolean hasSelectedInferiors) {
     List<String> attributes = new ArrayList<>();
     Optional<FolderTree.Folder> folder = folder(name);
     if (folder.isEmpty()) {
       attributes.add("\\NonExistent");
-    } else if (folder.get().mailbox().isEmpty() || unreadable.contains(name)) {
+    } else if (folder.get().mailbox().isEmpty() || unreadableNames.contains(name)) {
       attributes.add("\\Noselect");
     }
     attributes.add(tree.hasChildren(name) ? "\\HasChildren" : "\\HasNoChildren");
-    boolean tellsSubscriptions =
+    boolean reportsSubscriptions =
         selects(SelectionOption.SUBSCRIBED)
             || request.returned().contains(ListReturnOption.SUBSCRIBED);
-    if (tellsSubscriptions && tree.subscriptions().contains(name)) {
+    if (reportsSubscriptions && tree.subscriptions().contains(name)) {
       attributes.add("\\Subscribed");
     }
     folder.flatMap(FolderTree.Folder::use).ifPresent(use -> attributes.add(use.attribute()));
     return "* LIST "
         + attributes(attributes)
-        + turn.formatMailboxName(name)
+        + step.formatMailboxName(name)
         + (hasSelectedInferiors ? " (\"CHILDINFO\" (" + criteria() + "))" : "");
   }
 
-  /** What inferiors were selected for (RFC 5258 4). */
+  /** The selection criteria that CHILDINFO reports (RFC 5258 4). */
   private String criteria() {
     List<String> criteria = new ArrayList<>();
     if (selects(SelectionOption.SUBSCRIBED)) {
@@ -200,20 +205,20 @@ final class ListHandler {
     return String.join(" ", criteria);
   }
 
-  /** Attributes and delimiter. */
+  /** Formats the attributes and delimiter of a LIST or LSUB response. */
   static String attributes(List<String> attributes) {
     return "(" + String.join(" ", attributes) + ") \"" + Folders.DELIMITER + "\" ";
   }
 
-  /** One mailbox after the other; one that cannot tell is left out (RFC 5819 2). */
-  private void tellStatus(ImapStepBuilder turn, List<String> names, int next) {
+  /** Sends STATUS for each mailbox in turn, omitting those that are unavailable (RFC 5819 2). */
+  private void sendStatuses(ImapStepBuilder step, List<String> names, int next) {
     if (next == names.size()) {
-      turn.ok("LIST completed");
+      step.ok("LIST completed");
       return;
     }
     String name = names.get(next);
     MailboxId mailbox = tree.mailbox(name).orElseThrow();
     StatusHandler.sendStatus(
-        turn, name, mailbox, request.status(), t -> tellStatus(t, names, next + 1));
+        step, name, mailbox, request.status(), t -> sendStatuses(t, names, next + 1));
   }
 }

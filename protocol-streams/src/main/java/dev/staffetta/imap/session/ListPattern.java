@@ -9,13 +9,16 @@ import java.util.List;
  * A pattern for mailbox names: {@code *} matches anything, {@code %} anything within one hierarchy
  * level (RFC 3501 6.3.8). INBOX is case-insensitive.
  *
- * @param shortest how long a name must be at least
+ * @param shortest the minimum length of a matching name
  */
 record ListPattern(String pattern, int shortest) {
-  /** Steps that one command may take, in some tenths of a second: others wait for the thread. */
+  /**
+   * The matching steps allowed per command: a few tenths of a second, during which the thread is
+   * blocked.
+   */
   private static final long MAX_STEPS = 200_000_000;
 
-  /** The pattern that a reference and a mailbox argument make together. */
+  /** Combines a reference and a mailbox argument into a pattern. */
   static ListPattern of(String reference, String mailbox) {
     StringBuilder pattern = new StringBuilder();
     int shortest = 0;
@@ -24,7 +27,7 @@ record ListPattern(String pattern, int shortest) {
       if (!isWildcard(c)) {
         shortest++;
       } else if (last >= 0 && isWildcard(pattern.charAt(last))) {
-        // Of wildcards in a row the widest says it all.
+        // Adjacent wildcards collapse into the widest one.
         if (c == '*') {
           pattern.setCharAt(last, c);
         }
@@ -54,18 +57,18 @@ record ListPattern(String pattern, int shortest) {
     return name.length() < shortest ? 1 : (long) pattern.length() * name.length();
   }
 
-  /** Whether a name is meant, however it is composed. */
+  /** Whether a name matches, regardless of its Unicode normalization. */
   boolean matches(String name) {
     return matchesComposed(FolderTree.toNfc(name));
   }
 
-  /** Takes at most the product of the two lengths. */
+  /** Matches a name in NFC, in time proportional to the product of the two lengths. */
   private boolean matchesComposed(String name) {
     if (name.length() < shortest) {
       return false;
     }
     int caseless = name.equals("INBOX") || name.startsWith("INBOX" + Folders.DELIMITER) ? 5 : 0;
-    // reached[j]: the pattern up to here can stand for the name's first j characters.
+    // reached[j]: the pattern so far matches the name's first j characters.
     boolean[] reached = new boolean[name.length() + 1];
     reached[0] = true;
     for (int i = 0; i < pattern.length(); i++) {

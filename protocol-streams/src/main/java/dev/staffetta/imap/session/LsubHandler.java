@@ -15,16 +15,16 @@ import java.util.TreeMap;
 final class LsubHandler {
   private LsubHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.ListSubscribed command) {
+  static void begin(ImapStepBuilder step, ImapCommand.ListSubscribed command) {
     if (command.pattern().isEmpty()) {
-      turn.send("* LSUB (\\Noselect) \"" + Folders.DELIMITER + "\" \"\"");
-      turn.ok("LSUB completed");
+      step.send("* LSUB (\\Noselect) \"" + Folders.DELIMITER + "\" \"\"");
+      step.ok("LSUB completed");
       return;
     }
     ListPattern pattern = ListPattern.of(command.reference(), command.pattern());
-    turn.ask(
+    step.ask(
         ReadVisibleFolders.matching(
-            turn.account(), command.reference(), List.of(command.pattern())),
+            step.account(), command.reference(), List.of(command.pattern())),
         (t, folders) -> {
           FolderTree tree = folders.tree();
           NavigableSet<String> names = ListHandler.withSuperiors(tree.subscriptions());
@@ -37,29 +37,29 @@ final class LsubHandler {
         });
   }
 
-  /** By name. */
+  /** Builds the LSUB responses, sorted by mailbox name. */
   private static Map<String, String> lines(
-      ImapStepBuilder turn, FolderTree tree, ListPattern pattern) {
+      ImapStepBuilder step, FolderTree tree, ListPattern pattern) {
     Map<String, String> lines = new TreeMap<>();
     Set<String> superiors = new HashSet<>();
     for (String name : tree.subscriptions()) {
       if (pattern.matches(name)) {
         boolean canBeSelected = tree.mailbox(name).isPresent();
-        lines.put(name, line(turn, canBeSelected ? List.of() : List.of("\\Noselect"), name));
+        lines.put(name, line(step, canBeSelected ? List.of() : List.of("\\Noselect"), name));
       } else {
         superiors.addAll(ListHandler.superiors(name));
       }
     }
-    // RFC 3501 6.3.9: with foo/bar subscribed, % names foo, which is not, as \Noselect.
+    // RFC 3501 6.3.9: with only foo/bar subscribed, the pattern % lists foo as \Noselect.
     for (String superior : superiors) {
       if (!tree.subscriptions().contains(superior) && pattern.matches(superior)) {
-        lines.put(superior, line(turn, List.of("\\Noselect"), superior));
+        lines.put(superior, line(step, List.of("\\Noselect"), superior));
       }
     }
     return lines;
   }
 
-  private static String line(ImapStepBuilder turn, List<String> attributes, String name) {
-    return "* LSUB " + ListHandler.attributes(attributes) + turn.formatMailboxName(name);
+  private static String line(ImapStepBuilder step, List<String> attributes, String name) {
+    return "* LSUB " + ListHandler.attributes(attributes) + step.formatMailboxName(name);
   }
 }

@@ -13,34 +13,36 @@ import java.util.function.Consumer;
 
 /** Handles CREATE, DELETE, RENAME, SUBSCRIBE and UNSUBSCRIBE (RFC 3501 6.3.3 to 6.3.7). */
 final class MailboxManagementHandler {
-  /** In UTF-16 code units; names stand in every LIST, and in keys of the store. */
+  /**
+   * In UTF-16 code units. Names are limited because they appear in every LIST and in store keys.
+   */
   private static final int MAX_NAME_LENGTH = 1000;
 
   private MailboxManagementHandler() {}
 
-  static void create(ImapStepBuilder turn, ImapCommand.Create command) {
+  static void create(ImapStepBuilder step, ImapCommand.Create command) {
     String delimiter = String.valueOf(Folders.DELIMITER);
-    // A delimiter at the end only says that inferiors will come (RFC 3501 6.3.3).
+    // A trailing delimiter only announces that child mailboxes will follow (RFC 3501 6.3.3).
     String name =
         command.mailbox().endsWith(delimiter)
             ? command.mailbox().substring(0, command.mailbox().length() - 1)
             : command.mailbox();
-    Optional<String> wrong = wrongWith(name).or(() -> wrongWithLevels(name));
-    if (wrong.isPresent()) {
-      turn.no(ImapResponseCode.CANNOT, wrong.get());
+    Optional<String> error = nameError(name).or(() -> dotLevelError(name));
+    if (error.isPresent()) {
+      step.no(ImapResponseCode.CANNOT, error.get());
       return;
     }
     List<Optional<SpecialUse>> uses =
         command.uses().stream().map(MailboxManagementHandler::specialUse).toList();
     if (uses.size() > 1 || uses.contains(Optional.<SpecialUse>empty())) {
-      turn.no(
+      step.no(
           ImapResponseCode.USEATTR,
           "Unsupported special use: give at most one supported attribute");
       return;
     }
     Optional<SpecialUse> use = uses.isEmpty() ? Optional.empty() : uses.get(0);
     SharedFolderHandler.route(
-        turn,
+        step,
         t ->
             t.ask(
                 new ImapEffect.CreateMailbox(t.account(), name, use),
@@ -49,16 +51,19 @@ final class MailboxManagementHandler {
         name);
   }
 
-  /** A new name is composed; a client that wrote it otherwise is told (RFC 9051 6.3.9.7). */
-  static void created(ImapStepBuilder turn, String name, MailboxId mailbox) {
+  /**
+   * Completes CREATE. New names are normalized to NFC; an IMAP4rev2 client that used another form
+   * gets a LIST response (RFC 9051 6.3.9.7).
+   */
+  static void created(ImapStepBuilder step, String name, MailboxId mailbox) {
     ImapResponseCode id =
-        new ImapResponseCode("MAILBOXID (" + ImapObjectIds.of(mailbox, turn.account()) + ")");
-    if (!turn.state().isRev2() || FolderTree.toNfc(name).equals(name)) {
-      turn.ok(id, "CREATE completed");
+        new ImapResponseCode("MAILBOXID (" + ImapObjectIds.of(mailbox, step.account()) + ")");
+    if (!step.state().isRev2() || FolderTree.toNfc(name).equals(name)) {
+      step.ok(id, "CREATE completed");
       return;
     }
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), name),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), name),
         (t, folders) -> {
           t.send(ListHandler.line(t, folders.tree(), name));
           t.ok(id, "CREATE completed");
@@ -66,7 +71,7 @@ final class MailboxManagementHandler {
         (t, refusal) -> t.ok(id, "CREATE completed"));
   }
 
-  /** The use that an attribute of LIST stands for. */
+  /** Parses a special-use attribute such as \Sent. */
   static Optional<SpecialUse> specialUse(String attribute) {
     for (SpecialUse use : SpecialUse.values()) {
       if (use.attribute().equalsIgnoreCase(attribute)) {
@@ -76,17 +81,17 @@ final class MailboxManagementHandler {
     return Optional.empty();
   }
 
-  static void delete(ImapStepBuilder turn, ImapCommand.Delete command) {
+  static void delete(ImapStepBuilder step, ImapCommand.Delete command) {
     SharedFolderHandler.route(
-        turn,
+        step,
         t -> deleteOwn(t, command),
         (t, folders) -> SharedFolderHandler.delete(t, folders, command.mailbox()),
         command.mailbox());
   }
 
-  private static void deleteOwn(ImapStepBuilder turn, ImapCommand.Delete command) {
-    turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
+  private static void deleteOwn(ImapStepBuilder step, ImapCommand.Delete command) {
+    step.ask(
+        new ImapEffect.ReadFolderTree(step.account()),
         (t, tree) ->
             t.ask(
                 new ImapEffect.DeleteMailbox(t.account(), command.mailbox()),
@@ -101,22 +106,25 @@ final class MailboxManagementHandler {
                 }));
   }
 
-  /** The session that deletes its selected mailbox goes on; other sessions get a BYE. */
-  static void deleted(ImapStepBuilder turn, Optional<MailboxId> mailbox) {
-    if (mailbox.isPresent() && turn.state().selection().map(SelectedMailbox::id).equals(mailbox)) {
-      turn.unselect();
+  /**
+   * Completes DELETE. A session that deletes its selected mailbox continues; other sessions get a
+   * BYE.
+   */
+  static void deleted(ImapStepBuilder step, Optional<MailboxId> mailbox) {
+    if (mailbox.isPresent() && step.state().selection().map(SelectedMailbox::id).equals(mailbox)) {
+      step.unselect();
     }
-    turn.ok("DELETE completed");
+    step.ok("DELETE completed");
   }
 
-  static void rename(ImapStepBuilder turn, ImapCommand.Rename command) {
-    Optional<String> wrong = wrongWith(command.to()).or(() -> wrongWithLevels(command.to()));
-    if (wrong.isPresent()) {
-      turn.no(ImapResponseCode.CANNOT, wrong.get());
+  static void rename(ImapStepBuilder step, ImapCommand.Rename command) {
+    Optional<String> error = nameError(command.to()).or(() -> dotLevelError(command.to()));
+    if (error.isPresent()) {
+      step.no(ImapResponseCode.CANNOT, error.get());
       return;
     }
     SharedFolderHandler.route(
-        turn,
+        step,
         t ->
             t.ask(
                 new ImapEffect.RenameMailbox(t.account(), command.from(), command.to()),
@@ -126,14 +134,17 @@ final class MailboxManagementHandler {
         command.to());
   }
 
-  /** Under which name the mailbox is to be found now (RFC 9051 6.3.9.7); INBOX is still there. */
-  static void renamed(ImapStepBuilder turn, ImapCommand.Rename command) {
-    if (!turn.state().isRev2() || command.from().equals("INBOX")) {
-      turn.ok("RENAME completed");
+  /**
+   * Completes RENAME. An IMAP4rev2 client gets the new name in a LIST response (RFC 9051 6.3.9.7),
+   * except when renaming INBOX, which continues to exist.
+   */
+  static void renamed(ImapStepBuilder step, ImapCommand.Rename command) {
+    if (!step.state().isRev2() || command.from().equals("INBOX")) {
+      step.ok("RENAME completed");
       return;
     }
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), command.to()),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), command.to()),
         (t, folders) -> {
           FolderTree tree = folders.tree();
           String name = tree.nameOf(command.to());
@@ -143,16 +154,16 @@ final class MailboxManagementHandler {
         (t, refusal) -> t.ok("RENAME completed"));
   }
 
-  /** A name need not exist (RFC 3501 6.3.6), but it must be one that could. */
-  static void subscribe(ImapStepBuilder turn, ImapCommand.Subscribe command) {
-    Optional<String> wrong = wrongWith(command.mailbox());
-    if (wrong.isPresent()) {
-      turn.no(ImapResponseCode.CANNOT, wrong.get());
+  /** Handles SUBSCRIBE. The name need not exist (RFC 3501 6.3.6), but must be valid. */
+  static void subscribe(ImapStepBuilder step, ImapCommand.Subscribe command) {
+    Optional<String> error = nameError(command.mailbox());
+    if (error.isPresent()) {
+      step.no(ImapResponseCode.CANNOT, error.get());
       return;
     }
     String name = command.mailbox();
     SharedFolderHandler.route(
-        turn,
+        step,
         t ->
             t.ask(
                 new ImapEffect.Subscribe(t.account(), name),
@@ -161,27 +172,33 @@ final class MailboxManagementHandler {
         name);
   }
 
-  static void unsubscribe(ImapStepBuilder turn, ImapCommand.Unsubscribe command) {
+  static void unsubscribe(ImapStepBuilder step, ImapCommand.Unsubscribe command) {
     String name = command.mailbox();
-    Consumer<ImapStepBuilder> own =
+    Consumer<ImapStepBuilder> unsubscribeOwn =
         t ->
             t.ask(
                 new ImapEffect.Unsubscribe(t.account(), name),
                 (u, done) -> u.ok("UNSUBSCRIBE completed"));
     SharedFolderHandler.route(
-        turn, own, (t, folders) -> SharedFolderHandler.unsubscribe(t, folders, name, own), name);
+        step,
+        unsubscribeOwn,
+        (t, folders) -> SharedFolderHandler.unsubscribe(t, folders, name, unsubscribeOwn),
+        name);
   }
 
-  /** Clients that keep mailboxes as directories refuse the whole account for one such name. */
-  private static Optional<String> wrongWithLevels(String name) {
+  /**
+   * Rejects . and .. as levels: clients that store mailboxes as directories refuse the whole
+   * account over one such name.
+   */
+  private static Optional<String> dotLevelError(String name) {
     List<String> levels = List.of(name.split(String.valueOf(Folders.DELIMITER), -1));
     return levels.contains(".") || levels.contains("..")
         ? Optional.of("A mailbox name must not have . or .. as a hierarchy level")
         : Optional.empty();
   }
 
-  /** Why no mailbox can have a name; empty: one can. */
-  private static Optional<String> wrongWith(String name) {
+  /** Returns why a mailbox name is invalid; empty if it is valid. */
+  private static Optional<String> nameError(String name) {
     if (name.isEmpty()) {
       return Optional.of("A mailbox name must not be empty");
     }

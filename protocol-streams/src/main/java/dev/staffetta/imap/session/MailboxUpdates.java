@@ -23,23 +23,23 @@ import org.apache.pekko.util.ByteString;
  * The untagged responses that update a client about its mailbox: EXPUNGE, EXISTS, RECENT, FETCH
  * with FLAGS, and FLAGS when there are new keywords (RFC 3501 5.2, 7.2.6, 7.3, 7.4).
  *
- * @param after the selection once the client was told
- * @param lines made one by one as they are taken
- * @param count how many lines
+ * @param after the selection's state once the lines are sent
+ * @param lines rendered lazily as they are consumed
+ * @param count the number of lines
  */
 record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int count) {
-  /** Whether EXPUNGE may be told, which changes sequence numbers (RFC 3501 7.4.1). */
+  /** Whether EXPUNGE responses, which change sequence numbers, may be sent (RFC 3501 7.4.1). */
   enum ExpungePolicy {
     TOLD,
     KEPT_BACK
   }
 
   /**
-   * How a client is told.
+   * How updates are reported to a client.
    *
-   * @param withUid whether FETCH names the UID too, as in a UID command (RFC 3501 6.4.8)
-   * @param withModseq whether FETCH names the modseq too (RFC 7162 3.1)
-   * @param byVanished whether expunges are told by UID (RFC 7162 3.2.10)
+   * @param withUid whether FETCH includes the UID, as in a UID command (RFC 3501 6.4.8)
+   * @param withModseq whether FETCH includes the modseq (RFC 7162 3.1)
+   * @param byVanished whether expunges are reported as VANISHED (RFC 7162 3.2.10)
    * @param isUidOnly whether UIDFETCH takes the place of FETCH (RFC 9586 3.6)
    * @param reportsFlags false if the client wants no FlagChange events (RFC 5465 5.1)
    */
@@ -63,53 +63,60 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
   }
 
   /**
-   * What is to be told.
+   * Computes the pending updates of a selection.
    *
-   * @param flagsOf messages whose flags are told even when they did not change
+   * @param forcedFlagUids the UIDs whose flags are reported even if unchanged
    */
-  static MailboxUpdates of(SelectedMailbox selection, UpdateOptions manner, UidSet flagsOf) {
-    MessageTable told = selection.told();
+  static MailboxUpdates of(
+      SelectedMailbox selection, UpdateOptions options, UidSet forcedFlagUids) {
+    MessageTable reported = selection.told();
     MessageTable now = selection.current().messages();
-    MessageTableDiff changes = MessageTableDiff.between(told, now, flagsOf, manner.withModseq());
-    boolean isExpungeTold = manner.expunges() == ExpungePolicy.TOLD;
-    MessageTable after = after(selection, changes, manner.expunges());
+    MessageTableDiff changes =
+        MessageTableDiff.between(reported, now, forcedFlagUids, options.withModseq());
+    boolean reportsExpunges = options.expunges() == ExpungePolicy.TOLD;
+    MessageTable after = tableAfterUpdates(selection, changes, options.expunges());
     SelectedMailbox next =
         selection.withReported(
-            after, selection.current().keywords(), isExpungeTold || changes.expunged().length == 0);
-    List<ByteString> first = new ArrayList<>(keywords(selection));
-    if (isExpungeTold && manner.byVanished() && changes.expunged().length > 0) {
-      LongStream uids = Arrays.stream(changes.expunged()).mapToLong(told::uid);
-      first.add(line("* VANISHED " + UidSet.ofAscending(uids)));
+            after,
+            selection.current().keywords(),
+            reportsExpunges || changes.expunged().length == 0);
+    List<ByteString> leadingLines = new ArrayList<>(keywords(selection));
+    if (reportsExpunges && options.byVanished() && changes.expunged().length > 0) {
+      LongStream uids = Arrays.stream(changes.expunged()).mapToLong(reported::uid);
+      leadingLines.add(line("* VANISHED " + UidSet.ofAscending(uids)));
     }
-    int[] expunged = isExpungeTold && !manner.byVanished() ? changes.expunged() : new int[0];
-    List<ByteString> last = new ArrayList<>();
+    int[] expunged = reportsExpunges && !options.byVanished() ? changes.expunged() : new int[0];
+    List<ByteString> trailingLines = new ArrayList<>();
     if (changes.added() > 0) {
-      last.add(line("* " + after.size() + " EXISTS"));
+      trailingLines.add(line("* " + after.size() + " EXISTS"));
     }
     int recent = selection.recent().count(after);
-    boolean isRecentNews = changes.added() > 0 || recent != selection.recent().count(told);
-    if (isRecentNews && selection.reportsRecent()) {
-      last.add(line("* " + recent + " RECENT"));
+    boolean hasRecentChanged = changes.added() > 0 || recent != selection.recent().count(reported);
+    if (hasRecentChanged && selection.reportsRecent()) {
+      trailingLines.add(line("* " + recent + " RECENT"));
     }
-    List<Attribute> items = manner.items();
+    List<Attribute> items = options.items();
     int[] changed =
-        manner.reportsFlags()
+        options.reportsFlags()
             ? changes.changed()
-            : Arrays.stream(changes.changed()).filter(n -> flagsOf.contains(told.uid(n))).toArray();
-    int fetches = first.size() + expunged.length;
-    int count = fetches + changed.length + last.size();
+            : Arrays.stream(changes.changed())
+                .filter(n -> forcedFlagUids.contains(reported.uid(n)))
+                .toArray();
+    int firstFetchIndex = leadingLines.size() + expunged.length;
+    int count = firstFetchIndex + changed.length + trailingLines.size();
     IntFunction<ByteString> line =
         i -> {
-          if (i < first.size()) {
-            return first.get(i);
+          if (i < leadingLines.size()) {
+            return leadingLines.get(i);
           }
-          if (i < fetches) {
-            return expungeLine(expunged, i - first.size());
+          if (i < firstFetchIndex) {
+            return expungeLine(expunged, i - leadingLines.size());
           }
-          if (i < fetches + changed.length) {
-            return fetchLine(next, told.uid(changed[i - fetches]), items, manner.isUidOnly());
+          if (i < firstFetchIndex + changed.length) {
+            return fetchLine(
+                next, reported.uid(changed[i - firstFetchIndex]), items, options.isUidOnly());
           }
-          return last.get(i - fetches - changed.length);
+          return trailingLines.get(i - firstFetchIndex - changed.length);
         };
     Iterable<ByteString> lines = () -> IntStream.range(0, count).mapToObj(line).iterator();
     return new MailboxUpdates(next, lines, count);
@@ -119,7 +126,7 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
     return count == 0;
   }
 
-  private static MessageTable after(
+  private static MessageTable tableAfterUpdates(
       SelectedMailbox selection, MessageTableDiff changes, ExpungePolicy expunges) {
     MessageTable now = selection.current().messages();
     if (expunges == ExpungePolicy.TOLD || changes.expunged().length == 0) {
@@ -139,13 +146,15 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
     return after;
   }
 
-  /** Each number is counted after the removals before it (RFC 3501 7.4.1). */
+  /**
+   * Formats an EXPUNGE, adjusting the sequence number for the expunges before it (RFC 3501 7.4.1).
+   */
   private static ByteString expungeLine(int[] expunged, int index) {
     return line("* " + (expunged[index] - index) + " EXPUNGE");
   }
 
   /**
-   * The modseqs of messages whose flags the client knows without being told, after its own silent
+   * Reports only the modseqs of messages whose flags the client already knows from its own silent
    * STORE (RFC 7162 3.1.3).
    */
   static MailboxUpdates modseqs(
@@ -154,15 +163,18 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
         withUid && !isUidOnly
             ? List.of(Attribute.UID, Attribute.MODSEQ)
             : List.of(Attribute.MODSEQ);
-    MessageTable told = selection.told();
+    MessageTable reported = selection.told();
     List<Message> rows =
         selection.current().messages().stream(uids)
             .filter(
                 row ->
-                    told.find(row.uid()).filter(m -> m.flagSet().equals(row.flagSet())).isPresent())
+                    reported
+                        .find(row.uid())
+                        .filter(m -> m.flagSet().equals(row.flagSet()))
+                        .isPresent())
             .toList();
     SelectedMailbox after =
-        selection.withReported(told.withFlags(rows), selection.toldKeywords(), false);
+        selection.withReported(reported.withFlags(rows), selection.toldKeywords(), false);
     Iterable<ByteString> lines =
         () -> rows.stream().map(row -> fetchLine(after, row.uid(), items, isUidOnly)).iterator();
     return new MailboxUpdates(after, lines, rows.size());
@@ -175,7 +187,10 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
         number, after.told().get(number), items, after.recent(), isUidOnly);
   }
 
-  /** New keywords (RFC 3501 7.2.6), which come before flags that use them. */
+  /**
+   * The responses that announce new keywords (RFC 3501 7.2.6); they must precede flags that use
+   * them.
+   */
   static List<ByteString> keywords(SelectedMailbox selection) {
     List<String> keywords = selection.current().keywords();
     if (keywords.equals(selection.toldKeywords())) {
@@ -185,7 +200,10 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
         line("* FLAGS " + ImapFormatter.flagList(keywords)), line(permanentFlags(selection)));
   }
 
-  /** Which flags the client can change for good (RFC 3501 7.1, PERMANENTFLAGS). */
+  /**
+   * The response that lists the flags the client can change permanently (RFC 3501 7.1,
+   * PERMANENTFLAGS).
+   */
   static String permanentFlags(SelectedMailbox selection) {
     if (selection.isReadOnly()) {
       return "* OK [PERMANENTFLAGS ()] Read-only mailbox";

@@ -13,134 +13,137 @@ import java.util.stream.IntStream;
  * the mailbox.
  */
 final class MessageTableDiff {
-  private final int[] expunged;
-  private final int[] changed;
-  private final int added;
+  private final int[] expungedNumbers;
+  private final int[] changedNumbers;
+  private final int addedCount;
 
-  private MessageTableDiff(int[] expunged, int[] changed, int added) {
-    this.expunged = expunged;
-    this.changed = changed;
-    this.added = added;
+  private MessageTableDiff(int[] expungedNumbers, int[] changedNumbers, int addedCount) {
+    this.expungedNumbers = expungedNumbers;
+    this.changedNumbers = changedNumbers;
+    this.addedCount = addedCount;
   }
 
-  /** What happened between two tables of one mailbox. */
+  /** Compares two tables of one mailbox. */
   static MessageTableDiff between(MessageTable known, MessageTable now) {
     return between(known, now, UidSet.EMPTY, true);
   }
 
   /**
-   * The same, where messages of a set count as changed whether they did or not.
+   * Compares two tables, treating some messages as changed in any case.
    *
-   * @param told UIDs
-   * @param modseqsCount whether a message has changed whose flags are the same again
+   * @param forcedUids the UIDs that count as changed
+   * @param comparesModseqs whether a new modseq with unchanged flags counts as a change
    */
   static MessageTableDiff between(
-      MessageTable known, MessageTable now, UidSet told, boolean modseqsCount) {
-    if (known == now && told.isEmpty()) {
+      MessageTable known, MessageTable now, UidSet forcedUids, boolean comparesModseqs) {
+    if (known == now && forcedUids.isEmpty()) {
       return new MessageTableDiff(new int[0], new int[0], 0);
     }
-    IntStream.Builder expunged = IntStream.builder();
-    IntStream.Builder changed = IntStream.builder();
+    IntStream.Builder expungedNumbers = IntStream.builder();
+    IntStream.Builder changedNumbers = IntStream.builder();
     RowCursor old = new RowCursor(known);
     RowCursor current = new RowCursor(now);
     while (!old.atEnd() && !current.atEnd()) {
-      if (old.skipShared(current, told)) {
+      if (old.skipShared(current, forcedUids)) {
         continue;
       }
       if (old.uid() < current.uid()) {
-        expunged.add(old.sequenceNumber());
+        expungedNumbers.add(old.sequenceNumber());
         old.next();
       } else if (old.uid() > current.uid()) {
         throw new IllegalStateException("UID " + current.uid() + " came before " + old.uid());
       } else {
         if (old.flags() != current.flags()
             || !old.keywords().equals(current.keywords())
-            || (modseqsCount && old.modseq() != current.modseq())
-            || told.contains(old.uid())) {
-          changed.add(old.sequenceNumber());
+            || (comparesModseqs && old.modseq() != current.modseq())
+            || forcedUids.contains(old.uid())) {
+          changedNumbers.add(old.sequenceNumber());
         }
         old.next();
         current.next();
       }
     }
     while (!old.atEnd()) {
-      expunged.add(old.sequenceNumber());
+      expungedNumbers.add(old.sequenceNumber());
       old.next();
     }
-    int added = current.atEnd() ? 0 : now.size() - current.sequenceNumber() + 1;
-    return new MessageTableDiff(expunged.build().toArray(), changed.build().toArray(), added);
+    int addedCount = current.atEnd() ? 0 : now.size() - current.sequenceNumber() + 1;
+    return new MessageTableDiff(
+        expungedNumbers.build().toArray(), changedNumbers.build().toArray(), addedCount);
   }
 
   /**
-   * Ascending sequence numbers, in the known table, of messages that are gone. Not to be written
-   * to.
+   * The ascending sequence numbers, in the known table, of expunged messages. Do not modify the
+   * array.
    */
   int[] expunged() {
-    return expunged;
+    return expungedNumbers;
   }
 
   /**
-   * Ascending sequence numbers, in the known table, of messages whose flags are others now. Not to
-   * be written to.
+   * The ascending sequence numbers, in the known table, of messages whose flags changed. Do not
+   * modify the array.
    */
   int[] changed() {
-    return changed;
+    return changedNumbers;
   }
 
   /** How many messages follow the known table's last. */
   int added() {
-    return added;
+    return addedCount;
   }
 
   /** Walks over a table's rows. Mutable; lives within one call. */
   private static final class RowCursor {
     private final List<MessageSegment> segments;
-    private int segment;
-    private int index;
-    private int before;
+    private int segmentIndex;
+    private int rowIndex;
+    private int rowsBeforeSegment;
 
     RowCursor(MessageTable table) {
       segments = table.segments();
     }
 
     boolean atEnd() {
-      return segment == segments.size();
+      return segmentIndex == segments.size();
     }
 
     int sequenceNumber() {
-      return before + index + 1;
+      return rowsBeforeSegment + rowIndex + 1;
     }
 
     long uid() {
-      return segments.get(segment).uid(index);
+      return segments.get(segmentIndex).uid(rowIndex);
     }
 
     long flags() {
-      return segments.get(segment).flags(index);
+      return segments.get(segmentIndex).flags(rowIndex);
     }
 
     Keywords keywords() {
-      return segments.get(segment).keywords(index);
+      return segments.get(segmentIndex).keywords(rowIndex);
     }
 
     long modseq() {
-      return segments.get(segment).modseq(index);
+      return segments.get(segmentIndex).modseq(rowIndex);
     }
 
     void next() {
-      index++;
-      if (index == segments.get(segment).size()) {
+      rowIndex++;
+      if (rowIndex == segments.get(segmentIndex).size()) {
         nextSegment();
       }
     }
 
-    /** Goes over a segment that both stand at the start of, if none of its messages is wanted. */
+    /**
+     * Skips a shared segment if both cursors are at its start and it has none of the wanted UIDs.
+     */
     boolean skipShared(RowCursor other, UidSet wanted) {
-      MessageSegment here = segments.get(segment);
-      if (index != 0
-          || other.index != 0
-          || here != other.segments.get(other.segment)
-          || wanted.intersects(here.firstUid(), here.lastUid())) {
+      MessageSegment currentSegment = segments.get(segmentIndex);
+      if (rowIndex != 0
+          || other.rowIndex != 0
+          || currentSegment != other.segments.get(other.segmentIndex)
+          || wanted.intersects(currentSegment.firstUid(), currentSegment.lastUid())) {
         return false;
       }
       nextSegment();
@@ -149,9 +152,9 @@ final class MessageTableDiff {
     }
 
     private void nextSegment() {
-      before += segments.get(segment).size();
-      segment++;
-      index = 0;
+      rowsBeforeSegment += segments.get(segmentIndex).size();
+      segmentIndex++;
+      rowIndex = 0;
     }
   }
 }

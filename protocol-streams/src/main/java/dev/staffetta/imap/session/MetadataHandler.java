@@ -28,114 +28,114 @@ import org.apache.pekko.util.ByteString;
 
 /** Handles GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3). */
 final class MetadataHandler {
-  /** A longer value is told as a literal. */
+  /** A longer value is sent as a literal. */
   private static final int MAX_QUOTED_LENGTH = 200;
 
   private MetadataHandler() {}
 
-  static void begin(ImapStepBuilder turn, MetadataRequest request) {
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), request.mailbox()),
+  static void begin(ImapStepBuilder step, MetadataRequest request) {
+    step.ask(
+        ReadVisibleFolders.named(step.account(), request.mailbox()),
         (t, folders) -> {
           if (folders.isShared(request.mailbox())) {
-            shared(t, request, folders);
+            handleShared(t, request, folders);
           } else {
-            found(t, request, folders.locate(request.mailbox()).orElseThrow().account().tree());
+            handleOwn(t, request, folders.locate(request.mailbox()).orElseThrow().account().tree());
           }
         });
   }
 
   /**
-   * Another user's mailbox has only its shared entries: the private ones are its owner's. RFC 5464
-   * 3.3 lets every reader change them; here that takes w, so that a read-only grant changes
-   * nothing.
+   * Handles a request on another user's mailbox, where only shared entries are accessible. RFC 5464
+   * 3.3 lets every reader change them; here that needs the w right, so that a read-only grant can
+   * change nothing.
    */
-  private static void shared(
-      ImapStepBuilder turn, MetadataRequest request, VisibleFolders folders) {
+  private static void handleShared(
+      ImapStepBuilder step, MetadataRequest request, VisibleFolders folders) {
     Rights needed =
         Rights.LOOKUP.plus(
             request instanceof MetadataRequest.GetMetadata ? Rights.READ : Rights.WRITE);
-    Optional<FolderAccess> folder = RightsCheck.require(turn, folders, request.mailbox(), needed);
+    Optional<FolderAccess> folder = RightsCheck.require(step, folders, request.mailbox(), needed);
     if (folder.isEmpty()) {
       return;
     }
     MailboxId mailbox = folder.get().id();
     if (request instanceof MetadataRequest.GetMetadata read) {
-      turn.ask(
+      step.ask(
           new ImapEffect.ReadAnnotations(mailbox.account()),
           (t, all) -> {
             Map<String, ByteString> entries = new TreeMap<>(all.of(mailbox.number()));
             entries.keySet().removeIf(name -> !MetadataEntryNames.isShared(name));
-            tell(t, read, entries);
+            sendEntries(t, read, entries);
           });
     } else if (request instanceof MetadataRequest.SetMetadata change) {
       if (change.values().keySet().stream().allMatch(MetadataEntryNames::isShared)) {
-        FolderTree owners = folders.locate(request.mailbox()).orElseThrow().account().tree();
-        change(turn, change, mailbox.account(), mailbox.number(), owners);
+        FolderTree ownerTree = folders.locate(request.mailbox()).orElseThrow().account().tree();
+        change(step, change, mailbox.account(), mailbox.number(), ownerTree);
       } else {
-        turn.no(
+        step.no(
             new ImapResponseCode("METADATA NOPRIVATE"),
             "Private annotations are not supported on other users' mailboxes");
       }
     }
   }
 
-  private static void found(ImapStepBuilder turn, MetadataRequest request, FolderTree tree) {
-    boolean isOfServer = request.mailbox().isEmpty();
+  private static void handleOwn(ImapStepBuilder step, MetadataRequest request, FolderTree tree) {
+    boolean isServerRequest = request.mailbox().isEmpty();
     Optional<MailboxId> mailbox = tree.mailbox(request.mailbox());
-    if (mailbox.isEmpty() && !isOfServer) {
-      turn.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
+    if (mailbox.isEmpty() && !isServerRequest) {
+      step.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
       return;
     }
     long number = mailbox.map(MailboxId::number).orElse(MetadataAnnotations.ACCOUNT);
     if (request instanceof MetadataRequest.GetMetadata read) {
-      turn.ask(
-          new ImapEffect.ReadAnnotations(turn.account()),
+      step.ask(
+          new ImapEffect.ReadAnnotations(step.account()),
           (t, all) -> {
             Map<String, ByteString> entries = new TreeMap<>(all.of(number));
             Optional.ofNullable(tree.folders().get(tree.nameOf(request.mailbox())))
                 .flatMap(Folder::use)
                 .map(use -> ByteString.fromString(use.attribute()))
                 .ifPresent(use -> entries.put(MetadataEntryNames.SPECIAL_USE, use));
-            tell(t, read, entries);
+            sendEntries(t, read, entries);
           });
     } else if (request instanceof MetadataRequest.SetMetadata change) {
-      change(turn, change, turn.account(), number, tree);
+      change(step, change, step.account(), number, tree);
     }
   }
 
-  private static void tell(
-      ImapStepBuilder turn, MetadataRequest.GetMetadata request, Map<String, ByteString> entries) {
-    List<String> told = new ArrayList<>();
+  private static void sendEntries(
+      ImapStepBuilder step, MetadataRequest.GetMetadata request, Map<String, ByteString> entries) {
+    List<String> formatted = new ArrayList<>();
     int longest = 0;
     for (Map.Entry<String, Optional<ByteString>> entry : request.selectFrom(entries).entrySet()) {
       int size = entry.getValue().map(ByteString::size).orElse(0);
       if (size > request.longest()) {
         longest = Math.max(longest, size);
       } else {
-        told.add(
+        formatted.add(
             MetadataEntryNames.format(entry.getKey())
                 + " "
-                + entry.getValue().map(MetadataHandler::value).orElse("NIL"));
+                + entry.getValue().map(MetadataHandler::formatValue).orElse("NIL"));
       }
     }
-    if (!told.isEmpty()) {
-      turn.send(
+    if (!formatted.isEmpty()) {
+      step.send(
           "* METADATA "
-              + turn.formatMailboxName(request.mailbox())
+              + step.formatMailboxName(request.mailbox())
               + " ("
-              + String.join(" ", told)
+              + String.join(" ", formatted)
               + ")");
     }
-    turn.ok(
+    step.ok(
         longest == 0
             ? ImapResponseCode.NONE
             : new ImapResponseCode("METADATA LONGENTRIES " + longest),
         "GETMETADATA completed");
   }
 
-  /** A char an octet. */
-  private static String value(ByteString value) {
+  /** Formats a value as a quoted string or a literal, one char per octet. */
+  private static String formatValue(ByteString value) {
     String text = value.decodeString(StandardCharsets.ISO_8859_1);
     if (text.length() <= MAX_QUOTED_LENGTH && text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
       return ImapFormatter.quoted(text);
@@ -143,9 +143,9 @@ final class MetadataHandler {
     return (text.indexOf('\0') < 0 ? "{" : "~{") + text.length() + "}\r\n" + text;
   }
 
-  /** All values, or none (RFC 5464 4.3). */
+  /** Sets all values or none (RFC 5464 4.3). */
   private static void change(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       MetadataRequest.SetMetadata change,
       AccountId owner,
       long number,
@@ -154,14 +154,14 @@ final class MetadataHandler {
     if (values.values().stream()
         .flatMap(Optional::stream)
         .anyMatch(MetadataAnnotations::isTooLong)) {
-      turn.no(
+      step.no(
           new ImapResponseCode("METADATA MAXSIZE " + MetadataAnnotations.MAX_VALUE_LENGTH),
           "Value too long");
       return;
     }
     if (number == MetadataAnnotations.ACCOUNT
         && values.keySet().stream().anyMatch(MetadataEntryNames::isShared)) {
-      turn.no(ImapResponseCode.NOPERM, "Shared server annotations are read-only");
+      step.no(ImapResponseCode.NOPERM, "Shared server annotations are read-only");
       return;
     }
     Consumer<ImapStepBuilder> then = t -> t.ok("SETMETADATA completed");
@@ -169,31 +169,31 @@ final class MetadataHandler {
       String attribute =
           values.remove(MetadataEntryNames.SPECIAL_USE).map(ByteString::utf8String).orElse("");
       Optional<SpecialUse> use = MailboxManagementHandler.specialUse(attribute);
-      boolean canHaveOne = number != MetadataAnnotations.ACCOUNT && number != MailboxId.INBOX;
-      if (!canHaveOne || (use.isEmpty() && !attribute.isEmpty())) {
-        turn.no(
+      boolean allowsSpecialUse = number != MetadataAnnotations.ACCOUNT && number != MailboxId.INBOX;
+      if (!allowsSpecialUse || (use.isEmpty() && !attribute.isEmpty())) {
+        step.no(
             ImapResponseCode.USEATTR,
             "Unsupported special use: give at most one supported attribute, and none"
                 + " for INBOX");
         return;
       }
       String name = tree.nameOf(change.mailbox());
-      ImapEffect<Done> arrange =
+      ImapEffect<Done> setSpecialUse =
           new ImapEffect.SetSpecialUse(owner, name, use, tree.folders().get(name).sortOrder());
-      then = t -> t.ask(arrange, (u, done) -> u.ok("SETMETADATA completed"));
+      then = t -> t.ask(setSpecialUse, (u, done) -> u.ok("SETMETADATA completed"));
     }
-    note(turn, owner, number, values, tree, then);
+    storeAnnotations(step, owner, number, values, tree, then);
   }
 
-  private static void note(
-      ImapStepBuilder turn,
+  private static void storeAnnotations(
+      ImapStepBuilder step,
       AccountId owner,
       long number,
       Map<String, Optional<ByteString>> values,
       FolderTree tree,
       Consumer<ImapStepBuilder> then) {
     if (values.isEmpty()) {
-      then.accept(turn);
+      then.accept(step);
       return;
     }
     Set<Long> mailboxes =
@@ -201,10 +201,10 @@ final class MetadataHandler {
             .flatMap(folder -> folder.mailbox().stream())
             .map(MailboxId::number)
             .collect(Collectors.toSet());
-    turn.ask(
+    step.ask(
         new ImapEffect.Annotate(owner, number, values, mailboxes),
-        (t, isNoted) -> {
-          if (isNoted) {
+        (t, isStored) -> {
+          if (isStored) {
             then.accept(t);
           } else {
             t.no(new ImapResponseCode("METADATA TOOMANY"), "The account has too many annotations");

@@ -10,48 +10,51 @@ import java.util.List;
  * The messages of one APPEND that precede the one being received (RFC 3502). Their contents are
  * stored, but they are not yet in any mailbox.
  *
- * @param rows in their order; without UID and modseq
- * @param octets of all of them
- * @param text octets of the lines between them
- * @param since when the first came
+ * @param rows the messages in order, without UID and modseq
+ * @param octets their total size
+ * @param text the total size of the command lines between them, in octets
+ * @param since when the APPEND began
  */
 record MultiAppendBatch(List<Message> rows, long octets, int text, Instant since) {
-  /** In one APPEND: all of their rows go to the mailbox in one message between nodes. */
+  /** The maximum per APPEND, since all rows go to the mailbox in one inter-node message. */
   static final int MAX_MESSAGES = 5000;
 
-  /** What may be said of them all, in octets: it is in that message too. */
+  /**
+   * The maximum total size of the flags and dates of one APPEND, which travel in one inter-node
+   * message.
+   */
   private static final int MAX_ARGUMENT_BYTES = 512 * 1024;
 
-  /** Contents that nothing refers to are kept for an hour. */
+  /** The time limit of one APPEND, since unreferenced contents are kept for only an hour. */
   private static final Duration MAX_DURATION = Duration.ofMinutes(50);
 
   MultiAppendBatch {
     rows = List.copyOf(rows);
   }
 
-  /** None so far. */
+  /** Returns an empty batch. */
   static MultiAppendBatch none(Instant now) {
     return new MultiAppendBatch(List.of(), 0, 0, now);
   }
 
   /**
-   * With one more.
+   * Returns a batch with one more message.
    *
-   * @param textBehind octets of the line between it and the next
+   * @param followingTextBytes the size in octets of the line between it and the next message
    */
-  MultiAppendBatch plus(Message row, int textBehind) {
+  MultiAppendBatch plus(Message row, int followingTextBytes) {
     List<Message> more = new ArrayList<>(rows.size() + 1);
     more.addAll(rows);
     more.add(row);
-    return new MultiAppendBatch(more, octets + row.size(), text + textBehind, since);
+    return new MultiAppendBatch(more, octets + row.size(), text + followingTextBytes, since);
   }
 
-  /** Whether so much more may be said of another message. */
-  boolean hasRoomFor(int moreText) {
-    return rows.size() + 2 <= MAX_MESSAGES && text + moreText <= MAX_ARGUMENT_BYTES;
+  /** Whether another message fits, with this many octets of arguments. */
+  boolean hasRoomFor(int argumentBytes) {
+    return rows.size() + 2 <= MAX_MESSAGES && text + argumentBytes <= MAX_ARGUMENT_BYTES;
   }
 
-  /** Whether they came so slowly that the first may be gone. */
+  /** Whether the APPEND has taken so long that its first content may have been collected. */
   boolean isExpired(Instant now) {
     return now.isAfter(since.plus(MAX_DURATION));
   }

@@ -28,25 +28,24 @@ import java.util.stream.Collectors;
 final class MultiMailboxSearchHandler {
   private MultiMailboxSearchHandler() {}
 
-  /** A mailbox under its name. */
   private record NamedMailbox(String name, MailboxId id) {}
 
-  static void begin(ImapStepBuilder turn, MultiMailboxSearch search) {
+  static void begin(ImapStepBuilder step, MultiMailboxSearch search) {
     boolean needsSelection =
         search.places().stream().anyMatch(p -> p.kind() == MultiMailboxSearch.Kind.SELECTED);
-    if (needsSelection && turn.state().selection().isEmpty()) {
-      turn.bad("Select a mailbox first");
+    if (needsSelection && step.state().selection().isEmpty()) {
+      step.bad("Select a mailbox first");
     } else if (!search.isSelectedOnly() && isForSelected(search)) {
-      turn.bad("Sequence numbers and saved results apply only to the selected mailbox");
+      step.bad("Sequence numbers and saved results apply only to the selected mailbox");
     } else {
-      turn.ask(
-          ReadVisibleFolders.all(turn.account()),
+      step.ask(
+          ReadVisibleFolders.all(step.account()),
           (t, folders) -> {
             List<NamedMailbox> mailboxes = mailboxes(t, folders, search.places());
             if (search.isSelectedOnly()) {
-              selected(t, search, mailboxes);
+              searchSelected(t, search, mailboxes);
             } else {
-              several(t, search, mailboxes);
+              searchEach(t, search, mailboxes);
             }
           });
     }
@@ -60,31 +59,34 @@ final class MultiMailboxSearchHandler {
   }
 
   private static List<NamedMailbox> mailboxes(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       VisibleFolders folders,
-      List<MultiMailboxSearch.MailboxSpecifier> places) {
+      List<MultiMailboxSearch.MailboxSpecifier> specifiers) {
     FolderTree tree = folders.tree();
-    Optional<MailboxId> selected = turn.state().selection().map(SelectedMailbox::id);
+    Optional<MailboxId> selected = step.state().selection().map(SelectedMailbox::id);
     List<NamedMailbox> found = new ArrayList<>();
     List<Set<String>> names =
-        places.stream()
-            .map(place -> place.names().stream().map(tree::nameOf).collect(Collectors.toSet()))
+        specifiers.stream()
+            .map(
+                specifier ->
+                    specifier.names().stream().map(tree::nameOf).collect(Collectors.toSet()))
             .toList();
     tree.folders()
         .forEach(
             (name, folder) -> {
-              for (int i = 0; i < places.size() && folder.mailbox().isPresent(); i++) {
-                boolean isThere =
-                    switch (places.get(i).kind()) {
+              for (int i = 0; i < specifiers.size() && folder.mailbox().isPresent(); i++) {
+                boolean isIncluded =
+                    switch (specifiers.get(i).kind()) {
                       case SELECTED -> folder.mailbox().equals(selected);
-                      // Sieve scripts deliver to any folder (RFC 5465 6.3).
+                      // INBOXES equals PERSONAL, because Sieve scripts can deliver to any folder
+                      // (RFC 5465 6.3).
                       case INBOXES, PERSONAL -> !folders.isShared(name);
                       case SUBSCRIBED -> tree.subscriptions().contains(name);
                       case SUBTREE -> isWithin(name, names.get(i), Integer.MAX_VALUE);
                       case SUBTREE_ONE -> isWithin(name, names.get(i), 1);
                       case MAILBOXES -> names.get(i).contains(name);
                     };
-                if (isThere && folders.readable(name).isPresent()) {
+                if (isIncluded && folders.readable(name).isPresent()) {
                   found.add(new NamedMailbox(name, folder.mailbox().get()));
                   return;
                 }
@@ -93,88 +95,90 @@ final class MultiMailboxSearchHandler {
     return found;
   }
 
-  /** Whether one of the tops is a name, or is above it by no more than so many levels. */
-  private static boolean isWithin(String name, Set<String> tops, int levels) {
-    String above = name;
-    for (int i = 0; !tops.contains(above); i++) {
-      int end = above.lastIndexOf(Folders.DELIMITER);
+  /** Whether a name equals one of the roots, or lies at most {@code levels} below one. */
+  private static boolean isWithin(String name, Set<String> roots, int levels) {
+    String ancestor = name;
+    for (int i = 0; !roots.contains(ancestor); i++) {
+      int end = ancestor.lastIndexOf(Folders.DELIMITER);
       if (end < 0 || i == levels) {
         return false;
       }
-      above = above.substring(0, end);
+      ancestor = ancestor.substring(0, end);
     }
     return true;
   }
 
-  /** Of the selected mailbox the client's own view is searched. */
-  private static void selected(
-      ImapStepBuilder turn, MultiMailboxSearch search, List<NamedMailbox> mailboxes) {
+  /** Searches the selected mailbox, using the client's own view of it. */
+  private static void searchSelected(
+      ImapStepBuilder step, MultiMailboxSearch search, List<NamedMailbox> mailboxes) {
     SearchHandler.whenReady(
-        turn,
+        step,
         search.key(),
         (t, request) ->
             t.ask(
                 new ImapEffect.Search(request),
                 (u, uids) -> {
                   long uidValidity = u.selection().current().uidValidity();
-                  SearchResultWriter found = found(request.table(), uids);
-                  mailboxes.forEach(m -> say(u, search, m, uidValidity, found));
+                  SearchResultWriter found = resultWriter(request.table(), uids);
+                  mailboxes.forEach(m -> sendResult(u, search, m, uidValidity, found));
                   u.ok("ESEARCH completed");
                 },
                 (u, refusal) -> SearchHandler.onRefused(u, search.options(), refusal)));
   }
 
-  private static void several(
-      ImapStepBuilder turn, MultiMailboxSearch search, List<NamedMailbox> mailboxes) {
+  private static void searchEach(
+      ImapStepBuilder step, MultiMailboxSearch search, List<NamedMailbox> mailboxes) {
     if (mailboxes.isEmpty()) {
-      turn.ok("ESEARCH completed");
+      step.ok("ESEARCH completed");
       return;
     }
     NamedMailbox first = mailboxes.get(0);
     List<NamedMailbox> others = mailboxes.subList(1, mailboxes.size());
-    turn.ask(
-        new SearchMailbox(first.id(), search.key(), turn.now()),
+    step.ask(
+        new SearchMailbox(first.id(), search.key(), step.now()),
         (t, matching) -> {
           MailboxView view = matching.view();
-          say(t, search, first, view.uidValidity(), found(view.messages(), matching.uids()));
-          several(t, search, others);
+          sendResult(
+              t, search, first, view.uidValidity(), resultWriter(view.messages(), matching.uids()));
+          searchEach(t, search, others);
         },
         (t, refusal) -> {
           if (refusal.code() == Refusal.Code.NONEXISTENT) {
-            // Deleted since it was looked up.
-            several(t, search, others);
+            // The mailbox was deleted after it was looked up.
+            searchEach(t, search, others);
           } else {
             t.no(refusal);
           }
         });
   }
 
-  private static SearchResultWriter found(MessageTable table, UidSet uids) {
+  private static SearchResultWriter resultWriter(MessageTable table, UidSet uids) {
     return new SearchResultWriter(table, table.sequenceNumbers(uids), true);
   }
 
-  private static void say(
-      ImapStepBuilder turn,
+  private static void sendResult(
+      ImapStepBuilder step,
       MultiMailboxSearch search,
       NamedMailbox mailbox,
       long uidValidity,
       SearchResultWriter found) {
-    String where =
-        "MAILBOX " + turn.formatMailboxName(mailbox.name()) + " UIDVALIDITY " + uidValidity;
-    found.sendForMailbox(turn, where, search.options(), SearchHandler.usesModseq(search.key()));
+    String correlator =
+        "MAILBOX " + step.formatMailboxName(mailbox.name()) + " UIDVALIDITY " + uidValidity;
+    found.sendForMailbox(
+        step, correlator, search.options(), SearchHandler.usesModseq(search.key()));
   }
 
-  /** Which messages of this mailbox match? */
+  /** Searches one mailbox without selecting it. */
   private record SearchMailbox(MailboxId mailbox, SearchKey key, Instant now)
       implements SessionEffect<ImapEnvironment, MailboxMatches> {
     @Override
-    public CompletionStage<MailboxMatches> run(ImapEnvironment surroundings) {
-      return surroundings
+    public CompletionStage<MailboxMatches> run(ImapEnvironment environment) {
+      return environment
           .mailboxes()
           .view(mailbox)
           .thenCompose(
               view ->
-                  surroundings
+                  environment
                       .search(
                           new SearchRequest(
                               mailbox.account(),
@@ -188,6 +192,6 @@ final class MultiMailboxSearchHandler {
     }
   }
 
-  /** Messages of a mailbox, as it was when they were searched. */
+  /** The matching UIDs of a mailbox, with the view that was searched. */
   private record MailboxMatches(MailboxView view, UidSet uids) {}
 }

@@ -36,58 +36,61 @@ import org.apache.pekko.Done;
 final class Notifier {
   private Notifier() {}
 
-  static void onCommand(ImapStepBuilder turn, ImapCommand command) {
-    update(turn, state -> state.withRunning(Optional.of(command)));
+  static void onCommand(ImapStepBuilder step, ImapCommand command) {
+    update(step, state -> state.withRunning(Optional.of(command)));
   }
 
-  /** The running command has added messages, which get no FETCH response (RFC 5465 5.2). */
-  static void onOwnMessages(ImapStepBuilder turn, MailboxId mailbox, LongStream uids) {
-    if (turn.state().selection().filter(selected -> selected.id().equals(mailbox)).isPresent()) {
-      update(turn, state -> state.withOwnMessages(UidSet.ofAscending(uids)));
+  /**
+   * Records the messages that the running command added, which get no FETCH response (RFC 5465
+   * 5.2).
+   */
+  static void onOwnMessages(ImapStepBuilder step, MailboxId mailbox, LongStream uids) {
+    if (step.state().selection().filter(selected -> selected.id().equals(mailbox)).isPresent()) {
+      update(step, state -> state.withOwnMessages(UidSet.ofAscending(uids)));
     }
   }
 
   /**
-   * A command has had its tagged response. What waits is sent in a step of its own, because the
-   * command may yet switch compression on, or log out.
+   * Called after a command's tagged response. Pending notifications are sent in a separate step,
+   * because the command may still switch compression on, or log out.
    */
-  static void onCommandEnd(ImapStepBuilder turn, boolean isOk) {
-    turn.state()
+  static void onCommandEnd(ImapStepBuilder step, boolean isOk) {
+    step.state()
         .notifications()
         .ifPresent(
             state -> {
-              Set<OwnChange> own =
+              Set<OwnChange> ownChanges =
                   state.running().filter(any -> isOk).map(Notifier::ownChanges).orElse(Set.of());
               Consumer<ImapStepBuilder> finish =
                   t -> {
                     update(t, later -> later.withRunning(Optional.empty()));
-                    reportFolders(t, own);
+                    reportFolders(t, ownChanges);
                     push(t);
                   };
-              if (own.isEmpty() || state.watch().isEmpty()) {
-                turn.ask(
+              if (ownChanges.isEmpty() || state.watch().isEmpty()) {
+                step.ask(
                     effect(watchers -> {}),
                     (t, done) -> finish.accept(t),
                     (t, refusal) -> finish.accept(t));
               } else {
-                scan(turn, finish);
+                scan(step, finish);
               }
             });
   }
 
-  /** Reports all that was acknowledged to anybody before now, as far as it can be read. */
-  static void catchUp(ImapStepBuilder turn, Consumer<ImapStepBuilder> then) {
+  /** Reports all folder changes acknowledged to any session so far, as far as they can be read. */
+  static void catchUp(ImapStepBuilder step, Consumer<ImapStepBuilder> then) {
     scan(
-        turn,
+        step,
         t -> {
           reportFolders(t, Set.of());
           then.accept(t);
         });
   }
 
-  /** Reports what waits, unless a command other than IDLE is being received or run. */
-  static void push(ImapStepBuilder turn) {
-    ImapState session = turn.state();
+  /** Sends pending notifications, unless a command other than IDLE is being received or run. */
+  static void push(ImapStepBuilder step) {
+    ImapState session = step.state();
     if (session.notifications().isEmpty()) {
       return;
     }
@@ -97,13 +100,13 @@ final class Notifier {
             && state.running().isEmpty()
             && session.reading().equals(ImapInputHandler.COMMAND);
     if (isBetweenCommands && state.watchesSelected()) {
-      turn.pushUpdates(
+      step.pushUpdates(
           state.selected().isDelayed()
               ? MailboxUpdates.ExpungePolicy.KEPT_BACK
               : MailboxUpdates.ExpungePolicy.TOLD);
     }
     if (isBetweenCommands || session.isIdling()) {
-      reportFolders(turn, Set.of());
+      reportFolders(step, Set.of());
     }
   }
 
@@ -112,8 +115,8 @@ final class Notifier {
    *
    * @param known the messages that the client knew before EXISTS
    */
-  static void fetchNewMessages(ImapStepBuilder turn, NotifyState state, MessageTable known) {
-    SelectedMailbox selection = turn.selection();
+  static void fetchNewMessages(ImapStepBuilder step, NotifyState state, MessageTable known) {
+    SelectedMailbox selection = step.selection();
     MessageTable table = selection.told();
     if (state.selected().fetchItems().isEmpty()) {
       return;
@@ -127,15 +130,15 @@ final class Notifier {
     if (uids.isEmpty()) {
       return;
     }
-    ImapState session = turn.state();
+    ImapState session = step.state();
     List<FetchItem> items = new ArrayList<>(state.selected().fetchItems());
     if (session.includesUidInUpdates()
         && !session.isUidOnly()
         && !items.contains(FetchItem.Attribute.UID)) {
       items.add(0, FetchItem.Attribute.UID);
     }
-    long ticket = turn.newNumber();
-    turn.emit(
+    long ticket = step.newNumber();
+    step.emit(
         new ImapReply.FetchResponses(
             ticket,
             new FetchRequest(
@@ -146,32 +149,32 @@ final class Notifier {
                 selection.recent(),
                 session.isRev2(),
                 session.isUidOnly())));
-    turn.start(new ImapEffect.AwaitConsumed(ticket));
+    step.start(new ImapEffect.AwaitConsumed(ticket));
   }
 
-  static void record(ImapStepBuilder turn, FolderSnapshot snapshot) {
-    watch(turn)
+  static void record(ImapStepBuilder step, FolderSnapshot snapshot) {
+    watch(step)
         .ifPresent(
-            watch -> update(turn, state -> state.withReporter(watch.reporter().with(snapshot))));
+            watch -> update(step, state -> state.withReporter(watch.reporter().with(snapshot))));
   }
 
   /** Lets a watcher scan again. */
-  static void resume(ImapStepBuilder turn, long watcher) {
-    turn.start(effect(watchers -> watchers.resume(watcher)));
+  static void resume(ImapStepBuilder step, long watcher) {
+    step.start(effect(watchers -> watchers.resume(watcher)));
   }
 
-  static NotificationWriter writer(ImapStepBuilder turn) {
+  static NotificationWriter writer(ImapStepBuilder step) {
     return new NotificationWriter(
-        turn.state().nameEncoding(), turn.state().hasEnabled(ImapExtension.CONDSTORE));
+        step.state().nameEncoding(), step.state().hasEnabled(ImapExtension.CONDSTORE));
   }
 
-  static Optional<FolderReporter.Selection> selection(ImapStepBuilder turn) {
-    return turn.state()
+  static Optional<FolderReporter.Selection> selection(ImapStepBuilder step) {
+    return step.state()
         .selection()
         .map(selected -> new FolderReporter.Selection(selected.id(), selected.toldUpTo()));
   }
 
-  /** An effect that is done at once. */
+  /** Wraps an action on the folder watchers as an effect that completes immediately. */
   static SessionEffect<ImapEnvironment, Done> effect(Consumer<FolderWatchers> action) {
     return environment -> {
       action.accept(environment.folderWatchers());
@@ -179,14 +182,17 @@ final class Notifier {
     };
   }
 
-  /** If the scan fails, the watcher repeats it in the background. */
-  private static void scan(ImapStepBuilder turn, Consumer<ImapStepBuilder> then) {
-    if (watch(turn).isEmpty()) {
-      then.accept(turn);
+  /**
+   * Scans the watched folders and continues. If the scan fails, the watcher repeats it in the
+   * background.
+   */
+  private static void scan(ImapStepBuilder step, Consumer<ImapStepBuilder> then) {
+    if (watch(step).isEmpty()) {
+      then.accept(step);
       return;
     }
-    long number = watch(turn).get().number();
-    turn.ask(
+    long number = watch(step).get().number();
+    step.ask(
         environment -> environment.folderWatchers().scan(number),
         (t, snapshot) -> {
           record(t, snapshot);
@@ -195,14 +201,14 @@ final class Notifier {
         (t, refusal) -> then.accept(t));
   }
 
-  private static void reportFolders(ImapStepBuilder turn, Set<OwnChange> own) {
-    watch(turn)
+  private static void reportFolders(ImapStepBuilder step, Set<OwnChange> ownChanges) {
+    watch(step)
         .ifPresent(
             watch -> {
               FolderReporter.Report report =
-                  watch.reporter().report(writer(turn), selection(turn), own);
-              report.lines().forEach(turn::send);
-              update(turn, state -> state.withReporter(report.after()));
+                  watch.reporter().report(writer(step), selection(step), ownChanges);
+              report.lines().forEach(step::send);
+              update(step, state -> state.withReporter(report.after()));
             });
   }
 
@@ -230,13 +236,13 @@ final class Notifier {
         .collect(Collectors.toSet());
   }
 
-  private static Optional<NotifyState.Watch> watch(ImapStepBuilder turn) {
-    return turn.state().notifications().flatMap(NotifyState::watch);
+  private static Optional<NotifyState.Watch> watch(ImapStepBuilder step) {
+    return step.state().notifications().flatMap(NotifyState::watch);
   }
 
-  private static void update(ImapStepBuilder turn, UnaryOperator<NotifyState> change) {
-    if (turn.state().notifications().isPresent()) {
-      turn.state(turn.state().withNotifications(turn.state().notifications().map(change)));
+  private static void update(ImapStepBuilder step, UnaryOperator<NotifyState> change) {
+    if (step.state().notifications().isPresent()) {
+      step.state(step.state().withNotifications(step.state().notifications().map(change)));
     }
   }
 }

@@ -19,47 +19,53 @@ final class NotifyHandler {
 
   private NotifyHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.Notify command) {
+  static void begin(ImapStepBuilder step, ImapCommand.Notify command) {
     NotifyRequest request = command.request();
     if (request.hasUnsupportedEvent()) {
-      turn.no(
+      step.no(
           new ImapResponseCode("BADEVENT (" + NotifyEvent.supported() + ")"), "Unsupported event");
     } else if (!request.isSet()) {
-      install(turn, command, Optional.empty());
+      install(step, command, Optional.empty());
     } else {
-      turn.whenUpToDate(t -> startWatching(t, command));
+      step.whenUpToDate(t -> startWatching(t, command));
     }
   }
 
-  /** Too many mailboxes match by now: as after NOTIFY NONE (RFC 5465 5.8). */
-  static void overflow(ImapStepBuilder turn) {
-    Optional<ImapCommand> running = turn.state().notifications().flatMap(NotifyState::running);
-    turn.send("* OK " + OVERFLOW + "Too many mailboxes to watch; notifications are off");
+  /**
+   * Turns notifications off, as after NOTIFY NONE, because too many mailboxes now match (RFC 5465
+   * 5.8).
+   */
+  static void overflow(ImapStepBuilder step) {
+    Optional<ImapCommand> running = step.state().notifications().flatMap(NotifyState::running);
+    step.send("* OK " + OVERFLOW + "Too many mailboxes to watch; notifications are off");
     replace(
-        turn,
+        step,
         Optional.of(
             new NotifyState(NotifyRequest.Selected.NONE, Optional.empty(), running, UidSet.EMPTY)));
   }
 
-  /** Stops the watcher, if there is one, and goes on with another state. */
-  static void replace(ImapStepBuilder turn, Optional<NotifyState> next) {
-    turn.state()
+  /** Stops the current watcher, if any, and installs a new NOTIFY state. */
+  static void replace(ImapStepBuilder step, Optional<NotifyState> next) {
+    step.state()
         .notifications()
         .flatMap(NotifyState::watch)
-        .ifPresent(old -> stop(turn, old.number()));
-    turn.state(turn.state().withNotifications(next));
+        .ifPresent(old -> stop(step, old.number()));
+    step.state(step.state().withNotifications(next));
   }
 
-  /** The old watcher is asked once more after the new one has started, so no event is lost. */
-  private static void startWatching(ImapStepBuilder turn, ImapCommand.Notify command) {
+  /**
+   * Starts a new watcher. The old one scans once more after the new one has started, so no event is
+   * lost.
+   */
+  private static void startWatching(ImapStepBuilder step, ImapCommand.Notify command) {
     NotifyRequest request = command.request();
     if (request.groups().isEmpty()) {
-      install(turn, command, Optional.empty());
+      install(step, command, Optional.empty());
       return;
     }
-    long number = turn.newNumber();
-    AccountId user = turn.account();
-    turn.ask(
+    long number = step.newNumber();
+    AccountId user = step.account();
+    step.ask(
         environment -> environment.folderWatchers().start(number, user, request),
         (t, first) ->
             Notifier.catchUp(
@@ -79,27 +85,27 @@ final class NotifyHandler {
   }
 
   private static void install(
-      ImapStepBuilder turn, ImapCommand.Notify command, Optional<NotifyState.Watch> watch) {
+      ImapStepBuilder step, ImapCommand.Notify command, Optional<NotifyState.Watch> watch) {
     NotifyRequest request = command.request();
     replace(
-        turn,
+        step,
         Optional.of(
             new NotifyState(request.selected(), watch, Optional.of(command), UidSet.EMPTY)));
     if (request.selected().fetchItems().contains(FetchItem.Attribute.MODSEQ)) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
     watch.ifPresent(
         started -> {
           started
               .reporter()
-              .initialLines(Notifier.writer(turn), request.sendsStatus(), Notifier.selection(turn))
-              .forEach(turn::send);
-          Notifier.resume(turn, started.number());
+              .initialLines(Notifier.writer(step), request.sendsStatus(), Notifier.selection(step))
+              .forEach(step::send);
+          Notifier.resume(step, started.number());
         });
-    turn.ok("NOTIFY completed");
+    step.ok("NOTIFY completed");
   }
 
-  private static void stop(ImapStepBuilder turn, long number) {
-    turn.start(Notifier.effect(watchers -> watchers.stop(number)));
+  private static void stop(ImapStepBuilder step, long number) {
+    step.start(Notifier.effect(watchers -> watchers.stop(number)));
   }
 }

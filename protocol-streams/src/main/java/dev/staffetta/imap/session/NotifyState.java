@@ -20,7 +20,7 @@ record NotifyState(
     Optional<ImapCommand> running,
     UidSet ownMessages) {
 
-  /** A watcher of the mailboxes that are not selected, and what it has found. */
+  /** The number of the watcher for unselected mailboxes, and its reporting state. */
   record Watch(long number, FolderReporter reporter) {}
 
   /** Whether the client wants the selected mailbox's new and expunged messages. */

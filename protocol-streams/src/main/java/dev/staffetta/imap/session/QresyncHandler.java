@@ -18,25 +18,29 @@ import java.util.List;
  * reported: more than the client needs, but never less.
  */
 final class QresyncHandler {
-  private static final List<Attribute> ITEMS =
+  private static final List<Attribute> FETCH_ITEMS =
       List.of(Attribute.UID, Attribute.FLAGS, Attribute.MODSEQ);
   private static final List<Attribute> UIDFETCH_ITEMS = List.of(Attribute.FLAGS, Attribute.MODSEQ);
 
   private QresyncHandler() {}
 
-  /** The mailbox was selected by a client that knows it; another UIDVALIDITY voids that. */
-  static void begin(ImapStepBuilder turn, SelectParameters.QresyncState known) {
-    SelectedMailbox selection = turn.selection();
+  /**
+   * Sends the changes since the client's cached state after a SELECT; nothing if the UIDVALIDITY
+   * differs.
+   */
+  static void begin(ImapStepBuilder step, SelectParameters.QresyncState cached) {
+    SelectedMailbox selection = step.selection();
     MailboxView view = selection.current();
-    if (!isOutdated(known, view)) {
+    if (!isOutdated(cached, view)) {
       return;
     }
-    SequenceSet uids = known.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
-    sendVanished(turn, uids);
+    SequenceSet uids = cached.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
+    sendVanished(step, uids);
     MessageTable messages = view.messages();
-    UidSet changed = changedSince(messages, messages.existing(uids.uids(messages)), known.modseq());
-    boolean isUidOnly = turn.state().isUidOnly();
-    turn.emit(
+    UidSet changed =
+        changedSince(messages, messages.existing(uids.uids(messages)), cached.modseq());
+    boolean isUidOnly = step.state().isUidOnly();
+    step.emit(
         new ImapReply.Lines(
             () ->
                 messages.stream(changed)
@@ -45,32 +49,32 @@ final class QresyncHandler {
                             FetchRenderer.response(
                                 messages.sequenceNumber(message.uid()),
                                 message,
-                                isUidOnly ? UIDFETCH_ITEMS : ITEMS,
+                                isUidOnly ? UIDFETCH_ITEMS : FETCH_ITEMS,
                                 selection.recent(),
                                 isUidOnly))
                     .iterator()));
   }
 
   /** Whether the client has cached this mailbox, and it has changed since. */
-  static boolean isOutdated(SelectParameters.QresyncState known, MailboxView view) {
-    return known.uidValidity() == view.uidValidity() && known.modseq() < view.highestModseq();
+  static boolean isOutdated(SelectParameters.QresyncState cached, MailboxView view) {
+    return cached.uidValidity() == view.uidValidity() && cached.modseq() < view.highestModseq();
   }
 
-  /** Tells which of these UIDs no message has any more. */
-  static void sendVanished(ImapStepBuilder turn, SequenceSet uids) {
-    SelectedMailbox selection = turn.selection();
+  /** Sends VANISHED (EARLIER) for the UIDs in this set that no longer exist. */
+  static void sendVanished(ImapStepBuilder step, SequenceSet uids) {
+    SelectedMailbox selection = step.selection();
     UidSet vanished = vanished(selection.told(), selection.current().uidNext(), uids);
     if (!vanished.isEmpty()) {
-      turn.send("* VANISHED (EARLIER) " + vanished);
+      step.send("* VANISHED (EARLIER) " + vanished);
     }
   }
 
-  /** Those of the UIDs whose messages have a higher modseq. */
+  /** Returns the UIDs in the set whose messages have a higher modseq. */
   static UidSet changedSince(MessageTable messages, UidSet uids, long modseq) {
     return UidSet.ofAscending(messages.uidsChangedSince(modseq).filter(uids::contains));
   }
 
-  /** Those of the UIDs that were given and are in use no more. */
+  /** Returns the UIDs in the set that are below UIDNEXT and no longer in use. */
   static UidSet vanished(MessageTable messages, long uidNext, SequenceSet uids) {
     List<UidSet.Range> vanished = new ArrayList<>();
     for (UidSet.Range range : uids.resolve(uidNext - 1).ranges()) {

@@ -18,9 +18,9 @@ final class QuotaAdministrationHandler {
 
   private QuotaAdministrationHandler() {}
 
-  static void getQuota(ImapStepBuilder turn, String root) {
-    QuotaAdministration.Requester requester = requester(turn);
-    turn.ask(
+  static void getQuota(ImapStepBuilder step, String root) {
+    QuotaAdministration.Requester requester = requester(step);
+    step.ask(
         environment -> environment.quotaAdministration().quota(requester, root),
         (t, quota) -> {
           if (quota.isLimited()) {
@@ -33,18 +33,18 @@ final class QuotaAdministrationHandler {
   }
 
   /** An empty list removes the limit, and with it the root. */
-  static void setQuota(ImapStepBuilder turn, ImapCommand.SetQuota command) {
+  static void setQuota(ImapStepBuilder step, ImapCommand.SetQuota command) {
     if (!Set.of(STORAGE).containsAll(command.limits().keySet())) {
-      turn.no(ImapResponseCode.CANNOT, "STORAGE is the only quota resource");
+      step.no(ImapResponseCode.CANNOT, "STORAGE is the only quota resource");
       return;
     }
     long octets =
         Optional.ofNullable(command.limits().get(STORAGE))
             .map(QuotaAdministrationHandler::octets)
             .orElse(Quotas.UNLIMITED);
-    QuotaAdministration.Requester requester = requester(turn);
-    String address = addressOf(turn, command.root());
-    turn.ask(
+    QuotaAdministration.Requester requester = requester(step);
+    String address = addressOf(step, command.root());
+    step.ask(
         environment ->
             environment
                 .quotaAdministration()
@@ -58,27 +58,30 @@ final class QuotaAdministrationHandler {
         });
   }
 
-  /** The roots that GETQUOTAROOT shows are accepted too. */
-  private static String addressOf(ImapStepBuilder turn, String root) {
+  /** Maps a quota root to an address. The roots that GETQUOTAROOT shows are accepted too. */
+  private static String addressOf(ImapStepBuilder step, String root) {
     if (root.equals(QuotaHandler.ROOT)) {
-      return turn.account().address();
+      return step.account().address();
     }
     return OtherUsersNamespace.contains(root)
         ? root.substring(OtherUsersNamespace.PREFIX.length())
         : root;
   }
 
-  /** A limit of 0 allows no message, as does the smallest quota, of one octet. */
+  /**
+   * Converts STORAGE units to octets. A limit of 0 becomes the smallest quota, one octet, which
+   * also allows no message.
+   */
   private static long octets(long units) {
     return units > Quotas.UNLIMITED / QuotaHandler.UNIT_IN_OCTETS
         ? Quotas.UNLIMITED
         : Math.max(1, units * QuotaHandler.UNIT_IN_OCTETS);
   }
 
-  private static QuotaAdministration.Requester requester(ImapStepBuilder turn) {
+  private static QuotaAdministration.Requester requester(ImapStepBuilder step) {
     return new QuotaAdministration.Requester(
-        turn.account(),
-        turn.state().login().orElseThrow().credential(),
-        turn.state().connection().remote().getAddress());
+        step.account(),
+        step.state().login().orElseThrow().credential(),
+        step.state().connection().remote().getAddress());
   }
 }

@@ -13,22 +13,22 @@ import dev.staffetta.ports.Quotas.Quota;
 final class QuotaHandler {
   static final String ROOT = "account";
 
-  /** What STORAGE is counted in (RFC 9208 5.1). */
+  /** The unit of the STORAGE resource (RFC 9208 5.1). */
   static final int UNIT_IN_OCTETS = 1024;
 
   private QuotaHandler() {}
 
-  static void getQuota(ImapStepBuilder turn, ImapCommand.GetQuota command) {
+  static void getQuota(ImapStepBuilder step, ImapCommand.GetQuota command) {
     if (OtherUsersNamespace.contains(command.root())) {
-      SharedQuotaHandler.getQuota(turn, command.root());
+      SharedQuotaHandler.getQuota(step, command.root());
       return;
     }
     if (command.root().contains("@")) {
-      QuotaAdministrationHandler.getQuota(turn, command.root());
+      QuotaAdministrationHandler.getQuota(step, command.root());
       return;
     }
-    turn.ask(
-        new ImapEffect.ReadQuota(turn.account()),
+    step.ask(
+        new ImapEffect.ReadQuota(step.account()),
         (t, quota) -> {
           if (quota.isLimited() && command.root().equals(ROOT)) {
             t.send(line(ROOT, quota));
@@ -39,17 +39,17 @@ final class QuotaHandler {
         });
   }
 
-  static void getQuotaRoot(ImapStepBuilder turn, ImapCommand.GetQuotaRoot command) {
+  static void getQuotaRoot(ImapStepBuilder step, ImapCommand.GetQuotaRoot command) {
     SharedFolderHandler.route(
-        turn,
+        step,
         t -> ownQuotaRoot(t, command),
         (t, folders) -> SharedQuotaHandler.getQuotaRoot(t, folders, command.mailbox()),
         command.mailbox());
   }
 
-  private static void ownQuotaRoot(ImapStepBuilder turn, ImapCommand.GetQuotaRoot command) {
-    turn.ask(
-        new ImapEffect.ReadQuota(turn.account()),
+  private static void ownQuotaRoot(ImapStepBuilder step, ImapCommand.GetQuotaRoot command) {
+    step.ask(
+        new ImapEffect.ReadQuota(step.account()),
         (t, quota) -> {
           String mailbox = "* QUOTAROOT " + t.formatMailboxName(command.mailbox());
           t.send(quota.isLimited() ? mailbox + " " + ROOT : mailbox);
@@ -60,7 +60,10 @@ final class QuotaHandler {
         });
   }
 
-  /** What is begun of a unit counts on both sides, so that who is full is shown as full. */
+  /**
+   * Formats a QUOTA response. Usage and limit are both rounded up, so that a full account is shown
+   * as full.
+   */
   static String line(String root, Quota quota) {
     return "* QUOTA %s (STORAGE %d %d)".formatted(root, units(quota.used()), units(quota.limit()));
   }
@@ -69,8 +72,8 @@ final class QuotaHandler {
     return octets / UNIT_IN_OCTETS + (octets % UNIT_IN_OCTETS == 0 ? 0 : 1);
   }
 
-  /** The end of a command that there is no room for. */
-  static void rejectOverQuota(ImapStepBuilder turn) {
-    turn.no(ImapResponseCode.OVERQUOTA, "Account quota exceeded");
+  /** Ends the running command with NO [OVERQUOTA]. */
+  static void rejectOverQuota(ImapStepBuilder step) {
+    step.no(ImapResponseCode.OVERQUOTA, "Account quota exceeded");
   }
 }

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Reads the folders that a user can name: the only way from a name to another account's mailbox.
  *
- * @param names those that will be looked up; empty: all, with the user's subscriptions
+ * @param names the names that will be looked up; empty for all folders, with the user's
+ *     subscriptions
  */
 record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
     implements SessionEffect<ImapEnvironment, VisibleFolders> {

@@ -11,69 +11,75 @@ import java.util.function.Consumer;
  * Skips the rest of a command that was rejected before it was complete: whatever the client sends
  * of it without waiting is discarded, and then the rejection is sent.
  *
- * @param refusal says it
+ * @param refusal sends the rejection
  */
 record RejectedCommandSkipper(Consumer<ImapStepBuilder> refusal) implements ImapInputHandler {
-  /** A non-synchronizing literal beyond so many times the largest message is not waited for. */
+  /**
+   * A non-synchronizing literal larger than this multiple of the maximum message size closes the
+   * connection instead of being skipped.
+   */
   private static final int MAX_SKIPPED_MESSAGES = 4;
 
   /**
-   * A command is none.
+   * Rejects a malformed command.
    *
-   * @param literal what it announced last
+   * @param literal the literal that it announced last, if any
    */
   static void refuse(
-      ImapStepBuilder turn, Optional<String> tag, Optional<ImapFrame.Literal> literal, String why) {
-    refuse(turn, literal, t -> ImapCommandHandler.rejectMalformed(t, tag, why));
+      ImapStepBuilder step,
+      Optional<String> tag,
+      Optional<ImapFrame.Literal> literal,
+      String reason) {
+    refuse(step, literal, t -> ImapCommandHandler.rejectMalformed(t, tag, reason));
   }
 
   /**
-   * A command is refused.
+   * Rejects a command.
    *
-   * @param literal what it announced last
+   * @param literal the literal that it announced last, if any
    * @param refusal ends the command
    */
   static void refuse(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       Optional<ImapFrame.Literal> literal,
       Consumer<ImapStepBuilder> refusal) {
     if (literal.isEmpty() || literal.get().synchronizing()) {
-      // The client waits for leave to send the literal, and the refusal says that it has none.
-      turn.setInputHandler(ImapInputHandler.COMMAND);
-      literal.ifPresent(l -> turn.readLines());
-      refusal.accept(turn);
+      // The client waits for a continuation request, and sends no literal after a refusal.
+      step.setInputHandler(ImapInputHandler.COMMAND);
+      literal.ifPresent(l -> step.readLines());
+      refusal.accept(step);
       return;
     }
-    skip(turn, literal.get().size(), refusal);
+    skip(step, literal.get().size(), refusal);
   }
 
   /**
-   * Drops so many octets and the rest of the command.
+   * Discards this many octets and the rest of the command.
    *
-   * @param refusal ends the command then
+   * @param refusal then ends the command
    */
-  static void skip(ImapStepBuilder turn, long octets, Consumer<ImapStepBuilder> refusal) {
-    if (octets > MAX_SKIPPED_MESSAGES * turn.settings().maxMessageInBytes()) {
-      refusal.accept(turn);
-      if (!turn.state().isClosing()) {
-        turn.bye(
+  static void skip(ImapStepBuilder step, long octets, Consumer<ImapStepBuilder> refusal) {
+    if (octets > MAX_SKIPPED_MESSAGES * step.settings().maxMessageInBytes()) {
+      refusal.accept(step);
+      if (!step.state().isClosing()) {
+        step.bye(
             ImapResponseCode.TOOBIG, "A literal of " + octets + " octets is too large to skip");
       }
       return;
     }
-    turn.emit(new ImapReply.SetFramingMode(new ImapFramingMode.Skip(octets)));
-    turn.setInputHandler(new RejectedCommandSkipper(refusal));
+    step.emit(new ImapReply.SetFramingMode(new ImapFramingMode.Skip(octets)));
+    step.setInputHandler(new RejectedCommandSkipper(refusal));
   }
 
   @Override
-  public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+  public void onFrame(ImapStepBuilder step, ImapFrame frame) {
     if (frame instanceof ImapFrame.Line) {
-      turn.setInputHandler(ImapInputHandler.COMMAND);
-      refusal.accept(turn);
-    } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
-      refuse(turn, Optional.of(ahead.literal()), refusal);
+      step.setInputHandler(ImapInputHandler.COMMAND);
+      refusal.accept(step);
+    } else if (frame instanceof ImapFrame.LineWithLiteral withLiteral) {
+      refuse(step, Optional.of(withLiteral.literal()), refusal);
     } else if (frame instanceof ImapFrame.OverlongLine overlong) {
-      refuse(turn, overlong.literal(), refusal);
+      refuse(step, overlong.literal(), refusal);
     }
   }
 }

@@ -22,108 +22,113 @@ final class ReplaceHandler {
   private ReplaceHandler() {}
 
   /**
-   * Goes on with the message that is to go, as the client knew it when it wrote the command.
+   * Finds the message to replace, in the view that the client had when it sent the command, and
+   * continues with it.
    *
-   * @param refuse ends the command, of which the new message is still to come
+   * @param refuse ends the command, whose new message has not been received yet
    */
   static void find(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       ReplacedMessage replaced,
       Continuation<ImapStepBuilder, Message> then,
       BiConsumer<ImapStepBuilder, Consumer<ImapStepBuilder>> refuse) {
-    if (turn.state().selection().isEmpty()) {
-      refuse.accept(turn, t -> t.bad("Select a mailbox first"));
+    if (step.state().selection().isEmpty()) {
+      refuse.accept(step, t -> t.bad("Select a mailbox first"));
       return;
     }
-    if (!replaced.byUid() && turn.state().isUidOnly()) {
-      refuse.accept(turn, UidOnlyCheck::reject);
+    if (!replaced.byUid() && step.state().isUidOnly()) {
+      refuse.accept(step, UidOnlyCheck::reject);
       return;
     }
-    SelectedMailbox selection = turn.selection();
-    MessageTable told = selection.told();
+    SelectedMailbox selection = step.selection();
+    MessageTable reported = selection.told();
     boolean isStar = replaced.number() == SequenceSet.STAR;
-    if (!RightsCheck.mayChangeSelected(turn, RightsCheck.REMOVE_MESSAGES)) {
-      refuse.accept(turn, t -> RightsCheck.refuseChange(t, RightsCheck.REMOVE_MESSAGES));
+    if (!RightsCheck.mayChangeSelected(step, RightsCheck.REMOVE_MESSAGES)) {
+      refuse.accept(step, t -> RightsCheck.refuseChange(t, RightsCheck.REMOVE_MESSAGES));
     } else if (replaced.byUid() && !isStar) {
-      byUid(turn, replaced.number(), then, refuse);
-    } else if (told.isEmpty() || (!isStar && replaced.number() > told.size())) {
-      refuse.accept(turn, t -> t.bad("The mailbox has " + told.size() + " messages"));
+      findByUid(step, replaced.number(), then, refuse);
+    } else if (reported.isEmpty() || (!isStar && replaced.number() > reported.size())) {
+      refuse.accept(step, t -> t.bad("The mailbox has " + reported.size() + " messages"));
     } else {
-      long uid = told.uid(isStar ? told.size() : (int) replaced.number());
-      existing(turn, uid, then, refuse);
+      long uid = reported.uid(isStar ? reported.size() : (int) replaced.number());
+      continueIfExists(step, uid, then, refuse);
     }
   }
 
-  /** It may have come a moment ago, which the session has not heard yet. */
-  private static void byUid(
-      ImapStepBuilder turn,
+  /**
+   * Finds a message by UID. It may have arrived so recently that the session's view must catch up
+   * first.
+   */
+  private static void findByUid(
+      ImapStepBuilder step,
       long uid,
       Continuation<ImapStepBuilder, Message> then,
       BiConsumer<ImapStepBuilder, Consumer<ImapStepBuilder>> refuse) {
-    SelectedMailbox selection = turn.selection();
+    SelectedMailbox selection = step.selection();
     if (selection.current().messages().find(uid).isPresent()) {
-      existing(turn, uid, then, refuse);
+      continueIfExists(step, uid, then, refuse);
       return;
     }
-    turn.ask(
+    step.ask(
         new ImapEffect.HighestModseq(selection.id()),
         (t, modseq) ->
             t.ask(
                 new ImapEffect.AwaitView(selection.subscription(), modseq),
-                (u, stands) -> {
-                  u.select(u.selection().withView(stands));
-                  existing(u, uid, then, refuse);
+                (u, update) -> {
+                  u.select(u.selection().withView(update));
+                  continueIfExists(u, uid, then, refuse);
                 },
                 (u, refusal) -> refuse.accept(u, v -> v.no(refusal))),
         (t, refusal) -> refuse.accept(t, u -> u.no(refusal)));
   }
 
-  private static void existing(
-      ImapStepBuilder turn,
+  private static void continueIfExists(
+      ImapStepBuilder step,
       long uid,
       Continuation<ImapStepBuilder, Message> then,
       BiConsumer<ImapStepBuilder, Consumer<ImapStepBuilder>> refuse) {
-    Optional<Message> message = turn.selection().current().messages().find(uid);
+    Optional<Message> message = step.selection().current().messages().find(uid);
     if (message.isPresent()) {
-      then.resume(turn, message.get());
+      then.resume(step, message.get());
     } else {
       refuse.accept(
-          turn, t -> t.no(ImapResponseCode.NONEXISTENT, "The message to replace does not exist"));
+          step, t -> t.no(ImapResponseCode.NONEXISTENT, "The message to replace does not exist"));
     }
   }
 
-  /** Whether the new message comes to where the old one is: then both happen at once. */
-  static boolean isSameMailbox(ImapStepBuilder turn, MailboxId to) {
-    return turn.selection().id().equals(to);
+  /** Whether the target is the selected mailbox, in which case append and expunge are atomic. */
+  static boolean isSameMailbox(ImapStepBuilder step, MailboxId to) {
+    return step.selection().id().equals(to);
   }
 
   /**
-   * The new message is there. Its UID is told before the other goes (RFC 8508 4.3).
+   * Continues after the new message is stored. Its UID is reported before the old one's expunge
+   * (RFC 8508 4.3).
    *
-   * @param uid as APPENDUID, if the user may know it
+   * @param appendUid the APPENDUID code, if the user may know it
    */
   static void onAppended(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       MailboxId to,
       Mailboxes.Appended appended,
-      ImapResponseCode uid,
+      ImapResponseCode appendUid,
       Message old) {
-    if (isSameMailbox(turn, to)) {
-      replaced(turn, uid, appended.modseq());
+    if (isSameMailbox(step, to)) {
+      complete(step, appendUid, appended.modseq());
       return;
     }
-    turn.ask(
+    step.ask(
         new ImapEffect.Expunge(
-            turn.selection().id(), new Mailboxes.Expunge.Exactly(UidSet.of(old.uid()))),
-        (t, expunged) -> replaced(t, uid, expunged.modseq()),
+            step.selection().id(), new Mailboxes.Expunge.Exactly(UidSet.of(old.uid()))),
+        (t, expunged) -> complete(t, appendUid, expunged.modseq()),
         (t, refusal) -> {
-          t.send("* OK " + uid + "Replacement message stored");
+          t.send("* OK " + appendUid + "Replacement message stored");
           t.no(ImapResponseCode.of(refusal), "The old message may not have been removed");
         });
   }
 
-  private static void replaced(ImapStepBuilder turn, ImapResponseCode uid, long modseq) {
-    turn.send("* OK " + uid + "Replacement message stored");
-    turn.afterViewAt(modseq, t -> t.ok(t.highestModseq(), "REPLACE completed"));
+  private static void complete(ImapStepBuilder step, ImapResponseCode appendUid, long modseq) {
+    step.send("* OK " + appendUid + "Replacement message stored");
+    step.afterViewAt(modseq, t -> t.ok(t.highestModseq(), "REPLACE completed"));
   }
 }

@@ -15,38 +15,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Checks the rights that a command needs (RFC 4314 4), and words its refusal. */
+/**
+ * Checks the rights that a command needs (RFC 4314 4), and sends the refusal if they are missing.
+ */
 final class RightsCheck {
-  /** What MOVE and REPLACE need on the selected mailbox (RFC 6851 4.2, RFC 8508 4.1). */
+  /** The rights that MOVE and REPLACE need on the selected mailbox (RFC 6851 4.2, RFC 8508 4.1). */
   static final Rights REMOVE_MESSAGES = Rights.DELETE_MESSAGES.plus(Rights.EXPUNGE);
 
   private RightsCheck() {}
 
-  /** The mailbox of a name, if the user has these rights on it; otherwise the command has ended. */
+  /**
+   * Returns the named mailbox if the user has these rights on it; otherwise ends the command with
+   * NO.
+   */
   static Optional<FolderAccess> require(
-      ImapStepBuilder turn, VisibleFolders folders, String name, Rights needed) {
+      ImapStepBuilder step, VisibleFolders folders, String name, Rights needed) {
     Optional<FolderAccess> found = folders.find(name).filter(f -> f.rights().has(needed));
     if (found.isEmpty()) {
-      refuse(turn, folders.find(name), needed, ImapResponseCode.NONEXISTENT);
+      refuse(step, folders.find(name), needed, ImapResponseCode.NONEXISTENT);
     }
     return found;
   }
 
   /**
-   * Ends a command on a mailbox that is missing or lacks a right. One that the user may not see
-   * gets the reply of one that does not exist (RFC 4314 6).
+   * Ends a command whose mailbox is missing or on which the user lacks a right. A mailbox that the
+   * user may not see gets the same reply as a missing one (RFC 4314 6).
    *
    * @param missing the command's code for a mailbox that does not exist
    */
   static void refuse(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       Optional<FolderAccess> folder,
       Rights needed,
       ImapResponseCode missing) {
     if (folder.filter(FolderAccess::isVisible).isPresent()) {
-      turn.no(denied(needed.minus(folder.get().rights())));
+      step.no(denied(needed.minus(folder.get().rights())));
     } else {
-      turn.no(missing, "No such mailbox");
+      step.no(missing, "No such mailbox");
     }
   }
 
@@ -56,50 +61,50 @@ final class RightsCheck {
   }
 
   /** Whether the selected mailbox may be changed with these rights. */
-  static boolean mayChangeSelected(ImapStepBuilder turn, Rights needed) {
-    return turn.selection().rights().has(needed) && !turn.selection().isReadOnly();
+  static boolean mayChangeSelected(ImapStepBuilder step, Rights needed) {
+    return step.selection().rights().has(needed) && !step.selection().isReadOnly();
   }
 
   /** Ends a command for which {@link #mayChangeSelected} is false. */
-  static void refuseChange(ImapStepBuilder turn, Rights needed) {
-    Rights lacking = needed.minus(turn.selection().rights());
+  static void refuseChange(ImapStepBuilder step, Rights needed) {
+    Rights lacking = needed.minus(step.selection().rights());
     if (lacking.isEmpty()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
+      step.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
     } else {
-      turn.no(denied(lacking));
+      step.no(denied(lacking));
     }
   }
 
   /**
-   * Goes on with a command. If it concerns a selected mailbox of another account, the rights on
-   * that are read again first.
+   * Continues with a command, first rereading the rights if it uses a selected mailbox of another
+   * account.
    */
   static void refreshSelection(
-      ImapStepBuilder turn, ImapCommand command, Consumer<ImapStepBuilder> then) {
+      ImapStepBuilder step, ImapCommand command, Consumer<ImapStepBuilder> then) {
     boolean usesSelection =
         (command instanceof ImapCommand.Selected && !(command instanceof ImapCommand.Unselect))
             || command instanceof ImapCommand.SearchMailboxes
             || command instanceof ImapCommand.Noop
             || command instanceof ImapCommand.Idle;
     if (usesSelection) {
-      refreshSelection(turn, then, ImapStepBuilder::no);
+      refreshSelection(step, then, ImapStepBuilder::no);
     } else {
-      then.accept(turn);
+      then.accept(step);
     }
   }
 
-  /** Reads the rights on a shared selected mailbox again, and goes on unless r is lost. */
+  /** Rereads the rights on a shared selected mailbox, and continues unless the r right is lost. */
   static void refreshSelection(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       Consumer<ImapStepBuilder> then,
       Continuation<ImapStepBuilder, Refusal> unavailable) {
-    if (!turn.isSharedSelected()) {
-      then.accept(turn);
+    if (!step.isSharedSelected()) {
+      then.accept(step);
       return;
     }
-    SelectedMailbox shared = turn.selection();
-    turn.ask(
-        new ReadRights(turn.account(), shared.id(), Rights.NONE),
+    SelectedMailbox shared = step.selection();
+    step.ask(
+        new ReadRights(step.account(), shared.id(), Rights.NONE),
         (t, rights) -> {
           new SelectedMailboxEvent.RightsChanged(shared.subscription(), rights).on(t);
           if (!t.state().isClosing()) {

@@ -13,17 +13,17 @@ import java.util.function.BiConsumer;
 final class SearchHandler {
   private SearchHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.Search command) {
-    if (command.hasCharset() && turn.state().hasEnabled(ImapExtension.UTF8)) {
-      rejectCharset(turn);
+  static void begin(ImapStepBuilder step, ImapCommand.Search command) {
+    if (command.hasCharset() && step.state().hasEnabled(ImapExtension.UTF8)) {
+      rejectCharset(step);
       return;
     }
-    // RFC 9051 6.4.4: the SEARCH response is no more, and who says no RETURN wants ALL.
+    // RFC 9051 6.4.4: IMAP4rev2 has no SEARCH response, and a missing RETURN means ALL.
     boolean isPlain = !command.options().isExtended();
     SearchReturnOptions options =
-        isPlain && turn.state().isRev2() ? SearchReturnOptions.ALL : command.options();
+        isPlain && step.state().isRev2() ? SearchReturnOptions.ALL : command.options();
     whenReady(
-        turn,
+        step,
         command.key(),
         (t, request) ->
             t.ask(
@@ -37,29 +37,29 @@ final class SearchHandler {
                 (after, refusal) -> onRefused(after, options, refusal)));
   }
 
-  /** RFC 6855 3: who enabled UTF-8 searches in it, and names no charset. */
-  static void rejectCharset(ImapStepBuilder turn) {
-    turn.bad("SEARCH must not specify a charset after ENABLE UTF8=ACCEPT");
+  /** RFC 6855 3: a client that enabled UTF-8 must not name a charset. */
+  static void rejectCharset(ImapStepBuilder step) {
+    step.bad("SEARCH must not specify a charset after ENABLE UTF8=ACCEPT");
   }
 
-  /** A search that fails saves that nothing was found (RFC 5182 2.1). */
-  static void onRefused(ImapStepBuilder turn, SearchReturnOptions options, Refusal refusal) {
+  /** A failed search saves an empty result (RFC 5182 2.1). */
+  static void onRefused(ImapStepBuilder step, SearchReturnOptions options, Refusal refusal) {
     if (options.isSaved()) {
-      turn.select(turn.selection().withSavedResult(UidSet.EMPTY));
+      step.select(step.selection().withSavedResult(UidSet.EMPTY));
     }
-    turn.no(refusal);
+    step.no(refusal);
   }
 
-  /** Goes on with what is to be searched, in the client's view of the mailbox as it is then. */
+  /** Brings the client's view up to date, then continues with the search request for that view. */
   static void whenReady(
-      ImapStepBuilder turn, SearchKey key, BiConsumer<ImapStepBuilder, SearchRequest> then) {
+      ImapStepBuilder step, SearchKey key, BiConsumer<ImapStepBuilder, SearchRequest> then) {
     if (usesModseq(key)) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
-    turn.whenUpToDate(
+    step.whenUpToDate(
         t -> {
           t.sendUpdatesWithoutExpunges();
-          MessageTable numbered = t.selection().told();
+          MessageTable tableAtCommand = t.selection().told();
           t.sendExpunges();
           SelectedMailbox selection = t.selection();
           MessageTable table = selection.knownWithCurrentFlags();
@@ -68,7 +68,7 @@ final class SearchHandler {
               new SearchRequest(
                   selection.id().account(),
                   table,
-                  table.size() == numbered.size() ? table : numbered,
+                  table.size() == tableAtCommand.size() ? table : tableAtCommand,
                   selection.recent(),
                   selection.saved(),
                   key,
@@ -76,7 +76,9 @@ final class SearchHandler {
         });
   }
 
-  /** Whether a key names MODSEQ: then the answer tells one too (RFC 7162 3.1.6). */
+  /**
+   * Whether a key contains MODSEQ, in which case the response includes one too (RFC 7162 3.1.6).
+   */
   static boolean usesModseq(SearchKey key) {
     return SearchKey.leafKeys(key).stream().anyMatch(SearchKey.Modseq.class::isInstance);
   }

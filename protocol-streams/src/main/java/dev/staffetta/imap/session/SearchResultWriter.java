@@ -17,13 +17,13 @@ import org.apache.pekko.util.ByteString;
 final class SearchResultWriter {
   private final MessageTable table;
 
-  /** In the order in which they are told. */
+  /** The matching messages, in response order. */
   private final int[] sequenceNumbers;
 
   private final boolean byUid;
 
   /**
-   * @param byUid whether UIDs are told, instead of sequence numbers
+   * @param byUid whether to report UIDs instead of sequence numbers
    */
   SearchResultWriter(MessageTable table, IntStream sequenceNumbers, boolean byUid) {
     this.table = table;
@@ -32,45 +32,45 @@ final class SearchResultWriter {
   }
 
   /**
-   * Says them, and saves them if that is asked for.
+   * Sends the result, and saves it if requested.
    *
-   * @param name of the response, unless it is extended
-   * @param withModseq whether to tell the highest modseq among them too (RFC 7162 3.1.6)
+   * @param name the response name, unless it is extended
+   * @param withModseq whether to include the highest modseq of the matches (RFC 7162 3.1.6)
    */
-  void send(ImapStepBuilder turn, String name, SearchReturnOptions options, boolean withModseq) {
-    save(turn, options);
+  void send(ImapStepBuilder step, String name, SearchReturnOptions options, boolean withModseq) {
+    save(step, options);
     if (options.isSilent()) {
       return;
     }
     if (options.isExtended()) {
-      turn.send(extended(tag(turn), options, withModseq));
+      step.send(extended(tag(step), options, withModseq));
     } else {
-      turn.emit(new ImapReply.Text(ByteString.fromString(plain(name, withModseq))));
+      step.emit(new ImapReply.Text(ByteString.fromString(plain(name, withModseq))));
     }
   }
 
   /**
-   * The same for a command that searches several mailboxes. Nothing is said where nothing was found
+   * Sends one mailbox's result of a multi-mailbox search. Nothing is sent if there are no matches
    * (RFC 7377 2.1).
    *
-   * @param mailbox what stands for it in the response
+   * @param mailbox the correlator that identifies the mailbox in the response
    */
   void sendForMailbox(
-      ImapStepBuilder turn, String mailbox, SearchReturnOptions options, boolean withModseq) {
-    save(turn, options);
+      ImapStepBuilder step, String mailbox, SearchReturnOptions options, boolean withModseq) {
+    save(step, options);
     if (!options.isSilent() && sequenceNumbers.length > 0) {
-      turn.send(extended(tag(turn) + " " + mailbox, options, withModseq));
+      step.send(extended(tag(step) + " " + mailbox, options, withModseq));
     }
   }
 
-  private void save(ImapStepBuilder turn, SearchReturnOptions options) {
+  private void save(ImapStepBuilder step, SearchReturnOptions options) {
     if (options.isSaved()) {
-      turn.select(turn.selection().withSavedResult(uids(named(options))));
+      step.select(step.selection().withSavedResult(uids(reportedMessages(options))));
     }
   }
 
-  private static String tag(ImapStepBuilder turn) {
-    return "TAG " + ImapFormatter.quoted(turn.state().underWay().orElseThrow().tag());
+  private static String tag(ImapStepBuilder step) {
+    return "TAG " + ImapFormatter.quoted(step.state().underWay().orElseThrow().tag());
   }
 
   private long number(int index) {
@@ -85,34 +85,37 @@ final class SearchResultWriter {
     }
     if (withModseq && sequenceNumbers.length > 0) {
       line.append(" (MODSEQ ")
-          .append(modseq(IntStream.of(sequenceNumbers)).orElseThrow())
+          .append(highestModseq(IntStream.of(sequenceNumbers)).orElseThrow())
           .append(')');
     }
     return line.append("\r\n").toString();
   }
 
-  /** What is not there, as the lowest number of none, is left out (RFC 4731 3.1). */
+  /**
+   * Formats an ESEARCH response. MIN, MAX and ALL are omitted for an empty result (RFC 4731 3.1).
+   */
   private String extended(String correlators, SearchReturnOptions options, boolean withModseq) {
-    Set<ResultOption> returned = options.returned();
+    Set<ResultOption> resultOptions = options.returned();
     StringBuilder line = new StringBuilder("* ESEARCH (" + correlators + ")");
     line.append(byUid ? " UID" : "");
     int last = sequenceNumbers.length - 1;
-    if (last >= 0 && returned.contains(ResultOption.MIN)) {
+    if (last >= 0 && resultOptions.contains(ResultOption.MIN)) {
       line.append(" MIN ").append(number(0));
     }
-    if (last >= 0 && returned.contains(ResultOption.MAX)) {
+    if (last >= 0 && resultOptions.contains(ResultOption.MAX)) {
       line.append(" MAX ").append(number(last));
     }
-    if (returned.contains(ResultOption.COUNT)) {
+    if (resultOptions.contains(ResultOption.COUNT)) {
       line.append(" COUNT ").append(sequenceNumbers.length);
     }
-    if (last >= 0 && returned.contains(ResultOption.ALL)) {
+    if (last >= 0 && resultOptions.contains(ResultOption.ALL)) {
       line.append(" ALL ");
       append(line, 0, sequenceNumbers.length);
     }
     options.partial().ifPresent(partial -> appendPartial(line, partial));
     if (withModseq) {
-      modseq(named(options)).ifPresent(modseq -> line.append(" MODSEQ ").append(modseq));
+      highestModseq(reportedMessages(options))
+          .ifPresent(modseq -> line.append(" MODSEQ ").append(modseq));
     }
     return line.toString();
   }
@@ -129,7 +132,7 @@ final class SearchResultWriter {
     line.append(')');
   }
 
-  /** As a sequence set that keeps the order (RFC 5267 3.1). */
+  /** Appends results as a sequence set that keeps their order (RFC 5267 3.1). */
   private void append(StringBuilder line, int from, int to) {
     for (int i = from; i < to; i++) {
       line.append(i == from ? "" : ",").append(number(i));
@@ -143,23 +146,23 @@ final class SearchResultWriter {
     }
   }
 
-  /** The messages that the answer names (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2). */
-  private IntStream named(SearchReturnOptions options) {
-    Set<ResultOption> returned = options.returned();
+  /** The messages that the response covers (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2). */
+  private IntStream reportedMessages(SearchReturnOptions options) {
+    Set<ResultOption> resultOptions = options.returned();
     boolean areAll =
         sequenceNumbers.length == 0
             || options.isSilent()
-            || returned.contains(ResultOption.ALL)
-            || returned.contains(ResultOption.COUNT);
+            || resultOptions.contains(ResultOption.ALL)
+            || resultOptions.contains(ResultOption.COUNT);
     if (areAll) {
       return IntStream.of(sequenceNumbers);
     }
     int size = sequenceNumbers.length;
     IntStream.Builder ends = IntStream.builder();
-    if (returned.contains(ResultOption.MIN)) {
+    if (resultOptions.contains(ResultOption.MIN)) {
       ends.add(sequenceNumbers[0]);
     }
-    if (returned.contains(ResultOption.MAX)) {
+    if (resultOptions.contains(ResultOption.MAX)) {
       ends.add(sequenceNumbers[size - 1]);
     }
     IntStream part =
@@ -174,8 +177,8 @@ final class SearchResultWriter {
     return UidSet.ofAscending(numbers.sorted().distinct().mapToLong(table::uid));
   }
 
-  /** The highest of them. */
-  private OptionalLong modseq(IntStream numbers) {
+  /** The highest modseq of these messages. */
+  private OptionalLong highestModseq(IntStream numbers) {
     return numbers.mapToLong(number -> table.get(number).modseq()).max();
   }
 }

@@ -20,30 +20,33 @@ import java.util.Optional;
 final class SelectHandler {
   private SelectHandler() {}
 
-  /** Whatever becomes of it, the mailbox that was selected is not any more (RFC 3501 6.3.1). */
-  static void begin(ImapStepBuilder turn, ImapCommand.Select command) {
-    boolean isKnown = command.parameters().known().isPresent();
-    if (isKnown && !turn.state().hasEnabled(ImapExtension.QRESYNC)) {
-      turn.bad("Enable QRESYNC first");
+  /**
+   * Starts SELECT or EXAMINE. The previous mailbox is closed even if opening the new one fails (RFC
+   * 3501 6.3.1).
+   */
+  static void begin(ImapStepBuilder step, ImapCommand.Select command) {
+    boolean hasQresync = command.parameters().known().isPresent();
+    if (hasQresync && !step.state().hasEnabled(ImapExtension.QRESYNC)) {
+      step.bad("Enable QRESYNC first");
       return;
     }
-    if (turn.state().selection().isPresent()) {
-      // RFC 7162 3.2.11: what follows is of the other mailbox.
-      turn.send("* OK [CLOSED] Previous mailbox closed");
+    if (step.state().selection().isPresent()) {
+      // RFC 7162 3.2.11: the responses that follow concern the new mailbox.
+      step.send("* OK [CLOSED] Previous mailbox closed");
     }
-    turn.unselect();
+    step.unselect();
     if (command.parameters().condstore()) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), command.mailbox()),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), command.mailbox()),
         (t, folders) ->
             RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
                 .ifPresent(folder -> open(t, command, folders, folder)));
   }
 
   private static void open(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       ImapCommand.Select command,
       VisibleFolders folders,
       FolderAccess folder) {
@@ -51,8 +54,8 @@ final class SelectHandler {
         folder.rights().hasAny(SelectedMailbox.CHANGING_RIGHTS)
             ? command.access()
             : Mailboxes.Access.READ_ONLY;
-    long subscription = turn.newNumber();
-    turn.ask(
+    long subscription = step.newNumber();
+    step.ask(
         new ImapEffect.OpenSelectedMailbox(folder.id(), access, subscription),
         (t, open) -> {
           SelectedMailbox selection =
@@ -61,89 +64,93 @@ final class SelectHandler {
             t.send(listLine(t, folders.tree(), command.mailbox()));
             selection = selection.withoutRecent();
           }
-          opened(t, selection, command.parameters().known());
+          onOpened(t, selection, command.parameters().known());
         });
   }
 
   /**
-   * A large mailbox may be open before its messages are loaded. They are loaded behind the reply,
-   * unless that needs them; the next command is not read until then.
+   * Continues after opening. A large mailbox may be open before its messages are loaded; they are
+   * then loaded after the reply, unless the reply needs them. The next command is not read until
+   * then.
    */
-  private static void opened(
-      ImapStepBuilder turn,
+  private static void onOpened(
+      ImapStepBuilder step,
       SelectedMailbox selection,
-      Optional<SelectParameters.QresyncState> known) {
+      Optional<SelectParameters.QresyncState> qresync) {
     MailboxView view = selection.current();
-    turn.select(selection);
+    step.select(selection);
     if (view.messages().isLoaded()) {
-      reply(turn, selection, known);
+      reply(step, selection, qresync);
       return;
     }
     ImapEffect.LoadMessages load = new ImapEffect.LoadMessages(view.messages());
     ImapEffect.FollowMailbox follow =
         new ImapEffect.FollowMailbox(selection.subscription(), selection.open());
-    if (known.filter(k -> QresyncHandler.isOutdated(k, view)).isPresent()
+    if (qresync.filter(k -> QresyncHandler.isOutdated(k, view)).isPresent()
         || view.keywords().size() >= Keywords.MAX_IN_MAILBOX) {
-      turn.ask(
+      step.ask(
           load,
           (t, loaded) -> {
             t.start(follow);
-            reply(t, selection, known);
+            reply(t, selection, qresync);
           },
           (t, refusal) -> {
             t.unselect();
             t.no(refusal);
           });
     } else {
-      reply(turn, selection, known);
-      // The load would compete with the reply for the processors.
-      turn.ask(new ImapEffect.AwaitSent(), (t, sent) -> loadAfterReply(t, load, follow));
+      reply(step, selection, qresync);
+      // Send the reply first, since the load would compete with it for CPU.
+      step.ask(new ImapEffect.AwaitSent(), (t, sent) -> loadAfterReply(t, load, follow));
     }
   }
 
   private static void loadAfterReply(
-      ImapStepBuilder turn, ImapEffect.LoadMessages load, ImapEffect.FollowMailbox follow) {
-    turn.ask(
+      ImapStepBuilder step, ImapEffect.LoadMessages load, ImapEffect.FollowMailbox follow) {
+    step.ask(
         load,
         (t, loaded) -> t.start(follow),
         (t, refusal) ->
             t.bye(ImapResponseCode.UNAVAILABLE, "The selected mailbox could not be loaded"));
   }
 
-  /** A mailbox can be selected without the l right, and is not in the tree then. */
-  private static String listLine(ImapStepBuilder turn, FolderTree tree, String name) {
+  /**
+   * Builds the LIST response of SELECT. A mailbox can be selected without the l right, and is then
+   * not in the tree.
+   */
+  private static String listLine(ImapStepBuilder step, FolderTree tree, String name) {
     return tree.mailbox(name).isPresent()
-        ? ListHandler.line(turn, tree, name)
-        : "* LIST " + ListHandler.attributes(List.of()) + turn.formatMailboxName(name);
+        ? ListHandler.line(step, tree, name)
+        : "* LIST " + ListHandler.attributes(List.of()) + step.formatMailboxName(name);
   }
 
   private static void reply(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       SelectedMailbox selection,
-      Optional<SelectParameters.QresyncState> known) {
+      Optional<SelectParameters.QresyncState> qresync) {
     MailboxView view = selection.current();
     MessageTable messages = view.messages();
-    if (turn.isSharedSelected()) {
+    if (step.isSharedSelected()) {
       FolderAccess folder = new FolderAccess(view.id(), selection.rights());
-      turn.start(new ImapEffect.WatchRights(turn.account(), folder, selection.subscription()));
+      step.start(new ImapEffect.WatchRights(step.account(), folder, selection.subscription()));
     }
-    turn.send("* FLAGS " + ImapFormatter.flagList(view.keywords()));
-    turn.send("* " + messages.size() + " EXISTS");
-    if (!turn.state().isRev2()) {
-      // RFC 9051 E: neither is told any more.
-      turn.send("* " + selection.recent().count(messages) + " RECENT");
+    step.send("* FLAGS " + ImapFormatter.flagList(view.keywords()));
+    step.send("* " + messages.size() + " EXISTS");
+    if (!step.state().isRev2()) {
+      // RFC 9051 E: IMAP4rev2 has neither RECENT nor UNSEEN.
+      step.send("* " + selection.recent().count(messages) + " RECENT");
       int unseen = messages.firstUnseen();
-      if (unseen > 0 && !turn.state().isUidOnly()) {
-        turn.send("* OK [UNSEEN " + unseen + "] First unseen message");
+      if (unseen > 0 && !step.state().isUidOnly()) {
+        step.send("* OK [UNSEEN " + unseen + "] First unseen message");
       }
     }
-    turn.send("* OK [UIDVALIDITY " + view.uidValidity() + "] UIDs are valid");
-    turn.send("* OK [UIDNEXT " + view.uidNext() + "] Predicted next UID");
-    turn.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
-    turn.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id(), turn.account()) + ")] Mailbox ID");
-    turn.send(MailboxUpdates.permanentFlags(selection));
-    known.ifPresent(k -> QresyncHandler.begin(turn, k));
-    turn.okWithoutUpdates(
+    step.send("* OK [UIDVALIDITY " + view.uidValidity() + "] UIDs are valid");
+    step.send("* OK [UIDNEXT " + view.uidNext() + "] Predicted next UID");
+    step.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
+    step.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id(), step.account()) + ")] Mailbox ID");
+    step.send(MailboxUpdates.permanentFlags(selection));
+    qresync.ifPresent(k -> QresyncHandler.begin(step, k));
+    step.okWithoutUpdates(
         selection.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE,
         selection.access() == Mailboxes.Access.READ_ONLY
             ? "EXAMINE completed"

@@ -21,16 +21,16 @@ import java.util.Set;
  * the client is not reading, a session holds only two tables, which share structure.
  *
  * @param subscription the number of its {@link ImapEffect.OpenSelectedMailbox}
- * @param open to be closed
+ * @param open the handle to close when the mailbox is deselected
  * @param access as the client asked: SELECT or EXAMINE
- * @param rights the user's, as last read
- * @param recent what is \Recent to this session; NONE for a client that knows no such flag
- * @param told the messages that the client knows, with the flags that it knows; sequence numbers
- *     are this table's
- * @param toldKeywords the mailbox's keywords as the client was told of them
- * @param toldUpTo the client was told of all changes up to this modseq, expunges too
- * @param current as far as events tell
- * @param saved UIDs that the last SEARCH saved (RFC 5182 2.1)
+ * @param rights the user's rights, as last read
+ * @param recent the messages that are \Recent to this session; NONE for an IMAP4rev2 client
+ * @param told the messages and flags as reported to the client; sequence numbers refer to this
+ *     table
+ * @param toldKeywords the mailbox's keywords as reported to the client
+ * @param toldUpTo all changes up to this modseq, including expunges, have been reported
+ * @param current the latest view built from the mailbox's events
+ * @param saved the UIDs that the last SEARCH saved (RFC 5182 2.1)
  * @param isGone whether the mailbox was deleted
  */
 record SelectedMailbox(
@@ -48,7 +48,7 @@ record SelectedMailbox(
   /** Any of these makes a mailbox read-write, since all flags are shared (RFC 4314 5.2). */
   static final Rights CHANGING_RIGHTS = Rights.of("iestw");
 
-  /** A mailbox just opened, of which the client is told all. */
+  /** Creates the state of a just opened mailbox, with nothing left to report. */
   static SelectedMailbox of(
       long subscription, OpenMailbox open, Mailboxes.Access access, Rights rights) {
     MailboxView view = open.view();
@@ -66,7 +66,7 @@ record SelectedMailbox(
         false);
   }
 
-  /** The same for a client that knows no \Recent (RFC 9051 E). */
+  /** Returns a copy for a client that does not use \Recent (RFC 9051 E). */
   SelectedMailbox withoutRecent() {
     return new SelectedMailbox(
         subscription,
@@ -82,7 +82,7 @@ record SelectedMailbox(
         isGone);
   }
 
-  /** Whether the client is to be told how many messages are \Recent. */
+  /** Whether the client gets RECENT responses. */
   boolean reportsRecent() {
     return !recent.equals(RecentMessages.NONE);
   }
@@ -95,12 +95,12 @@ record SelectedMailbox(
     return access == Mailboxes.Access.READ_ONLY || !rights.hasAny(CHANGING_RIGHTS);
   }
 
-  SelectedMailbox withRights(Rights now) {
+  SelectedMailbox withRights(Rights newRights) {
     return new SelectedMailbox(
         subscription,
         open,
         access,
-        now,
+        newRights,
         recent,
         told,
         toldKeywords,
@@ -111,11 +111,12 @@ record SelectedMailbox(
   }
 
   /**
-   * The client knows the mailbox so from now on.
+   * Records the messages and keywords that have been reported to the client.
    *
-   * @param isAll whether nothing that has happened is left to be told
+   * @param isFullyReported whether no change is left to report
    */
-  SelectedMailbox withReported(MessageTable messages, List<String> keywords, boolean isAll) {
+  SelectedMailbox withReported(
+      MessageTable messages, List<String> keywords, boolean isFullyReported) {
     return new SelectedMailbox(
         subscription,
         open,
@@ -124,15 +125,15 @@ record SelectedMailbox(
         recent,
         messages,
         keywords,
-        isAll ? current.highestModseq() : toldUpTo,
+        isFullyReported ? current.highestModseq() : toldUpTo,
         current,
         saved,
         isGone);
   }
 
-  /** The mailbox stands so; a view that is older than the one known changes nothing. */
-  SelectedMailbox withView(SelectedMailboxEvent.ViewUpdated now) {
-    if (now.view().highestModseq() <= current.highestModseq()) {
+  /** Applies a new view; one that is not newer than the current view is ignored. */
+  SelectedMailbox withView(SelectedMailboxEvent.ViewUpdated update) {
+    if (update.view().highestModseq() <= current.highestModseq()) {
       return this;
     }
     return new SelectedMailbox(
@@ -140,16 +141,16 @@ record SelectedMailbox(
         open,
         access,
         rights,
-        reportsRecent() ? new RecentMessages(recent.from(), now.recentElsewhere()) : recent,
+        reportsRecent() ? new RecentMessages(recent.from(), update.recentElsewhere()) : recent,
         told,
         toldKeywords,
         toldUpTo,
-        now.view(),
+        update.view(),
         saved,
         isGone);
   }
 
-  /** The mailbox is there no more. */
+  /** Marks the mailbox as deleted. */
   SelectedMailbox asGone() {
     return new SelectedMailbox(
         subscription,
@@ -165,7 +166,7 @@ record SelectedMailbox(
         true);
   }
 
-  /** A search saved these UIDs. */
+  /** Sets the search result that {@code $} refers to. */
   SelectedMailbox withSavedResult(UidSet uids) {
     return new SelectedMailbox(
         subscription,
@@ -181,28 +182,31 @@ record SelectedMailbox(
         isGone);
   }
 
-  /** Whether the client is still to be told of expunges. */
+  /** Whether some expunges have not been reported to the client yet. */
   boolean hasPendingExpunges() {
     return MessageTableDiff.between(told, current.messages()).expunged().length > 0;
   }
 
-  /** The messages that the client knows, with the flags that they have by now. */
+  /** The messages that the client knows, with their current flags. */
   MessageTable knownWithCurrentFlags() {
     int[] changed = MessageTableDiff.between(told, current.messages()).changed();
     return changed.length == 0 ? told : told.withFlags(currentRows(changed));
   }
 
-  /** The client is told the current flags of these messages, and all keywords. */
+  /** Records that the current flags of these messages, and all keywords, have been reported. */
   SelectedMailbox withReportedFlags(UidSet uids) {
-    int[] news =
+    int[] changedNumbers =
         Arrays.stream(MessageTableDiff.between(told, current.messages()).changed())
             .filter(number -> uids.contains(told.uid(number)))
             .toArray();
-    MessageTable after = news.length == 0 ? told : told.withFlags(currentRows(news));
+    MessageTable after =
+        changedNumbers.length == 0 ? told : told.withFlags(currentRows(changedNumbers));
     return withReported(after, current.keywords(), false);
   }
 
-  /** As they stand now, messages by ascending sequence numbers that are not expunged. */
+  /**
+   * Returns the current rows for ascending sequence numbers, whose messages must not be expunged.
+   */
   List<Message> currentRows(int[] sequenceNumbers) {
     return Arrays.stream(sequenceNumbers)
         .mapToObj(number -> current.messages().find(told.uid(number)).orElseThrow())
@@ -210,8 +214,8 @@ record SelectedMailbox(
   }
 
   /**
-   * What the client takes the flags for after its own silent STORE (RFC 3501 6.4.6): whatever else
-   * they are then, someone else did and it will be told.
+   * Records the flags that the client assumes after its own silent STORE (RFC 3501 6.4.6). Any
+   * remaining difference is another session's change, and will be reported.
    */
   SelectedMailbox withAssumedFlags(UidSet uids, StoreMode mode, Set<String> flags) {
     FlagSet named = FlagSet.of(flags);

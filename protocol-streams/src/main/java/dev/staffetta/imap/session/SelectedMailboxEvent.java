@@ -13,69 +13,70 @@ import java.util.Optional;
  * subscription are ignored.
  */
 public sealed interface SelectedMailboxEvent extends SessionInput<ImapStepBuilder> {
-  /** The number of the {@link ImapEffect.OpenSelectedMailbox} that this comes of. */
+  /** The number of the {@link ImapEffect.OpenSelectedMailbox} that this event belongs to. */
   long subscription();
 
   /**
-   * The selected mailbox changed and stands so now.
+   * The selected mailbox has a new view.
    *
-   * @param recentElsewhere UIDs of messages that came since then and are \Recent to another session
+   * @param recentElsewhere the UIDs of messages that arrived since it was opened and are \Recent to
+   *     another session
    */
   record ViewUpdated(long subscription, MailboxView view, UidSet recentElsewhere)
       implements SelectedMailboxEvent {
     @Override
-    public void on(ImapStepBuilder turn) {
-      turn.updateSelection(subscription, selection -> selection.withView(this));
-      if (turn.state().isIdling()) {
-        turn.sendUpdates();
+    public void on(ImapStepBuilder step) {
+      step.updateSelection(subscription, selection -> selection.withView(this));
+      if (step.state().isIdling()) {
+        step.sendUpdates();
       } else {
-        Notifier.push(turn);
+        Notifier.push(step);
       }
     }
   }
 
   /**
-   * The user has these rights on the selected mailbox now. Without r the client is disconnected at
-   * once, and is told nothing more of the mailbox.
+   * The user's rights on the selected mailbox have changed. Without the r right, the client is
+   * disconnected at once and gets no further updates.
    */
   record RightsChanged(long subscription, Rights rights) implements SelectedMailboxEvent {
     @Override
-    public void on(ImapStepBuilder turn) {
-      Optional<SelectedMailbox> before = turn.state().selection();
-      if (!turn.updateSelection(subscription, selection -> selection.withRights(rights))) {
+    public void on(ImapStepBuilder step) {
+      Optional<SelectedMailbox> before = step.state().selection();
+      if (!step.updateSelection(subscription, selection -> selection.withRights(rights))) {
         return;
       }
       if (!rights.has(Rights.READ)) {
-        turn.bye(ImapResponseCode.NOPERM, "Access to the selected mailbox was revoked");
+        step.bye(ImapResponseCode.NOPERM, "Access to the selected mailbox was revoked");
       } else if (!before.orElseThrow().rights().equals(rights)) {
-        announce(turn, before.get(), turn.selection());
+        announce(step, before.get(), step.selection());
       }
     }
 
     private static void announce(
-        ImapStepBuilder turn, SelectedMailbox before, SelectedMailbox now) {
+        ImapStepBuilder step, SelectedMailbox before, SelectedMailbox now) {
       String flags = MailboxUpdates.permanentFlags(now);
       if (!flags.equals(MailboxUpdates.permanentFlags(before))) {
-        turn.send(flags);
+        step.send(flags);
       }
       if (now.isReadOnly() != before.isReadOnly()) {
         ImapResponseCode code =
             now.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE;
-        turn.send("* OK " + code + "Your rights have changed");
+        step.send("* OK " + code + "Your rights have changed");
       }
     }
   }
 
   /**
-   * The selected mailbox is there no more. The client is disconnected (RFC 2180 3.3), once the
-   * command under way has its reply.
+   * The selected mailbox was deleted. The client is disconnected (RFC 2180 3.3) once the running
+   * command has its reply.
    */
   record MailboxGone(long subscription) implements SelectedMailboxEvent {
     @Override
-    public void on(ImapStepBuilder turn) {
-      boolean isSelected = turn.updateSelection(subscription, SelectedMailbox::asGone);
-      if (isSelected && (turn.state().underWay().isEmpty() || turn.state().isIdling())) {
-        turn.bye(ImapResponseCode.NONE, "The selected mailbox was deleted");
+    public void on(ImapStepBuilder step) {
+      boolean isSelected = step.updateSelection(subscription, SelectedMailbox::asGone);
+      if (isSelected && (step.state().underWay().isEmpty() || step.state().isIdling())) {
+        step.bye(ImapResponseCode.NONE, "The selected mailbox was deleted");
       }
     }
   }

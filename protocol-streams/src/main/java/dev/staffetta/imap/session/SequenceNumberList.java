@@ -12,32 +12,36 @@ import java.util.RandomAccess;
  */
 final class SequenceNumberList extends AbstractList<Integer> implements RandomAccess {
   /** The first number of each range. */
-  private final int[] firsts;
+  private final int[] rangeStarts;
 
-  /** befores[i]: how many numbers lie in the ranges before range i; the last entry is the size. */
-  private final int[] befores;
+  /**
+   * For each range, how many numbers the earlier ranges hold; the extra last entry is the list's
+   * size.
+   */
+  private final int[] cumulativeCounts;
 
-  private SequenceNumberList(int[] firsts, int[] befores) {
-    this.firsts = firsts;
-    this.befores = befores;
+  private SequenceNumberList(int[] rangeStarts, int[] cumulativeCounts) {
+    this.rangeStarts = rangeStarts;
+    this.cumulativeCounts = cumulativeCounts;
   }
 
-  /** Those of the UIDs that are in the table. */
+  /** Returns the sequence numbers of the UIDs that exist in the table. */
   static SequenceNumberList of(UidSet uids, MessageTable table) {
     List<UidSet.Range> ranges = uids.ranges();
-    int[] firsts = new int[ranges.size()];
-    int[] befores = new int[ranges.size() + 1];
-    for (int i = 0; i < firsts.length; i++) {
+    int[] rangeStarts = new int[ranges.size()];
+    int[] cumulativeCounts = new int[ranges.size() + 1];
+    for (int i = 0; i < rangeStarts.length; i++) {
       int below = table.countBelow(ranges.get(i).first());
-      firsts[i] = below + 1;
-      befores[i + 1] = befores[i] + table.countBelow(ranges.get(i).last() + 1) - below;
+      rangeStarts[i] = below + 1;
+      cumulativeCounts[i + 1] =
+          cumulativeCounts[i] + table.countBelow(ranges.get(i).last() + 1) - below;
     }
-    return new SequenceNumberList(firsts, befores);
+    return new SequenceNumberList(rangeStarts, cumulativeCounts);
   }
 
   @Override
   public int size() {
-    return befores[firsts.length];
+    return cumulativeCounts[rangeStarts.length];
   }
 
   @Override
@@ -45,17 +49,17 @@ final class SequenceNumberList extends AbstractList<Integer> implements RandomAc
     if (index < 0 || index >= size()) {
       throw new IndexOutOfBoundsException("index " + index + " of " + size());
     }
-    // The last range that starts at or before the index: empty ones are passed over.
+    // Find the last range that starts at or before the index, which skips empty ranges.
     int low = 0;
-    int high = firsts.length;
+    int high = rangeStarts.length;
     while (high - low > 1) {
       int middle = (low + high) >>> 1;
-      if (befores[middle] <= index) {
+      if (cumulativeCounts[middle] <= index) {
         low = middle;
       } else {
         high = middle;
       }
     }
-    return firsts[low] + index - befores[low];
+    return rangeStarts[low] + index - cumulativeCounts[low];
   }
 }

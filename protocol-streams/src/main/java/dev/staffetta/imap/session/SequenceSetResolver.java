@@ -15,62 +15,62 @@ final class SequenceSetResolver {
   private SequenceSetResolver() {}
 
   /**
-   * Goes on once the session knows all messages that a command may name which reads them. Those it
-   * knows already it knows for good; only if the set reaches beyond them, as a {@code *} does, is
-   * the mailbox asked.
+   * Continues once the session knows every message that a reading command may name. The mailbox is
+   * queried only if the set reaches beyond the known messages, as {@code *} does.
    */
   static void awaitForRead(
-      ImapStepBuilder turn, boolean byUid, SequenceSet named, Consumer<ImapStepBuilder> then) {
-    awaitForRead(turn, byUid, named.largest(), then);
+      ImapStepBuilder step, boolean byUid, SequenceSet set, Consumer<ImapStepBuilder> then) {
+    awaitForRead(step, byUid, set.largest(), then);
   }
 
   /**
-   * The same for a command that changes messages: of these a {@code *} is the last that the client
-   * was told of, lest it deletes what it has never seen.
+   * Continues once the session knows every message that a modifying command may name. Here {@code
+   * *} is the last message reported to the client, so that it cannot delete one that it has never
+   * seen.
    */
   static void awaitForUpdate(
-      ImapStepBuilder turn, boolean byUid, SequenceSet named, Consumer<ImapStepBuilder> then) {
-    awaitForRead(turn, byUid, named.largestNumber(), then);
+      ImapStepBuilder step, boolean byUid, SequenceSet set, Consumer<ImapStepBuilder> then) {
+    awaitForRead(step, byUid, set.largestNumber(), then);
   }
 
   private static void awaitForRead(
-      ImapStepBuilder turn, boolean byUid, long largest, Consumer<ImapStepBuilder> then) {
-    MessageTable told = turn.selection().told();
-    long last = byUid ? (told.isEmpty() ? 0 : told.uid(told.size())) : told.size();
-    if (largest > last && !turn.selection().isGone()) {
-      turn.whenUpToDate(
+      ImapStepBuilder step, boolean byUid, long largest, Consumer<ImapStepBuilder> then) {
+    MessageTable reported = step.selection().told();
+    long last = byUid ? (reported.isEmpty() ? 0 : reported.uid(reported.size())) : reported.size();
+    if (largest > last && !step.selection().isGone()) {
+      step.whenUpToDate(
           t -> {
             t.sendUpdatesWithoutExpunges();
             then.accept(t);
           });
     } else {
-      then.accept(turn);
+      then.accept(step);
     }
   }
 
   /**
-   * Their UIDs, all of them in the table that the client knows. By UID a set may name what is not
-   * there (RFC 3501 6.4.8). Then the client is told of what was expunged, if the command allows it.
+   * Resolves a set to the UIDs in the client's view, first reporting pending expunges if the
+   * command allows. A UID set may name messages that do not exist (RFC 3501 6.4.8).
    *
-   * @return empty: a sequence number is beyond the mailbox's last (RFC 3501 9, seq-number), and the
-   *     command was told so
+   * @return empty, after ending the command with BAD, if a sequence number is beyond the last
+   *     message (RFC 3501 9, seq-number)
    */
-  static Optional<UidSet> uids(ImapStepBuilder turn, boolean byUid, SequenceSet named) {
-    MessageTable told = turn.selection().told();
-    if (!byUid && !named.isSaved() && named.exceeds(told)) {
-      turn.sendExpunges();
-      turn.bad("The mailbox has " + told.size() + " messages");
+  static Optional<UidSet> uids(ImapStepBuilder step, boolean byUid, SequenceSet set) {
+    MessageTable reported = step.selection().told();
+    if (!byUid && !set.isSaved() && set.exceeds(reported)) {
+      step.sendExpunges();
+      step.bad("The mailbox has " + reported.size() + " messages");
       return Optional.empty();
     }
     UidSet uids;
-    if (named.isSaved()) {
-      uids = turn.selection().saved();
+    if (set.isSaved()) {
+      uids = step.selection().saved();
     } else if (byUid) {
-      uids = named.uids(told);
+      uids = set.uids(reported);
     } else {
-      uids = told.uids(named.resolve(told.size()));
+      uids = reported.uids(set.resolve(reported.size()));
     }
-    turn.sendExpunges();
-    return Optional.of(turn.selection().told().existing(uids));
+    step.sendExpunges();
+    return Optional.of(step.selection().told().existing(uids));
   }
 }

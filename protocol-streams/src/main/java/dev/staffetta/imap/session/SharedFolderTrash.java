@@ -23,8 +23,9 @@ record SharedFolderTrash(Location folder)
     implements SessionEffect<ImapEnvironment, Optional<String>> {
 
   /** Whether a name is below the Trash of the user's own account. */
-  static boolean isInOwnTrash(Location place) {
-    return place.account().access().isOwn() && isBelow(place.name(), trashOf(place.account()));
+  static boolean isInOwnTrash(Location location) {
+    return location.account().access().isOwn()
+        && isBelow(location.name(), trashOf(location.account()));
   }
 
   @Override
@@ -36,7 +37,7 @@ record SharedFolderTrash(Location folder)
       return refused(Refusal.Code.CANNOT, "An INBOX or a Trash cannot be moved to the Trash");
     }
     List<String> mailboxes = mailboxes();
-    // Mail in a Trash expires, so the inferiors need the right too.
+    // Mail in a Trash expires, so the child folders need the right too.
     if (!mailboxes.stream().allMatch(this::mayDelete)) {
       return refused(
           Refusal.Code.NOPERM, "Permission denied: this needs the right \"x\" on all subfolders");
@@ -56,7 +57,7 @@ record SharedFolderTrash(Location folder)
     return "SharedFolderTrash[" + folder.name() + " of " + folder.owner() + "]";
   }
 
-  /** The folder and its inferiors, each after its own inferiors. */
+  /** Returns the folder and its descendants, children before their parents. */
   private List<String> mailboxes() {
     FolderTree tree = folder.account().tree();
     return tree.folders().keySet().stream()

@@ -19,9 +19,9 @@ import java.util.Optional;
 final class SharedQuotaHandler {
   private SharedQuotaHandler() {}
 
-  static void getQuota(ImapStepBuilder turn, String root) {
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), root),
+  static void getQuota(ImapStepBuilder step, String root) {
+    step.ask(
+        ReadVisibleFolders.named(step.account(), root),
         (t, folders) ->
             read(
                 t,
@@ -36,9 +36,9 @@ final class SharedQuotaHandler {
                 }));
   }
 
-  static void getQuotaRoot(ImapStepBuilder turn, VisibleFolders folders, String mailbox) {
+  static void getQuotaRoot(ImapStepBuilder step, VisibleFolders folders, String mailbox) {
     read(
-        turn,
+        step,
         folders.locate(mailbox),
         (t, found) -> {
           String roots = found.map(root -> " " + root.name()).orElse("");
@@ -49,15 +49,15 @@ final class SharedQuotaHandler {
   }
 
   private static void read(
-      ImapStepBuilder turn,
-      Optional<Location> place,
+      ImapStepBuilder step,
+      Optional<Location> location,
       Continuation<ImapStepBuilder, Optional<QuotaRoot>> then) {
-    if (place.isEmpty() || !place.get().account().access().accountRights().has(Rights.READ)) {
-      then.resume(turn, Optional.empty());
+    if (location.isEmpty() || !location.get().account().access().accountRights().has(Rights.READ)) {
+      then.resume(step, Optional.empty());
       return;
     }
-    AccountId owner = place.get().owner();
-    turn.ask(
+    AccountId owner = location.get().owner();
+    step.ask(
         new ImapEffect.ReadQuota(owner),
         (t, quota) ->
             then.resume(

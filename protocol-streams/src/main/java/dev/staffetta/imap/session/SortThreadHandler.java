@@ -7,9 +7,9 @@ import dev.staffetta.model.MessageTable;
 final class SortThreadHandler {
   private SortThreadHandler() {}
 
-  static void sort(ImapStepBuilder turn, ImapCommand.Sort command) {
+  static void sort(ImapStepBuilder step, ImapCommand.Sort command) {
     SearchHandler.whenReady(
-        turn,
+        step,
         command.key(),
         (t, request) ->
             t.ask(
@@ -29,19 +29,19 @@ final class SortThreadHandler {
                 (after, refusal) -> SearchHandler.onRefused(after, command.options(), refusal)));
   }
 
-  static void thread(ImapStepBuilder turn, ImapCommand.Threads command) {
+  static void thread(ImapStepBuilder step, ImapCommand.Threads command) {
     SearchHandler.whenReady(
-        turn,
+        step,
         command.key(),
         (t, request) ->
             t.ask(
                 new ImapEffect.Threads(request, command.algorithm()),
-                (after, conversations) -> {
+                (after, threads) -> {
                   MessageTable table = request.table();
                   StringBuilder line = new StringBuilder("* THREAD");
-                  line.append(conversations.isEmpty() ? "" : " ");
-                  conversations.forEach(
-                      one -> one.write(line, n -> command.byUid() ? table.uid(n) : n));
+                  line.append(threads.isEmpty() ? "" : " ");
+                  threads.forEach(
+                      root -> root.write(line, n -> command.byUid() ? table.uid(n) : n));
                   after.send(line.toString());
                   after.ok("THREAD completed");
                 }));

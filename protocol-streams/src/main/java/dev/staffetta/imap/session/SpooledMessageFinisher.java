@@ -9,12 +9,12 @@ import java.util.function.Function;
 final class SpooledMessageFinisher {
   private SpooledMessageFinisher() {}
 
-  /** Places a message that has ended; nothing is left of it in the spool then. */
+  /** Finishes a received message and stores it, leaving nothing in the spool afterwards. */
   static <A> CompletionStage<A> finishAndStore(
-      ImapEnvironment surroundings,
+      ImapEnvironment environment,
       Spool.Writer message,
-      Function<SpooledMessage, CompletionStage<A>> placing) {
-    surroundings.handOver(message);
+      Function<SpooledMessage, CompletionStage<A>> store) {
+    environment.handOver(message);
     return message
         .finish()
         .whenComplete(
@@ -24,6 +24,6 @@ final class SpooledMessageFinisher {
               }
             })
         .thenCompose(
-            spooled -> placing.apply(spooled).whenComplete((placed, failure) -> spooled.release()));
+            spooled -> store.apply(spooled).whenComplete((stored, failure) -> spooled.release()));
   }
 }

@@ -14,19 +14,20 @@ import java.util.stream.Collectors;
 final class StatusHandler {
   private StatusHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.Status command) {
+  static void begin(ImapStepBuilder step, ImapCommand.Status command) {
     if (command.items().contains(StatusItem.HIGHESTMODSEQ)) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), command.mailbox()),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), command.mailbox()),
         (t, folders) ->
             RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
-                .ifPresent(folder -> found(t, command, folder.id())));
+                .ifPresent(folder -> queryStatus(t, command, folder.id())));
   }
 
-  private static void found(ImapStepBuilder turn, ImapCommand.Status command, MailboxId mailbox) {
-    turn.ask(
+  private static void queryStatus(
+      ImapStepBuilder step, ImapCommand.Status command, MailboxId mailbox) {
+    step.ask(
         new ImapEffect.Status(mailbox),
         (t, status) -> {
           t.send(line(t, command.mailbox(), mailbox, command.items(), status));
@@ -34,14 +35,14 @@ final class StatusHandler {
         });
   }
 
-  /** Tells a mailbox's status if it can be told, and goes on. */
+  /** Sends a mailbox's STATUS response if it can be read, and continues in either case. */
   static void sendStatus(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       String name,
       MailboxId mailbox,
       Set<StatusItem> items,
       Consumer<ImapStepBuilder> then) {
-    turn.ask(
+    step.ask(
         new ImapEffect.Status(mailbox),
         (t, status) -> {
           t.send(line(t, name, mailbox, items, status));
@@ -51,27 +52,27 @@ final class StatusHandler {
   }
 
   private static String line(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       String name,
       MailboxId mailbox,
       Set<StatusItem> items,
       MailboxStatus status) {
     String values =
         items.stream()
-            .filter(item -> item != StatusItem.RECENT || !turn.state().isRev2())
-            .map(item -> item + " " + value(turn, item, mailbox, status))
+            .filter(item -> item != StatusItem.RECENT || !step.state().isRev2())
+            .map(item -> item + " " + value(step, item, mailbox, status))
             .collect(Collectors.joining(" "));
-    return "* STATUS " + turn.formatMailboxName(name) + " (" + values + ")";
+    return "* STATUS " + step.formatMailboxName(name) + " (" + values + ")";
   }
 
   private static String value(
-      ImapStepBuilder turn, StatusItem item, MailboxId mailbox, MailboxStatus status) {
+      ImapStepBuilder step, StatusItem item, MailboxId mailbox, MailboxStatus status) {
     return item == StatusItem.MAILBOXID
-        ? "(" + ImapObjectIds.of(mailbox, turn.account()) + ")"
-        : String.valueOf(number(turn, item, status));
+        ? "(" + ImapObjectIds.of(mailbox, step.account()) + ")"
+        : String.valueOf(number(step, item, status));
   }
 
-  private static long number(ImapStepBuilder turn, StatusItem item, MailboxStatus status) {
+  private static long number(ImapStepBuilder step, StatusItem item, MailboxStatus status) {
     return switch (item) {
       case MESSAGES -> status.messages();
       case RECENT -> status.recent();
@@ -82,7 +83,7 @@ final class StatusHandler {
       case DELETED_STORAGE -> status.deletedInBytes();
       case HIGHESTMODSEQ -> status.highestModseq();
       case SIZE -> status.sizeInBytes();
-      case APPENDLIMIT -> turn.settings().maxMessageInBytes();
+      case APPENDLIMIT -> step.settings().maxMessageInBytes();
       case MAILBOXID -> throw new IllegalArgumentException(item + " is not a number");
     };
   }

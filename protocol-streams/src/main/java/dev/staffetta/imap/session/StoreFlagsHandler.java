@@ -18,21 +18,21 @@ import java.util.stream.IntStream;
 final class StoreFlagsHandler {
   private StoreFlagsHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.Store command) {
-    if (turn.selection().isReadOnly() || !isPermitted(turn.selection().rights(), command)) {
-      RightsCheck.refuseChange(turn, FlagRights.neededFor(command.flags()));
+  static void begin(ImapStepBuilder step, ImapCommand.Store command) {
+    if (step.selection().isReadOnly() || !isPermitted(step.selection().rights(), command)) {
+      RightsCheck.refuseChange(step, FlagRights.neededFor(command.flags()));
       return;
     }
-    if (!areShort(command.flags())) {
-      turn.no(
+    if (!areWithinLengthLimit(command.flags())) {
+      step.no(
           ImapResponseCode.LIMIT, "A keyword may have at most " + Keywords.MAX_LENGTH + " octets");
       return;
     }
     if (command.unchangedSince().isPresent()) {
-      turn.enable(ImapExtension.CONDSTORE);
+      step.enable(ImapExtension.CONDSTORE);
     }
     SequenceSetResolver.awaitForUpdate(
-        turn,
+        step,
         command.byUid(),
         command.messages(),
         t ->
@@ -48,32 +48,32 @@ final class StoreFlagsHandler {
             : FlagRights.neededFor(command.flags()));
   }
 
-  private static void store(ImapStepBuilder turn, ImapCommand.Store command, UidSet uids) {
+  private static void store(ImapStepBuilder step, ImapCommand.Store command, UidSet uids) {
     if (uids.isEmpty()) {
-      turn.ok("STORE completed");
+      step.ok("STORE completed");
       return;
     }
-    SelectedMailbox selection = turn.selection();
+    SelectedMailbox selection = step.selection();
     Set<String> flags = FlagRights.permitted(selection.rights(), command.flags());
     if (command.mode() == StoreMode.REPLACE && !selection.rights().has(FlagRights.ALL)) {
-      replacePermitted(turn, command, uids, flags);
+      replacePermitted(step, command, uids, flags);
       return;
     }
-    turn.ask(
+    step.ask(
         new ImapEffect.Store(selection.id(), uids, command.mode(), flags, command.unchangedSince()),
         (t, stored) ->
-            t.afterViewAt(stored.modseq(), u -> stored(u, command, uids, stored.modified())));
+            t.afterViewAt(stored.modseq(), u -> onStored(u, command, uids, stored.modified())));
   }
 
   /** Removes the permitted flags that are not named and adds the named ones; all others stay. */
   private static void replacePermitted(
-      ImapStepBuilder turn, ImapCommand.Store command, UidSet uids, Set<String> named) {
-    SelectedMailbox selection = turn.selection();
+      ImapStepBuilder step, ImapCommand.Store command, UidSet uids, Set<String> named) {
+    SelectedMailbox selection = step.selection();
     List<String> all = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
     all.addAll(selection.current().keywords());
     Set<String> unnamed = FlagRights.permitted(selection.rights(), all);
     unnamed.removeAll(named);
-    turn.ask(
+    step.ask(
         new ImapEffect.Store(
             selection.id(), uids, StoreMode.REMOVE, unnamed, command.unchangedSince()),
         (t, removed) -> {
@@ -82,44 +82,44 @@ final class StoreFlagsHandler {
           t.ask(
               new ImapEffect.Store(selection.id(), rest, StoreMode.ADD, named, Optional.empty()),
               (u, added) ->
-                  u.afterViewAt(added.modseq(), v -> stored(v, command, uids, removed.modified())));
+                  u.afterViewAt(
+                      added.modseq(), v -> onStored(v, command, uids, removed.modified())));
         });
   }
 
   /**
-   * The flags were changed.
+   * Reports the result of a STORE.
    *
-   * @param modified but not of these, which had changed since (RFC 7162 3.1.3)
+   * @param modified the UIDs that were skipped because they failed UNCHANGEDSINCE (RFC 7162 3.1.3)
    */
-  private static void stored(
-      ImapStepBuilder turn, ImapCommand.Store command, UidSet uids, UidSet modified) {
-    UidSet existing = turn.selection().current().messages().existing(uids);
+  private static void onStored(
+      ImapStepBuilder step, ImapCommand.Store command, UidSet uids, UidSet modified) {
+    UidSet existing = step.selection().current().messages().existing(uids);
     UidSet changed = UidSet.ofAscending(existing.stream().filter(u -> !modified.contains(u)));
     if (command.silent()) {
-      turn.select(turn.selection().withAssumedFlags(changed, command.mode(), command.flags()));
-      if (turn.state().hasEnabled(ImapExtension.CONDSTORE)) {
-        boolean withUid = command.byUid() || turn.state().includesUidInUpdates();
-        turn.send(
-            MailboxUpdates.modseqs(turn.selection(), changed, withUid, turn.state().isUidOnly()));
+      step.select(step.selection().withAssumedFlags(changed, command.mode(), command.flags()));
+      if (step.state().hasEnabled(ImapExtension.CONDSTORE)) {
+        boolean withUid = command.byUid() || step.state().includesUidInUpdates();
+        step.send(
+            MailboxUpdates.modseqs(step.selection(), changed, withUid, step.state().isUidOnly()));
       }
     } else {
-      turn.sendUpdates(changed);
+      step.sendUpdates(changed);
     }
     if (!modified.isEmpty()) {
-      IntStream numbers = turn.selection().told().sequenceNumbers(modified);
+      IntStream numbers = step.selection().told().sequenceNumbers(modified);
       UidSet named = command.byUid() ? modified : UidSet.ofAscending(numbers.asLongStream());
-      turn.ok(
+      step.ok(
           new ImapResponseCode("MODIFIED " + named), "Conditional STORE skipped modified messages");
       return;
     }
-    // RFC 5530 3: some were expunged meanwhile, of which the client was not told yet.
-    boolean areAllThere = existing.size() == uids.size();
-    turn.ok(
-        areAllThere ? ImapResponseCode.NONE : ImapResponseCode.EXPUNGEISSUED, "STORE completed");
+    // RFC 5530 3: some messages were expunged meanwhile, which the client has not been told yet.
+    boolean allExist = existing.size() == uids.size();
+    step.ok(allExist ? ImapResponseCode.NONE : ImapResponseCode.EXPUNGEISSUED, "STORE completed");
   }
 
-  /** Whether no flag's name is beyond the limit. */
-  private static boolean areShort(Set<String> flags) {
+  /** Whether every flag name is within the length limit. */
+  private static boolean areWithinLengthLimit(Set<String> flags) {
     return flags.stream().allMatch(flag -> flag.length() <= Keywords.MAX_LENGTH);
   }
 }

@@ -10,18 +10,23 @@ import dev.staffetta.model.MessageTable;
  * (RFC 10022 3).
  */
 final class UidBatchesHandler {
-  /** What a server may refuse to go below; a client would ask for each message alone otherwise. */
-  private static final long MIN_SIZE = 500;
+  /**
+   * The smallest batch size accepted; without a minimum, a client could ask for a range per
+   * message.
+   */
+  private static final long MIN_BATCH_SIZE = 500;
 
   private UidBatchesHandler() {}
 
-  static void begin(ImapStepBuilder turn, ImapCommand.UidBatches command) {
+  static void begin(ImapStepBuilder step, ImapCommand.UidBatches command) {
     if (command.first() > command.last()) {
-      turn.bad(ImapResponseCode.CLIENTBUG, "The batch range must be in ascending order");
-    } else if (command.size() < MIN_SIZE) {
-      turn.no(ImapResponseCode.TOOFEW, "The batch size must be at least " + MIN_SIZE + " messages");
+      step.bad(ImapResponseCode.CLIENTBUG, "The batch range must be in ascending order");
+    } else if (command.size() < MIN_BATCH_SIZE) {
+      step.no(
+          ImapResponseCode.TOOFEW,
+          "The batch size must be at least " + MIN_BATCH_SIZE + " messages");
     } else {
-      turn.whenUpToDate(
+      step.whenUpToDate(
           t -> {
             t.sendUpdates();
             String tag = t.state().underWay().orElseThrow().tag();
@@ -36,8 +41,8 @@ final class UidBatchesHandler {
   }
 
   /**
-   * With a space before them; empty: there are no such batches. Together they cover all UIDs from
-   * the newest message's down to 1, also those that no message has.
+   * Formats the requested ranges with a leading space; empty if there are no such batches. All
+   * batches together cover every UID from the newest message's down to 1, including unused ones.
    */
   static String ranges(MessageTable messages, ImapCommand.UidBatches command) {
     StringBuilder ranges = new StringBuilder();

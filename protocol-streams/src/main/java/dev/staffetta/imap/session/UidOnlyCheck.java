@@ -36,8 +36,8 @@ final class UidOnlyCheck {
         || (command instanceof ImapCommand.Move move && !move.byUid());
   }
 
-  static void reject(ImapStepBuilder turn) {
-    turn.bad(ImapResponseCode.UIDREQUIRED, "Sequence numbers are not allowed after ENABLE UIDONLY");
+  static void reject(ImapStepBuilder step) {
+    step.bad(ImapResponseCode.UIDREQUIRED, "Sequence numbers are not allowed after ENABLE UIDONLY");
   }
 
   private static boolean hasSequenceSet(SearchKey key) {

@@ -8,25 +8,25 @@ import dev.staffetta.mime.EncodedWords;
  * thread.
  */
 public final class BaseSubject {
-  private static final String FORWARDED_AFTER = "(fwd)";
-  private static final String FORWARDED_AROUND = "[fwd:";
+  private static final String FORWARD_TRAILER = "(fwd)";
+  private static final String FORWARD_WRAPPER_PREFIX = "[fwd:";
 
   private final String text;
-  private int start;
-  private int end;
+  private int startOffset;
+  private int endOffset;
   private boolean isReply;
 
   private BaseSubject(String decoded) {
     text = decoded.replaceAll("[ \t\r\n]+", " ");
-    end = text.length();
+    endOffset = text.length();
     do {
-      takeTrailers();
-      takeLeaders();
-    } while (takeForwardedAround());
+      stripTrailers();
+      stripLeaders();
+    } while (stripForwardWrapper());
   }
 
   /**
-   * Of a message.
+   * Extracts the base subject from a Subject field.
    *
    * @param subject the field's value as sent, unfolded
    */
@@ -34,27 +34,27 @@ public final class BaseSubject {
     return ofText(EncodedWords.decode(subject));
   }
 
-  /** Of a subject that is decoded already. */
+  /** Extracts the base subject from already decoded text. */
   public static BaseSubject ofText(String subject) {
     return new BaseSubject(subject);
   }
 
-  /** Perhaps empty. */
+  /** The base subject, which may be empty. */
   public String text() {
-    return text.substring(start, end);
+    return text.substring(startOffset, endOffset);
   }
 
-  /** Whether anything told of a reply or of forwarding. */
+  /** Whether the subject had a reply or forward marker. */
   boolean isReply() {
     return isReply;
   }
 
-  private void takeTrailers() {
-    while (end > start) {
-      if (text.charAt(end - 1) == ' ') {
-        end--;
-      } else if (isAt(end - FORWARDED_AFTER.length(), FORWARDED_AFTER)) {
-        end -= FORWARDED_AFTER.length();
+  private void stripTrailers() {
+    while (endOffset > startOffset) {
+      if (text.charAt(endOffset - 1) == ' ') {
+        endOffset--;
+      } else if (isAt(endOffset - FORWARD_TRAILER.length(), FORWARD_TRAILER)) {
+        endOffset -= FORWARD_TRAILER.length();
         isReply = true;
       } else {
         return;
@@ -62,81 +62,87 @@ public final class BaseSubject {
     }
   }
 
-  /** Takes all "Re:", "Fw:" and "[list]"; but not a last "[list]" that is all there is. */
-  private void takeLeaders() {
+  /**
+   * Strips all leading "Re:", "Fw:" and "[list]", except a final "[list]" that is the whole
+   * remaining subject.
+   */
+  private void stripLeaders() {
     while (true) {
-      start = afterSpaces(start);
-      int lastBlob = start;
-      int at = start;
+      startOffset = afterSpaces(startOffset);
+      int lastBlob = startOffset;
+      int at = startOffset;
       for (int next = afterBlob(at); next > at; next = afterBlob(at)) {
         lastBlob = at;
         at = next;
       }
       int afterReply = afterReply(at);
       if (afterReply > at) {
-        start = afterReply;
+        startOffset = afterReply;
         isReply = true;
       } else {
-        start = at < end ? at : lastBlob;
+        startOffset = at < endOffset ? at : lastBlob;
         return;
       }
     }
   }
 
-  private boolean takeForwardedAround() {
-    if (end - start > FORWARDED_AROUND.length()
-        && isAt(start, FORWARDED_AROUND)
-        && text.charAt(end - 1) == ']') {
-      start += FORWARDED_AROUND.length();
-      end--;
+  private boolean stripForwardWrapper() {
+    if (endOffset - startOffset > FORWARD_WRAPPER_PREFIX.length()
+        && isAt(startOffset, FORWARD_WRAPPER_PREFIX)
+        && text.charAt(endOffset - 1) == ']') {
+      startOffset += FORWARD_WRAPPER_PREFIX.length();
+      endOffset--;
       isReply = true;
       return true;
     }
     return false;
   }
 
-  /** Behind a "[list] " at this place; the place itself if there is none. */
-  private int afterBlob(int place) {
-    if (place >= end || text.charAt(place) != '[') {
-      return place;
+  /** Returns the offset after a "[list] " at this offset; the same offset if there is none. */
+  private int afterBlob(int offset) {
+    if (offset >= endOffset || text.charAt(offset) != '[') {
+      return offset;
     }
-    for (int i = place + 1; i < end; i++) {
+    for (int i = offset + 1; i < endOffset; i++) {
       char c = text.charAt(i);
       if (c == ']') {
         return afterSpaces(i + 1);
       }
       if (c == '[') {
-        return place;
+        return offset;
       }
     }
-    return place;
+    return offset;
   }
 
-  /** Behind a "Re:", "Fw:", "Fwd:" or "Re [list]:" at this place; else the place itself. */
-  private int afterReply(int place) {
-    int at = place;
-    if (isAt(place, "fwd")) {
+  /**
+   * Returns the offset after a "Re:", "Fw:", "Fwd:" or "Re [list]:" at this offset; the same offset
+   * if there is none.
+   */
+  private int afterReply(int offset) {
+    int at = offset;
+    if (isAt(offset, "fwd")) {
       at += "fwd".length();
-    } else if (isAt(place, "re") || isAt(place, "fw")) {
+    } else if (isAt(offset, "re") || isAt(offset, "fw")) {
       at += 2;
     } else {
-      return place;
+      return offset;
     }
     at = afterBlob(afterSpaces(at));
-    return at < end && text.charAt(at) == ':' ? at + 1 : place;
+    return at < endOffset && text.charAt(at) == ':' ? at + 1 : offset;
   }
 
-  private int afterSpaces(int place) {
-    int at = place;
-    while (at < end && text.charAt(at) == ' ') {
+  private int afterSpaces(int offset) {
+    int at = offset;
+    while (at < endOffset && text.charAt(at) == ' ') {
       at++;
     }
     return at;
   }
 
-  private boolean isAt(int place, String word) {
-    return place >= start
-        && place + word.length() <= end
-        && text.regionMatches(true, place, word, 0, word.length());
+  private boolean isAt(int offset, String word) {
+    return offset >= startOffset
+        && offset + word.length() <= endOffset
+        && text.regionMatches(true, offset, word, 0, word.length());
   }
 }

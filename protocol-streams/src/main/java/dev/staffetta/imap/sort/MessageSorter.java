@@ -23,30 +23,30 @@ import org.apache.pekko.stream.Materializer;
 
 /** Finds messages as SEARCH does and orders them for a SORT. One instance per connection. */
 public final class MessageSorter {
-  /** What the mailbox's table knows. */
-  private static final Set<Criterion> IN_TABLE = EnumSet.of(Criterion.ARRIVAL, Criterion.SIZE);
+  /** The criteria whose values come from the mailbox's message table. */
+  private static final Set<Criterion> TABLE_CRITERIA =
+      EnumSet.of(Criterion.ARRIVAL, Criterion.SIZE);
 
-  private final MessageSearcher search;
-  private final HeaderCache cache;
-  private final SummaryBatchReader summaries;
+  private final MessageSearcher searcher;
+  private final HeaderCache headerCache;
+  private final SummaryBatchReader summaryReader;
   private final Materializer materializer;
   private final Executor executor;
 
-  /** Reads from these contents what {@code search} finds. */
-  public MessageSorter(MessageSearcher search, ContentStore contents, Materializer materializer) {
-    this.search = search;
-    this.cache = contents.headerCache();
-    this.summaries = new SummaryBatchReader(contents);
+  public MessageSorter(MessageSearcher searcher, ContentStore contents, Materializer materializer) {
+    this.searcher = searcher;
+    this.headerCache = contents.headerCache();
+    this.summaryReader = new SummaryBatchReader(contents);
     this.materializer = materializer;
     this.executor = materializer.executionContext();
   }
 
   /**
-   * The sequence numbers of the messages that match, sorted by the first key, those that are the
-   * same there by the next, and last by themselves.
+   * Returns the sequence numbers of the matching messages, sorted by each key in turn and finally
+   * by sequence number.
    */
   public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> keys) {
-    return search
+    return searcher
         .search(request)
         .thenCompose(uids -> rows(request, uids, keys))
         .thenApplyAsync(
@@ -59,8 +59,9 @@ public final class MessageSorter {
     MessageTable table = request.table();
     Map<Criterion, HeaderCache.Column<SortValue>> columns = new EnumMap<>(Criterion.class);
     for (SortKey key : keys) {
-      if (!IN_TABLE.contains(key.by())) {
-        columns.computeIfAbsent(key.by(), by -> SortValue.column(cache, request.account(), by));
+      if (!TABLE_CRITERIA.contains(key.by())) {
+        columns.computeIfAbsent(
+            key.by(), criterion -> SortValue.column(headerCache, request.account(), criterion));
       }
     }
     List<SortRow> rows = new ArrayList<>();
@@ -75,12 +76,12 @@ public final class MessageSorter {
     if (toRead.isEmpty()) {
       return CompletableFuture.completedStage(rows);
     }
-    return summaries.stream(request.account(), table, toRead)
+    return summaryReader.stream(request.account(), table, toRead)
         .runForeach(message -> rows.add(readRow(message, keys, columns)), materializer)
         .thenApplyAsync(done -> rows, executor);
   }
 
-  /** Empty if the message's summary is needed. */
+  /** Builds a row from the table and the header cache; empty if the message's summary is needed. */
   private static Optional<SortRow> cachedRow(
       SortableMessage message,
       List<SortKey> keys,
@@ -115,22 +116,22 @@ public final class MessageSorter {
   }
 
   private static Comparator<SortRow> order(List<SortKey> keys) {
-    return (one, other) -> {
+    return (left, right) -> {
       for (int i = 0; i < keys.size(); i++) {
-        int order = one.values().get(i).compareTo(other.values().get(i));
+        int order = left.values().get(i).compareTo(right.values().get(i));
         if (order != 0) {
           return keys.get(i).isReversed() ? -order : order;
         }
       }
-      return Integer.compare(one.sequenceNumber(), other.sequenceNumber());
+      return Integer.compare(left.sequenceNumber(), right.sequenceNumber());
     };
   }
 
-  /** Stops what is under way: its stages fail. For the end of the connection. */
+  /** Aborts running sorts, whose stages fail. Called when the connection closes. */
   public void close() {
-    summaries.close();
+    summaryReader.close();
   }
 
-  /** What a message is sorted by: for each key a value. */
+  /** A message's sort values, one for each key. */
   private record SortRow(int sequenceNumber, List<SortValue> values) {}
 }

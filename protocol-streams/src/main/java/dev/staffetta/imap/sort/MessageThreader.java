@@ -29,30 +29,33 @@ public final class MessageThreader {
   /** How many headers are read at the same time. */
   private static final int MAX_CONCURRENT_READS = 4;
 
-  private final MessageSearcher search;
+  private final MessageSearcher searcher;
   private final ContentStore contents;
-  private final SummaryBatchReader summaries;
+  private final SummaryBatchReader summaryReader;
   private final Materializer materializer;
   private final Executor executor;
 
-  /** Reads from these contents what {@code search} finds. */
-  public MessageThreader(MessageSearcher search, ContentStore contents, Materializer materializer) {
-    this.search = search;
+  public MessageThreader(
+      MessageSearcher searcher, ContentStore contents, Materializer materializer) {
+    this.searcher = searcher;
     this.contents = contents;
-    this.summaries = new SummaryBatchReader(contents);
+    this.summaryReader = new SummaryBatchReader(contents);
     this.materializer = materializer;
     this.executor = materializer.executionContext();
   }
 
-  /** The conversations of the messages that match, by the date of the first of each. */
+  /**
+   * Returns the threads of the matching messages, ordered by the date of their first message or,
+   * for REFS, by the arrival of their last.
+   */
   public CompletionStage<List<ThreadNode>> thread(
       SearchRequest request, ThreadAlgorithm algorithm) {
-    return search
+    return searcher
         .search(request)
         .thenCompose(
             uids -> {
               Source<SortableMessage, NotUsed> messages =
-                  summaries.stream(request.account(), request.table(), uids);
+                  summaryReader.stream(request.account(), request.table(), uids);
               return algorithm == ThreadAlgorithm.ORDEREDSUBJECT
                   ? messages
                       .map(ThreadNode::of)
@@ -62,13 +65,15 @@ public final class MessageThreader {
             });
   }
 
-  /** Each is added as it comes: identifiers that many messages name are kept once. */
+  /**
+   * Adds each message as it is read, so that an id that many messages refer to is held only once.
+   */
   private CompletionStage<List<ThreadNode>> byReferences(
       AccountId account, Source<SortableMessage, NotUsed> messages, ThreadAlgorithm algorithm) {
     ReferencesThreader references = new ReferencesThreader();
     return messages
-        .mapAsync(MAX_CONCURRENT_READS, message -> referring(account, message))
-        .via(summaries.killSwitchFlow())
+        .mapAsync(MAX_CONCURRENT_READS, message -> withReferences(account, message))
+        .via(summaryReader.killSwitchFlow())
         .runForeach(m -> references.add(m.message(), m.id(), m.references()), materializer)
         .thenApplyAsync(
             done ->
@@ -81,27 +86,27 @@ public final class MessageThreader {
   /** RFC 5256 3, ORDEREDSUBJECT. */
   private static List<ThreadNode> bySubject(List<ThreadNode> messages) {
     Map<String, ThreadNode> bySubject = new HashMap<>();
-    List<ThreadNode> firsts = new ArrayList<>();
+    List<ThreadNode> roots = new ArrayList<>();
     messages.stream()
         .sorted(ThreadNode.BY_DATE)
         .forEach(
             message -> {
               ThreadNode first = bySubject.putIfAbsent(message.subject(), message);
               if (first == null) {
-                firsts.add(message);
+                roots.add(message);
               } else {
                 first.replies().add(message);
               }
             });
-    return firsts;
+    return roots;
   }
 
-  private CompletionStage<MessageWithReferences> referring(
+  private CompletionStage<MessageWithReferences> withReferences(
       AccountId account, SortableMessage message) {
-    ThreadNode alone = ThreadNode.of(message);
+    ThreadNode node = ThreadNode.of(message);
     if (message.summary().isEmpty()) {
       return CompletableFuture.completedStage(
-          new MessageWithReferences(alone, Optional.empty(), List.of()));
+          new MessageWithReferences(node, Optional.empty(), List.of()));
     }
     MessageEnvelope envelope = message.summary().get().envelope();
     Optional<String> id =
@@ -112,17 +117,20 @@ public final class MessageThreader {
             .limit(1)
             .toList();
     return references(account, message.message().content(), message.summary().get().body())
-        .thenApply(refs -> new MessageWithReferences(alone, id, refs.isEmpty() ? repliesTo : refs));
+        .thenApply(refs -> new MessageWithReferences(node, id, refs.isEmpty() ? repliesTo : refs));
   }
 
-  /** What the References field names, which no summary holds; nothing if the content is gone. */
+  /**
+   * Reads the ids in the References field, which summaries do not include; empty if the content is
+   * gone.
+   */
   private CompletionStage<List<String>> references(
       AccountId account, ContentId content, BodyPart header) {
     List<String> found = new ArrayList<>();
     HeaderFieldReader fields =
         new HeaderFieldReader(
             (name, value) -> {
-              // Of several the last one counts, as in the envelope.
+              // If the field is repeated, the last one counts, as in the envelope.
               if (name.equals("references")) {
                 found.clear();
                 found.addAll(ReferencesThreader.ids(value));
@@ -135,7 +143,7 @@ public final class MessageThreader {
                 .thenAccept(bytes -> fields.offer(bytes.toArrayUnsafe()))
             : contents
                 .read(account, content, header.headerOffset(), header.headerSize())
-                .via(summaries.killSwitchFlow())
+                .via(summaryReader.killSwitchFlow())
                 .map(ByteString::toArrayUnsafe)
                 .runForeach(fields::offer, materializer);
     return read.handle(
@@ -148,12 +156,12 @@ public final class MessageThreader {
         });
   }
 
-  /** Stops what is under way: its stages fail. For the end of the connection. */
+  /** Aborts running THREAD commands, whose stages fail. Called when the connection closes. */
   public void close() {
-    summaries.close();
+    summaryReader.close();
   }
 
-  /** A message, and the identifiers by which others and it refer to one another. */
+  /** A message with its own Message-ID and the ids that it refers to. */
   private record MessageWithReferences(
       ThreadNode message, Optional<String> id, List<String> references) {}
 }

@@ -14,29 +14,32 @@ import java.util.regex.Pattern;
  * by one thread at a time, for one THREAD command.
  */
 public final class ReferencesThreader {
-  /** Quotes in it make no difference. */
+  /** Matches a Message-ID; quotes within it are removed afterwards. */
   private static final Pattern MESSAGE_ID = Pattern.compile("<([^<>\\s@]+@[^<>\\s@]+)>");
 
-  /** Identifiers kept of a field: the first tells the conversation, the last the place in it. */
+  /**
+   * The maximum number of ids kept per field. The first identifies the thread, and the last the
+   * parent.
+   */
   private static final int MAX_IDS = 100;
 
-  /** Characters kept of an identifier; no two that programs make are alike for so long. */
+  /** Ids are truncated to this length; generated ids differ well before it. */
   private static final int MAX_ID_LENGTH = 200;
 
-  /** No reply stands deeper than so below a message that is linked late: a loop is no longer. */
+  /** The maximum number of ancestors checked for a loop; a deeper chain is treated as one. */
   private static final int MAX_LOOP_CHECK_DEPTH = 10_000;
 
-  /** Characters kept of identifiers of messages that others refer to. */
-  private static final int MAX_CHARACTERS = 50_000_000;
+  /** The maximum total length of the ids kept for messages that are only referred to. */
+  private static final int MAX_TOTAL_ID_CHARACTERS = 50_000_000;
 
-  private final Map<String, Node> byId = new LinkedHashMap<>();
+  private final Map<String, Node> nodesById = new LinkedHashMap<>();
 
-  /** Characters of such identifiers that there is still room for. */
-  private int room;
+  /** How many more characters of referenced ids can be kept. */
+  private int remainingIdCharacters;
 
   private final List<Node> messages = new ArrayList<>();
 
-  /** A message-id that was met: with its message, or only referred to. */
+  /** A Message-ID that has been seen, with its message unless it was only referred to. */
   private static final class Node {
     private Optional<ThreadNode> message = Optional.empty();
     private Optional<Node> parent = Optional.empty();
@@ -44,18 +47,21 @@ public final class ReferencesThreader {
   }
 
   ReferencesThreader() {
-    this(MAX_CHARACTERS);
+    this(MAX_TOTAL_ID_CHARACTERS);
   }
 
   /**
-   * @param room for so many characters of identifiers that are only referred to: what is met for
-   *     the first time beyond that tells nothing of where a message belongs
+   * @param remainingIdCharacters the maximum total length of ids that are only referred to; further
+   *     new ids are ignored
    */
-  ReferencesThreader(int room) {
-    this.room = room;
+  ReferencesThreader(int remainingIdCharacters) {
+    this.remainingIdCharacters = remainingIdCharacters;
   }
 
-  /** The identifiers of messages in a field, in their order; of many the first and the last. */
+  /**
+   * Extracts the Message-IDs of a field in order. Of a very long list, only the first and the last
+   * ones are kept.
+   */
   public static List<String> ids(String field) {
     List<String> ids = new ArrayList<>();
     Matcher matcher = MESSAGE_ID.matcher(field);
@@ -70,86 +76,89 @@ public final class ReferencesThreader {
   }
 
   /**
-   * Adds a message; all are to be added in the mailbox's order.
+   * Adds a message; messages must be added in mailbox order.
    *
-   * @param id its own, if it has one
-   * @param references to earlier messages, the one that it replies to last
+   * @param id its Message-ID, if any
+   * @param references the ids of its ancestors, with its parent last
    */
   void add(ThreadNode message, Optional<String> id, List<String> references) {
-    Node node = id.map(i -> byId.computeIfAbsent(i, unmet -> new Node())).orElseGet(Node::new);
+    Node node =
+        id.map(i -> nodesById.computeIfAbsent(i, unseen -> new Node())).orElseGet(Node::new);
     if (node.message.isPresent()) {
-      // Of two with the same identifier the second is taken to have none.
+      // If two messages have the same id, the second is treated as having none.
       node = new Node();
     }
     node.message = Optional.of(message);
     messages.add(node);
     Optional<Node> last = Optional.empty();
     for (String reference : references) {
-      Node next = byId.get(reference);
+      Node next = nodesById.get(reference);
       if (next == null) {
-        if (reference.length() > room) {
+        if (reference.length() > remainingIdCharacters) {
           continue;
         }
-        room -= reference.length();
+        remainingIdCharacters -= reference.length();
         next = new Node();
-        byId.put(reference, next);
+        nodesById.put(reference, next);
       }
       if (next.parent.isEmpty()) {
         link(last, next);
       }
       last = Optional.of(next);
     }
-    // What others' references said of it is less sure than what it says itself.
+    // A message's own references override the parent inferred from other messages.
     node.parent = Optional.empty();
     link(last, node);
   }
 
   private static void link(Optional<Node> parent, Node child) {
-    if (parent.isPresent() && !isAbove(child, parent.get())) {
+    if (parent.isPresent() && !isAncestorOrSelf(child, parent.get())) {
       child.parent = parent;
       parent.get().hasReplies = true;
     }
   }
 
-  private static boolean isAbove(Node node, Node other) {
+  private static boolean isAncestorOrSelf(Node node, Node other) {
     if (node == other) {
       return true;
     }
-    Optional<Node> above = node.hasReplies ? other.parent : Optional.empty();
-    for (int i = 0; above.isPresent(); i++) {
-      if (above.get() == node || i == MAX_LOOP_CHECK_DEPTH) {
+    Optional<Node> ancestor = node.hasReplies ? other.parent : Optional.empty();
+    for (int i = 0; ancestor.isPresent(); i++) {
+      if (ancestor.get() == node || i == MAX_LOOP_CHECK_DEPTH) {
         return true;
       }
-      above = above.get().parent;
+      ancestor = ancestor.get().parent;
     }
     return false;
   }
 
-  /** The conversations of all that was added, by date; those with the same subject are one. */
+  /** Returns the threads of all added messages by date, merging those with the same subject. */
   List<ThreadNode> threads() {
-    List<ThreadNode> tops = tops();
-    tops.sort(ThreadNode.BY_DATE);
-    List<ThreadNode> merged = SubjectThreadMerger.merge(tops);
+    List<ThreadNode> roots = roots();
+    roots.sort(ThreadNode.BY_DATE);
+    List<ThreadNode> merged = SubjectThreadMerger.merge(roots);
     merged.forEach(ThreadNode::sort);
     merged.sort(ThreadNode.BY_DATE);
     return merged;
   }
 
-  /** The same, whatever their subjects, by when their last message was received. */
+  /**
+   * Returns the threads without merging by subject, ordered by the arrival of their last message.
+   */
   List<ThreadNode> threadsByArrival() {
-    List<ThreadNode> tops = tops();
-    tops.sort(Comparator.comparingLong(ThreadNode::lastReceived));
-    return tops;
+    List<ThreadNode> roots = roots();
+    roots.sort(Comparator.comparingLong(ThreadNode::lastReceived));
+    return roots;
   }
 
-  private List<ThreadNode> tops() {
-    List<ThreadNode> tops = new ArrayList<>();
+  private List<ThreadNode> roots() {
+    List<ThreadNode> roots = new ArrayList<>();
     Map<Node, ThreadNode> missing = new LinkedHashMap<>();
     for (Node node : messages) {
       ThreadNode message = node.message.orElseThrow();
-      Optional<Node> parent = shownParent(node);
+      Optional<Node> parent = effectiveParent(node);
       if (parent.isEmpty()) {
-        tops.add(message);
+        roots.add(message);
       } else {
         parent
             .get()
@@ -159,26 +168,28 @@ public final class ReferencesThreader {
             .add(message);
       }
     }
-    for (ThreadNode top : missing.values()) {
-      tops.add(top.replies().size() == 1 ? top.replies().get(0) : top);
+    for (ThreadNode root : missing.values()) {
+      roots.add(root.replies().size() == 1 ? root.replies().get(0) : root);
     }
-    tops.forEach(ThreadNode::sort);
-    return tops;
+    roots.forEach(ThreadNode::sort);
+    return roots;
   }
 
-  /** The nearest message above that is there, or else the topmost that is not. */
-  private static Optional<Node> shownParent(Node node) {
-    Optional<Node> shown = node.parent;
-    while (shown.isPresent() && shown.get().message.isEmpty() && shown.get().parent.isPresent()) {
-      shown = shown.get().parent;
+  /** Returns the nearest ancestor that has a message, or else the topmost ancestor. */
+  private static Optional<Node> effectiveParent(Node node) {
+    Optional<Node> effective = node.parent;
+    while (effective.isPresent()
+        && effective.get().message.isEmpty()
+        && effective.get().parent.isPresent()) {
+      effective = effective.get().parent;
     }
-    // The next that comes this way finds it at once.
+    // Path compression: later lookups find this ancestor in one step.
     Optional<Node> passed = node.parent;
-    while (!passed.equals(shown)) {
+    while (!passed.equals(effective)) {
       Node between = passed.orElseThrow();
       passed = between.parent;
-      between.parent = shown;
+      between.parent = effective;
     }
-    return shown;
+    return effective;
   }
 }

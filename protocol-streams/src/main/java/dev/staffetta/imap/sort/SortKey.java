@@ -3,23 +3,23 @@ package dev.staffetta.imap.sort;
 /**
  * One criterion of a SORT (RFC 5256 3).
  *
- * @param isReversed highest first; messages that are the same stay in the mailbox's order
+ * @param isReversed highest first; equal messages stay in mailbox order
  */
 public record SortKey(Criterion by, boolean isReversed) {
-  /** What is compared. */
+  /** The property by which messages are compared. */
   public enum Criterion {
     /** The internal date, with its time. */
     ARRIVAL,
-    /** The local part of the first address; likewise FROM and TO. */
+    /** The local part of the first Cc address; FROM and TO work likewise. */
     CC,
-    /** When it was sent, or if it does not tell, the internal date. */
+    /** The sent date or, if the message has none, the internal date. */
     DATE,
-    /** What a client shows of the first address: the name, or else the address (RFC 5957). */
+    /** The display name of the first From address, or else the address (RFC 5957). */
     DISPLAYFROM,
-    /** The same of the first recipient. */
+    /** The display name of the first To address, or else the address. */
     DISPLAYTO,
     FROM,
-    /** In octets. */
+    /** The message size in octets. */
     SIZE,
     /** The base subject: without "Re:" and the like. */
     SUBJECT,

@@ -9,23 +9,30 @@ import dev.staffetta.ports.cache.HeaderCache;
 
 /** What a message is compared by under one criterion: a number or a text. */
 record SortValue(long number, String text) implements Comparable<SortValue> {
-  /** Stands for the internal date, which copies of one content need not share. */
+  /**
+   * A placeholder for the internal date, which cannot be cached because copies of one content may
+   * differ in it.
+   */
   private static final SortValue NO_SENT_DATE = new SortValue(Long.MIN_VALUE, "");
 
-  /** Heap for the objects around a text's characters. */
+  /** The heap overhead of a cached value beyond its characters. */
   private static final int OVERHEAD_BYTES = 48;
 
-  /** The values that {@link #of} gives for a criterion that depends on the content. */
-  static HeaderCache.Column<SortValue> column(HeaderCache cache, AccountId account, Criterion by) {
+  /** The header cache column for a criterion that depends on the content. */
+  static HeaderCache.Column<SortValue> column(
+      HeaderCache cache, AccountId account, Criterion criterion) {
     return cache.column(
         account,
-        new HeaderCache.Kind<>(by.name(), SortValue.class),
+        new HeaderCache.Kind<>(criterion.name(), SortValue.class),
         value -> OVERHEAD_BYTES + 2 * value.text.length());
   }
 
-  /** To be compared only after {@link #orInternalDate}. */
-  static SortValue of(SortableMessage message, Criterion by) {
-    return switch (by) {
+  /**
+   * Computes a message's value, which must pass through {@link #orInternalDate} before it is
+   * compared.
+   */
+  static SortValue of(SortableMessage message, Criterion criterion) {
+    return switch (criterion) {
       case ARRIVAL -> arrival(message.message());
       case DATE ->
           message
@@ -44,7 +51,7 @@ record SortValue(long number, String text) implements Comparable<SortValue> {
     };
   }
 
-  /** A message that does not say when it was sent is sorted by its arrival (RFC 5256 2.2). */
+  /** Substitutes the internal date for a missing sent date (RFC 5256 2.2). */
   SortValue orInternalDate(Message message) {
     return number == NO_SENT_DATE.number ? arrival(message) : this;
   }

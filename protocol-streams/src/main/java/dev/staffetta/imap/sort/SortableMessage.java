@@ -16,17 +16,17 @@ import java.util.function.Function;
 /**
  * A message of a mailbox together with the data that sorting depends on.
  *
- * @param summary empty when the content is gone, or nobody asks
+ * @param summary empty if the content is gone or the summary was not loaded
  */
 record SortableMessage(int sequenceNumber, Message message, Optional<MessageSummary> summary) {
-  /** Characters by which texts are told apart. */
+  /** Texts are compared only up to this length. */
   private static final int MAX_COMPARED_CHARACTERS = 300;
 
   Optional<MessageEnvelope> envelope() {
     return summary.map(MessageSummary::envelope);
   }
 
-  /** When it was sent, or else received (RFC 5256 2.2). */
+  /** The sent date, or else the internal date (RFC 5256 2.2). */
   Instant sent() {
     return envelope()
         .flatMap(MessageEnvelope::date)
@@ -38,7 +38,10 @@ record SortableMessage(int sequenceNumber, Message message, Optional<MessageSumm
     return BaseSubject.of(envelope().flatMap(MessageEnvelope::subject).orElse(""));
   }
 
-  /** The local part of a field's first address, to be compared; a group's name is one. */
+  /**
+   * The sort key for the local part of a field's first address; a group's name counts as a local
+   * part.
+   */
   String localPartKey(Function<MessageEnvelope, List<HeaderAddress>> field) {
     return envelope()
         .flatMap(e -> field.apply(e).stream().findFirst())
@@ -47,7 +50,7 @@ record SortableMessage(int sequenceNumber, Message message, Optional<MessageSumm
         .orElse("");
   }
 
-  /** A field's first address as a client shows it, to be compared (RFC 5957 3). */
+  /** The sort key for the display name of a field's first address (RFC 5957 3). */
   String displayNameKey(Function<MessageEnvelope, List<HeaderAddress>> field) {
     return envelope()
         .flatMap(e -> field.apply(e).stream().findFirst())
@@ -63,8 +66,9 @@ record SortableMessage(int sequenceNumber, Message message, Optional<MessageSumm
   }
 
   /**
-   * Upper-case, since between the cases of ASCII stand other characters (RFC 5051). No more than
-   * the start: it is kept of all messages at once.
+   * Returns a text's sort key. It is upper-cased, which matters because punctuation lies between
+   * ASCII's two cases (RFC 5051), and truncated, because the keys of all messages are in memory at
+   * once.
    */
   static String collationKey(String text) {
     String start = text.substring(0, Math.min(text.length(), MAX_COMPARED_CHARACTERS));

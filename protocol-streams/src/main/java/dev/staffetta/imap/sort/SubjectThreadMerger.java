@@ -11,42 +11,47 @@ import java.util.Set;
 final class SubjectThreadMerger {
   private SubjectThreadMerger() {}
 
-  /** The first message of a conversation decides; those without a subject stay as they are. */
-  static List<ThreadNode> merge(List<ThreadNode> tops) {
+  /**
+   * Merges threads by the subject of their first message; those without a subject are unchanged.
+   */
+  static List<ThreadNode> merge(List<ThreadNode> roots) {
     Map<String, ThreadNode> bySubject = new HashMap<>();
-    for (ThreadNode top : tops) {
-      if (!top.subject().isEmpty()) {
-        bySubject.merge(top.subject(), top, SubjectThreadMerger::better);
+    for (ThreadNode root : roots) {
+      if (!root.subject().isEmpty()) {
+        bySubject.merge(root.subject(), root, SubjectThreadMerger::preferredRoot);
       }
     }
-    Set<ThreadNode> merged = new LinkedHashSet<>(tops);
-    for (ThreadNode top : tops) {
-      String subject = top.subject();
-      ThreadNode main = bySubject.getOrDefault(subject, top);
-      if (main == top) {
+    Set<ThreadNode> merged = new LinkedHashSet<>(roots);
+    for (ThreadNode root : roots) {
+      String subject = root.subject();
+      ThreadNode mergeTarget = bySubject.getOrDefault(subject, root);
+      if (mergeTarget == root) {
         continue;
       }
-      merged.remove(top);
-      if (main.isMissing() && top.isMissing()) {
-        main.replies().addAll(top.replies());
-      } else if (main.isMissing() || (top.isReply() && !main.isReply())) {
-        main.replies().add(top);
+      merged.remove(root);
+      if (mergeTarget.isMissing() && root.isMissing()) {
+        mergeTarget.replies().addAll(root.replies());
+      } else if (mergeTarget.isMissing() || (root.isReply() && !mergeTarget.isReply())) {
+        mergeTarget.replies().add(root);
       } else {
-        // Neither answers the other: both answer what is not there.
-        ThreadNode both = ThreadNode.ofMissing();
-        both.replies().addAll(List.of(main, top));
-        merged.remove(main);
-        merged.add(both);
-        bySubject.put(subject, both);
+        // Neither is a reply to the other, so both become children of a placeholder.
+        ThreadNode placeholder = ThreadNode.ofMissing();
+        placeholder.replies().addAll(List.of(mergeTarget, root));
+        merged.remove(mergeTarget);
+        merged.add(placeholder);
+        bySubject.put(subject, placeholder);
       }
     }
     return new ArrayList<>(merged);
   }
 
-  /** Which of two the others are put below: best what is missing, else what is no reply. */
-  private static ThreadNode better(ThreadNode one, ThreadNode other) {
-    boolean isOther =
-        !one.isMissing() && (other.isMissing() || (one.isReply() && !other.isReply()));
-    return isOther ? other : one;
+  /**
+   * Chooses the root to merge into: preferably a placeholder, else a message that is not a reply.
+   */
+  private static ThreadNode preferredRoot(ThreadNode current, ThreadNode candidate) {
+    boolean prefersCandidate =
+        !current.isMissing()
+            && (candidate.isMissing() || (current.isReply() && !candidate.isReply()));
+    return prefersCandidate ? candidate : current;
   }
 }

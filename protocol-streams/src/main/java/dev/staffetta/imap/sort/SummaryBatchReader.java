@@ -21,13 +21,13 @@ import org.apache.pekko.stream.javadsl.Source;
 /** Reads the summaries of many messages in batches. */
 final class SummaryBatchReader {
   private final ContentStore contents;
-  private final SharedKillSwitch end = KillSwitches.shared("summaries");
+  private final SharedKillSwitch killSwitch = KillSwitches.shared("summaries");
 
   SummaryBatchReader(ContentStore contents) {
     this.contents = contents;
   }
 
-  /** These messages in their order, read as the stream is pulled. */
+  /** Streams these messages in order, reading their summaries on demand. */
   Source<SortableMessage, NotUsed> stream(AccountId account, MessageTable table, UidSet uids) {
     return MessageBatcher.read(
             () ->
@@ -35,16 +35,16 @@ final class SummaryBatchReader {
                     table, table.sequenceNumbers(uids).iterator(), MessageBatcher::summaryCost),
             1,
             numbers -> read(account, table, numbers))
-        .mapConcat(some -> some)
+        .mapConcat(batch -> batch)
         .via(killSwitchFlow());
   }
 
   /**
-   * Ends a stream with the connection. To be behind all stages that wait for something: what is
-   * before them may have ended already.
+   * A flow that aborts a stream when the connection closes. It must follow all stages that wait,
+   * since the stages before them may have completed already.
    */
   <T> Graph<FlowShape<T, T>, SharedKillSwitch> killSwitchFlow() {
-    return end.flow();
+    return killSwitch.flow();
   }
 
   private CompletionStage<PartialBatch<List<SortableMessage>>> read(
@@ -65,8 +65,8 @@ final class SummaryBatchReader {
                     numbers.subList(summaries.size(), numbers.size())));
   }
 
-  /** Stops what is under way: its stages fail. */
+  /** Aborts running reads, whose stages fail. */
   void close() {
-    end.abort(new IllegalStateException("the connection ended while messages were sorted"));
+    killSwitch.abort(new IllegalStateException("the connection ended while messages were sorted"));
   }
 }

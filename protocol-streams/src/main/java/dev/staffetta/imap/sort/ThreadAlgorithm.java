@@ -2,13 +2,13 @@ package dev.staffetta.imap.sort;
 
 /** A threading algorithm of the THREAD command (RFC 5256 3). */
 public enum ThreadAlgorithm {
-  /** By the subject alone: the first message, and the others as replies to it. */
+  /** Groups by subject only: the first message is the root, and the others are its replies. */
   ORDEREDSUBJECT,
-  /** By what each message refers to, and by the subject where that leaves it alone. */
+  /** Groups by references, then merges threads with the same subject. */
   REFERENCES,
   /**
-   * By what each message refers to, and nothing else; the thread in which something came last is
-   * the last (draft-ietf-morg-inthread).
+   * Groups by references only; the thread with the latest arrival comes last
+   * (draft-ietf-morg-inthread).
    */
   REFS
 }

@@ -13,22 +13,26 @@ import java.util.function.IntToLongFunction;
  * deep as the mailbox is large, so nothing here is recursive.
  */
 public final class ThreadNode {
-  /** By when the message was sent, then by its place in the mailbox (RFC 5256 2.2). */
+  /** Orders by sent date, then by sequence number (RFC 5256 2.2). */
   static final Comparator<ThreadNode> BY_DATE =
       Comparator.comparingLong(ThreadNode::sent).thenComparingInt(ThreadNode::first);
 
   private final int sequenceNumber;
-  private final long sent;
-  private final long received;
+  private final long sentEpochSecond;
+  private final long receivedEpochSecond;
   private final String subject;
   private final boolean isReply;
   private List<ThreadNode> replies = new ArrayList<>(0);
 
   private ThreadNode(
-      int sequenceNumber, long sent, long received, String subject, boolean isReply) {
+      int sequenceNumber,
+      long sentEpochSecond,
+      long receivedEpochSecond,
+      String subject,
+      boolean isReply) {
     this.sequenceNumber = sequenceNumber;
-    this.sent = sent;
-    this.received = received;
+    this.sentEpochSecond = sentEpochSecond;
+    this.receivedEpochSecond = receivedEpochSecond;
     this.subject = subject;
     this.isReply = isReply;
   }
@@ -44,7 +48,7 @@ public final class ThreadNode {
         subject.isReply());
   }
 
-  /** A place for replies to a message that is not there. */
+  /** A placeholder for a missing message that has replies. */
   static ThreadNode ofMissing() {
     return new ThreadNode(0, 0, Long.MIN_VALUE, "", false);
   }
@@ -57,45 +61,45 @@ public final class ThreadNode {
     return replies;
   }
 
-  /** The message itself, or the first reply when it is missing. */
-  private ThreadNode shown() {
+  /** This node, or its first reply if it is a placeholder. */
+  private ThreadNode representative() {
     return isMissing() ? replies.get(0) : this;
   }
 
   private int first() {
-    return shown().sequenceNumber;
+    return representative().sequenceNumber;
   }
 
-  /** In seconds since 1970; likewise the rest: of the first reply when the message is missing. */
+  /** The sent date in epoch seconds; for a placeholder, that of its first reply. */
   long sent() {
-    return shown().sent;
+    return representative().sentEpochSecond;
   }
 
-  /** When the last message of all of it was received, in seconds since 1970. */
+  /** The latest internal date in this subtree, in epoch seconds. */
   long lastReceived() {
-    return all().stream().mapToLong(one -> one.received).max().orElseThrow();
+    return subtreeNodes().stream().mapToLong(node -> node.receivedEpochSecond).max().orElseThrow();
   }
 
-  /** The base subject, to be compared. */
+  /** The sort key of the base subject. */
   String subject() {
-    return shown().subject;
+    return representative().subject;
   }
 
-  /** Whether the subject says that it is a reply, or forwarded. */
+  /** Whether the subject marks the message as a reply or forward. */
   boolean isReply() {
-    return shown().isReply;
+    return representative().isReply;
   }
 
   /** Sorts the replies, and the replies to them, by date. */
   void sort() {
-    List<ThreadNode> all = all();
+    List<ThreadNode> all = subtreeNodes();
     for (int i = all.size() - 1; i >= 0; i--) {
       all.get(i).replies.sort(BY_DATE);
     }
   }
 
-  /** This one and all below it, each before its replies. */
-  private List<ThreadNode> all() {
+  /** This node and its descendants, each before its replies. */
+  private List<ThreadNode> subtreeNodes() {
     List<ThreadNode> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < all.size(); i++) {
       all.addAll(all.get(i).replies);
@@ -104,40 +108,43 @@ public final class ThreadNode {
   }
 
   /**
-   * Appends it as a THREAD response has it (RFC 5256 5, thread-list): {@code (3 6 (4 23)(44 7))}.
+   * Appends this thread in THREAD response syntax (RFC 5256 5, thread-list): {@code (3 6 (4 23)(44
+   * 7))}.
    *
-   * @param numbers from a sequence number to what the client asked for
+   * @param numbers maps a sequence number to the number to report, such as the UID
    */
-  public void write(StringBuilder to, IntToLongFunction numbers) {
-    Deque<Object> ahead = new ArrayDeque<>(List.of(this));
-    while (!ahead.isEmpty()) {
-      if (ahead.pop() instanceof ThreadNode conversation) {
-        to.append('(');
-        List<ThreadNode> last = conversation.writeLine(to, numbers);
-        ahead.push(")");
+  public void write(StringBuilder out, IntToLongFunction numbers) {
+    Deque<Object> pending = new ArrayDeque<>(List.of(this));
+    while (!pending.isEmpty()) {
+      if (pending.pop() instanceof ThreadNode subtree) {
+        out.append('(');
+        List<ThreadNode> last = subtree.writeChain(out, numbers);
+        pending.push(")");
         for (int i = last.size() - 1; i >= 0; i--) {
-          ahead.push(last.get(i));
+          pending.push(last.get(i));
         }
       } else {
-        to.append(')');
+        out.append(')');
       }
     }
   }
 
-  /** Appends messages as long as each has one reply; those that the last of them has are left. */
-  private List<ThreadNode> writeLine(StringBuilder to, IntToLongFunction numbers) {
-    ThreadNode at = this;
+  /**
+   * Appends the chain of messages that each have one reply, and returns the replies of the last.
+   */
+  private List<ThreadNode> writeChain(StringBuilder out, IntToLongFunction numbers) {
+    ThreadNode current = this;
     String space = "";
     while (true) {
-      if (!at.isMissing()) {
-        to.append(space).append(numbers.applyAsLong(at.sequenceNumber));
+      if (!current.isMissing()) {
+        out.append(space).append(numbers.applyAsLong(current.sequenceNumber));
         space = " ";
       }
-      if (at.replies.size() != 1) {
-        to.append(at.replies.isEmpty() ? "" : space);
-        return at.replies;
+      if (current.replies.size() != 1) {
+        out.append(current.replies.isEmpty() ? "" : space);
+        return current.replies;
       }
-      at = at.replies.get(0);
+      current = current.replies.get(0);
     }
   }
 }
