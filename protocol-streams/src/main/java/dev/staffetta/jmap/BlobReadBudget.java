@@ -29,12 +29,15 @@ public final class BlobReadBudget {
             * Math.max(settings.maxUploadSizeInBytes(), settings.maxMessageSizeInBytes()));
   }
 
-  /** For a download, which names one blob. */
+  /** A budget without a limit, for a download, which reads only one blob. */
   public static BlobReadBudget unlimited() {
     return new BlobReadBudget(Long.MAX_VALUE);
   }
 
-  /** The same bytes; fails with {@link Refusal.Code#TOOBIG} once the budget is exhausted. */
+  /**
+   * Passes the bytes through, and fails with {@link Refusal.Code#TOOBIG} once the budget is
+   * exhausted.
+   */
   public Source<ByteString, NotUsed> charge(Source<ByteString, NotUsed> bytes) {
     return bytes.map(
         chunk -> {

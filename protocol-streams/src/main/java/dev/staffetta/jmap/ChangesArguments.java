@@ -10,26 +10,28 @@ import java.util.concurrent.CompletionStage;
 /**
  * The standard arguments of every {@code /changes} method (RFC 8620 5.2).
  *
- * @param sinceState what the client has
- * @param maxChanges ids in the answer at most, 1 at least
+ * @param sinceState the client's current state
+ * @param maxChanges the maximum number of ids in the response, at least 1
  */
 public record ChangesArguments(String sinceState, Optional<Long> maxChanges) {
-  /** Reads the arguments. */
   public static ChangesArguments read(MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
-    Optional<Long> most = arguments.optionalUnsignedInt("maxChanges");
-    if (most.filter(number -> number == 0).isPresent()) {
+    Optional<Long> maxChanges = arguments.optionalUnsignedInt("maxChanges");
+    if (maxChanges.filter(number -> number == 0).isPresent()) {
       throw JmapMethodException.invalidArgument("maxChanges", "must be greater than 0");
     }
-    return new ChangesArguments(arguments.string("sinceState"), most);
+    return new ChangesArguments(arguments.string("sinceState"), maxChanges);
   }
 
-  /** Ids in the answer at most, where no more than {@code atOnce} are told. */
-  public int limit(int atOnce) {
-    return (int) Math.min(maxChanges.orElse((long) atOnce), atOnce);
+  /** The maximum number of ids to return: the client's limit, capped by the server's. */
+  public int limit(int serverLimit) {
+    return (int) Math.min(maxChanges.orElse((long) serverLimit), serverLimit);
   }
 
-  /** Says {@link #cannotCalculate} where a port knows nothing of a state (any more). */
+  /**
+   * Maps a port's NONEXISTENT refusal, for an unknown or expired state, to {@link
+   * #cannotCalculate}.
+   */
   public static <T> CompletionStage<T> orCannotCalculate(CompletionStage<T> changes) {
     return changes.exceptionally(
         failure -> {
@@ -39,17 +41,20 @@ public record ChangesArguments(String sinceState, Optional<Long> maxChanges) {
         });
   }
 
-  /** The client has to load all anew: nobody knows any more what has changed since. */
+  /**
+   * The error that tells the client to resynchronize, because the changes since its state are no
+   * longer known.
+   */
   public static JmapMethodException cannotCalculate() {
     return new JmapMethodException(
         "cannotCalculateChanges", "changes since this state cannot be calculated");
   }
 
   /**
-   * The response.
+   * Builds the response.
    *
-   * @param newState with which the client asks next
-   * @param hasMore whether there are more changes after that
+   * @param newState the state that the client sends next time
+   * @param hasMore whether there are more changes after that state
    */
   public ObjectNode response(
       JmapCallContext context,

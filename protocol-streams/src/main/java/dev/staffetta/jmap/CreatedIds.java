@@ -10,38 +10,41 @@ import java.util.Optional;
  * different threads.
  */
 public final class CreatedIds {
-  private final Map<String, String> ids = new LinkedHashMap<>();
+  private final Map<String, String> idsByCreationId = new LinkedHashMap<>();
 
-  /** Those that the client knows from earlier requests. */
+  /** Starts with the creation ids that the client passed from earlier requests. */
   CreatedIds(Map<String, String> earlier) {
-    ids.putAll(earlier);
+    idsByCreationId.putAll(earlier);
   }
 
-  /** None yet. */
   public static CreatedIds none() {
     return new CreatedIds(Map.of());
   }
 
-  /** Something was created. */
+  /** Records the id of a created object. */
   public synchronized void add(String creationId, String id) {
-    ids.put(creationId, id);
+    idsByCreationId.put(creationId, id);
   }
 
   /**
-   * An id as a client writes it, {@code #id} for what it has just created; empty: nothing was
-   * created by that name.
+   * Resolves a {@code #creationId} reference and returns other ids unchanged; empty if the creation
+   * id is unknown.
    */
   public synchronized Optional<String> resolve(String id) {
-    return id.startsWith("#") ? Optional.ofNullable(ids.get(id.substring(1))) : Optional.of(id);
+    return id.startsWith("#")
+        ? Optional.ofNullable(idsByCreationId.get(id.substring(1)))
+        : Optional.of(id);
   }
 
-  /** The same; what nothing was created by stays as it is written, and names nothing. */
+  /**
+   * Like {@link #resolve}, but returns an unknown reference unchanged, so that it matches no
+   * object.
+   */
   public String resolveOrKeep(String id) {
     return resolve(id).orElse(id);
   }
 
-  /** All. */
   synchronized Map<String, String> all() {
-    return Map.copyOf(ids);
+    return Map.copyOf(idsByCreationId);
   }
 }

@@ -24,12 +24,12 @@ import java.util.function.Predicate;
  * (RFC 8620 7.1).
  */
 public record DataTypeStates(SortedMap<String, String> byType) {
-  /** Nothing is known yet. */
+  /** No states are known yet. */
   public static final DataTypeStates UNKNOWN = new DataTypeStates(new TreeMap<>());
 
-  /** Who tells the states of types that are no mail. */
+  /** The functions that fetch the state of each data type outside the email index. */
   private static final Map<String, BiFunction<AccountId, JmapPorts, CompletionStage<String>>>
-      OTHERS =
+      STATE_FETCHERS =
           Map.of(
               "EmailSubmission",
               SubmissionStates::submissions,
@@ -42,30 +42,30 @@ public record DataTypeStates(SortedMap<String, String> byType) {
               "SieveScript",
               SieveMethods::state);
 
-  /** Those that no mail changes. */
-  private static final Set<String> WITHOUT_MAIL =
+  /** The data types whose state is not affected by changes to mail. */
+  private static final Set<String> MAIL_INDEPENDENT_TYPES =
       Set.of("Identity", "VacationResponse", "SieveScript");
 
-  /** With those of mail as they are now, and all others asked for. */
+  /** Combines the given mail states with freshly fetched states of all other types. */
   public static CompletionStage<DataTypeStates> of(
-      AccountId account, EmailIndex.AccountStates mails, JmapPorts ports) {
-    return UNKNOWN.afterMail(account, mails, ports);
+      AccountId account, EmailIndex.AccountStates mailStates, JmapPorts ports) {
+    return UNKNOWN.afterMail(account, mailStates, ports);
   }
 
   /**
-   * The same where nothing but mail is known to have changed since these: what no mail changes is
-   * not asked for with each.
+   * Updates these states after a change to mail only. Known states of types that mail does not
+   * affect are not fetched again.
    */
   public CompletionStage<DataTypeStates> afterMail(
-      AccountId account, EmailIndex.AccountStates mails, JmapPorts ports) {
+      AccountId account, EmailIndex.AccountStates mailStates, JmapPorts ports) {
     StateEpoch epoch = new StateEpoch(ports.recoveryEpoch());
-    SortedMap<String, String> states = ofMail(mails, epoch);
+    SortedMap<String, String> states = ofMail(mailStates, epoch);
     CompletionStage<SortedMap<String, String>> all = CompletableFuture.completedStage(states);
     for (Map.Entry<String, BiFunction<AccountId, JmapPorts, CompletionStage<String>>> other :
-        OTHERS.entrySet()) {
+        STATE_FETCHERS.entrySet()) {
       String type = other.getKey();
       CompletionStage<String> state =
-          WITHOUT_MAIL.contains(type) && byType.containsKey(type)
+          MAIL_INDEPENDENT_TYPES.contains(type) && byType.containsKey(type)
               ? CompletableFuture.completedStage(byType.get(type))
               : other.getValue().apply(account, ports).thenApply(epoch::tag);
       all = all.thenCombine(state, (before, now) -> with(before, type, now));
@@ -80,9 +80,9 @@ public record DataTypeStates(SortedMap<String, String> byType) {
   }
 
   /**
-   * What a user sees of these states, which are those of an account that is shared with them.
+   * Restricts these states of a shared account to what a user with the given access sees.
    *
-   * @param ports not limited to the access yet
+   * @param ports not yet restricted to that access
    */
   public CompletionStage<DataTypeStates> visibleWith(Access access, JmapPorts ports) {
     return ports
@@ -90,9 +90,9 @@ public record DataTypeStates(SortedMap<String, String> byType) {
         .mails()
         .states(access.owner())
         .thenApply(
-            mails -> {
+            mailStates -> {
               SortedMap<String, String> states =
-                  ofMail(mails, new StateEpoch(ports.recoveryEpoch()));
+                  ofMail(mailStates, new StateEpoch(ports.recoveryEpoch()));
               if (SharedAccountPolicy.supports(access, QuotaMethods.CAPABILITY)) {
                 states.put("Quota", byType.get("Quota"));
               }
@@ -105,22 +105,27 @@ public record DataTypeStates(SortedMap<String, String> byType) {
   }
 
   private static SortedMap<String, String> ofMail(
-      EmailIndex.AccountStates mails, StateEpoch epoch) {
+      EmailIndex.AccountStates mailStates, StateEpoch epoch) {
     SortedMap<String, String> states = new TreeMap<>();
-    states.put("Email", epoch.tag(mails.mails()));
-    states.put("EmailDelivery", epoch.tag(mails.deliveries()));
-    states.put("Thread", epoch.tag(mails.mails()));
-    states.put("Mailbox", epoch.tag(mails.folders()));
+    states.put("Email", epoch.tag(mailStates.mails()));
+    states.put("EmailDelivery", epoch.tag(mailStates.deliveries()));
+    states.put("Thread", epoch.tag(mailStates.mails()));
+    states.put("Mailbox", epoch.tag(mailStates.folders()));
     return states;
   }
 
-  /** The same with this state of one type, as its methods know it. */
+  /**
+   * Returns a copy with the state of one type replaced; {@code state} is not yet tagged with the
+   * epoch.
+   */
   public DataTypeStates plus(String type, String state, JmapPorts ports) {
     return new DataTypeStates(
         with(new TreeMap<>(byType), type, new StateEpoch(ports.recoveryEpoch()).tag(state)));
   }
 
-  /** The states that a client wants to hear of, and that are not as they were (RFC 8620 7.1). */
+  /**
+   * The states that the client subscribed to and that differ from {@code before} (RFC 8620 7.1).
+   */
   public ObjectNode changedSince(DataTypeStates before, Predicate<String> isWanted) {
     ObjectNode changed = JmapJson.object();
     byType.forEach(

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** A method that is one function, and has no implicit calls. */
+/** A method that is implemented by one function and makes no implicit calls. */
 public record FunctionMethod(
     String name,
     JmapCapability capability,

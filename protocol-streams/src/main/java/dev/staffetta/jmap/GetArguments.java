@@ -14,20 +14,20 @@ import java.util.function.Predicate;
 /**
  * The standard arguments of every {@code /get} method (RFC 8620 5.1).
  *
- * @param ids each once, in their order; empty: all there are
- * @param properties that are wanted of each object, {@code id} always among them
+ * @param ids without duplicates, in request order; empty means all objects
+ * @param properties the requested properties, always including {@code id}
  */
 public record GetArguments(Optional<List<String>> ids, Set<String> properties) {
   /**
-   * Reads the arguments.
+   * Parses the arguments.
    *
-   * @param normally the properties that are sent when the client names none
-   * @param isProperty whether there is such a property at all
+   * @param defaultProperties the properties returned when the client names none
+   * @param isProperty whether a property name is valid
    */
   public static GetArguments read(
       MethodArguments arguments,
       JmapCallContext context,
-      Collection<String> normally,
+      Collection<String> defaultProperties,
       Predicate<String> isProperty) {
     arguments.checkAccount(context);
     Optional<List<String>> ids =
@@ -37,7 +37,8 @@ public record GetArguments(Optional<List<String>> ids, Set<String> properties) {
             .map(named -> named.distinct().toList());
     ids.ifPresent(named -> checkCount(named.size(), context));
     Set<String> properties = new LinkedHashSet<>(List.of("id"));
-    properties.addAll(arguments.optionalStrings("properties").orElse(List.copyOf(normally)));
+    properties.addAll(
+        arguments.optionalStrings("properties").orElse(List.copyOf(defaultProperties)));
     for (String property : properties) {
       if (!isProperty.test(property)) {
         throw JmapMethodException.invalidArguments("unknown property " + property);
@@ -46,28 +47,29 @@ public record GetArguments(Optional<List<String>> ids, Set<String> properties) {
     return new GetArguments(ids, properties);
   }
 
-  /** Refuses to answer more objects than a call may ask for. */
+  /** Throws {@code requestTooLarge} if the count exceeds {@code maxObjectsInGet}. */
   public static void checkCount(int objects, JmapCallContext context) {
-    int most = context.settings().maxObjectsInGet();
-    if (objects > most) {
+    int maxObjects = context.settings().maxObjectsInGet();
+    if (objects > maxObjects) {
       throw new JmapMethodException(
-          "requestTooLarge", "at most " + most + " objects (maxObjectsInGet)");
+          "requestTooLarge", "at most " + maxObjects + " objects (maxObjectsInGet)");
     }
   }
 
   /**
-   * The response, of objects that are all at hand.
+   * Builds the response from objects that are all in memory.
    *
-   * @param all by their ids, with all their properties
+   * @param objectsById the objects by id, with all their properties
    */
-  public ObjectNode response(JmapCallContext context, String state, Map<String, ObjectNode> all) {
+  public ObjectNode response(
+      JmapCallContext context, String state, Map<String, ObjectNode> objectsById) {
     List<ObjectNode> list = new ArrayList<>();
     List<String> notFound = new ArrayList<>();
     if (ids.isEmpty()) {
-      checkCount(all.size(), context);
+      checkCount(objectsById.size(), context);
     }
-    for (String id : ids.orElseGet(() -> List.copyOf(all.keySet()))) {
-      Optional.ofNullable(all.get(id))
+    for (String id : ids.orElseGet(() -> List.copyOf(objectsById.keySet()))) {
+      Optional.ofNullable(objectsById.get(id))
           .ifPresentOrElse(
               object -> list.add(object.deepCopy().retain(properties)), () -> notFound.add(id));
     }
@@ -75,9 +77,9 @@ public record GetArguments(Optional<List<String>> ids, Set<String> properties) {
   }
 
   /**
-   * The response.
+   * Builds the response.
    *
-   * @param state of all objects of the type, as it was when these were read
+   * @param state the state of the data type when the objects were read
    */
   public static ObjectNode response(
       JmapCallContext context,

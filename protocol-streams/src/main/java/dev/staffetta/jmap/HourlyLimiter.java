@@ -13,41 +13,41 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe: each method holds the lock briefly.
  */
 public final class HourlyLimiter {
-  private static final long PERIOD = Duration.ofHours(1).toNanos();
+  private static final long PERIOD_NANOS = Duration.ofHours(1).toNanos();
 
-  private final long most;
+  private final long hourlyLimit;
   private final LongSupplier nanoTime;
 
-  /** Of this period, and of the one before, which counts until this one is over. */
-  private Map<AccountId, Long> now = new HashMap<>();
+  /** Usage in the current period. Usage in the previous period also counts until this one ends. */
+  private Map<AccountId, Long> currentUsage = new HashMap<>();
 
-  private Map<AccountId, Long> before = new HashMap<>();
-  private long begin;
+  private Map<AccountId, Long> previousUsage = new HashMap<>();
+  private long periodStartNanos;
 
-  /** With this amount for each account in an hour. */
-  public HourlyLimiter(long most) {
-    this(most, System::nanoTime);
+  /** Creates a limiter with this hourly limit per account. */
+  public HourlyLimiter(long hourlyLimit) {
+    this(hourlyLimit, System::nanoTime);
   }
 
-  HourlyLimiter(long most, LongSupplier nanoTime) {
-    this.most = most;
+  HourlyLimiter(long hourlyLimit, LongSupplier nanoTime) {
+    this.hourlyLimit = hourlyLimit;
     this.nanoTime = nanoTime;
-    this.begin = nanoTime.getAsLong();
+    this.periodStartNanos = nanoTime.getAsLong();
   }
 
-  /** Counts an amount, if there is room for it. */
+  /** Counts an amount if it fits within the limit, and returns whether it did. */
   public synchronized boolean tryAcquire(AccountId account, long amount) {
-    long passed = nanoTime.getAsLong() - begin;
-    if (passed >= PERIOD) {
-      before = passed < 2 * PERIOD ? now : new HashMap<>();
-      now = new HashMap<>();
-      begin = nanoTime.getAsLong();
+    long elapsedNanos = nanoTime.getAsLong() - periodStartNanos;
+    if (elapsedNanos >= PERIOD_NANOS) {
+      previousUsage = elapsedNanos < 2 * PERIOD_NANOS ? currentUsage : new HashMap<>();
+      currentUsage = new HashMap<>();
+      periodStartNanos = nanoTime.getAsLong();
     }
-    long already = now.getOrDefault(account, 0L);
-    if (already + before.getOrDefault(account, 0L) + amount > most) {
+    long used = currentUsage.getOrDefault(account, 0L);
+    if (used + previousUsage.getOrDefault(account, 0L) + amount > hourlyLimit) {
       return false;
     }
-    now.put(account, already + amount);
+    currentUsage.put(account, used + amount);
     return true;
   }
 }

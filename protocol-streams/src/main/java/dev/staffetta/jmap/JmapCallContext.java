@@ -13,13 +13,13 @@ import java.util.concurrent.CompletionStage;
 /**
  * The context shared by the method calls of one request.
  *
- * @param access who asks, in which account, and with which rights
+ * @param access the user, the account being accessed, and the user's rights on it
  * @param unrestrictedPorts not for methods, which use {@link #ports}
- * @param uploads takes what calls upload
- * @param created what the request has created so far
- * @param using the capabilities that the client knows
- * @param credential what the client logged in by, see {@link AuthenticatedSession#credential}
- * @param readBudget how many bytes of blobs the request may still read
+ * @param uploads stores the blobs that calls upload
+ * @param created the ids created by the request so far
+ * @param using the capabilities that the client declared
+ * @param credential what the client authenticated with; see {@link AuthenticatedSession#credential}
+ * @param readBudget the bytes of blobs that the request may still read
  */
 public record JmapCallContext(
     Access access,
@@ -34,7 +34,7 @@ public record JmapCallContext(
     using = List.copyOf(using);
   }
 
-  /** Of a client that logged in by the account's own password. */
+  /** Creates the context for a client that logged in with the account's own password. */
   public JmapCallContext(
       AccountId account,
       JmapPorts ports,
@@ -53,12 +53,12 @@ public record JmapCallContext(
         BlobReadBudget.of(settings));
   }
 
-  /** By which clients know the account: addresses are no ids (RFC 8620 1.2). */
+  /** The JMAP id of the account; an address is not a valid id (RFC 8620 1.2). */
   public String accountId() {
     return JmapIds.of(account());
   }
 
-  /** Whether the client said that it uses this. */
+  /** Whether the client declared this capability in {@code using}. */
   public boolean uses(JmapCapability capability) {
     return using.contains(capability.uri());
   }
@@ -68,17 +68,19 @@ public record JmapCallContext(
     return access.owner();
   }
 
-  /** Who is logged in. */
+  /** The authenticated user. */
   public AccountId user() {
     return access.user();
   }
 
-  /** The ports, which show only the account's mail and folders that the user may see. */
+  /** The ports, restricted to the mail and folders of the account that the user may see. */
   public JmapPorts ports() {
     return unrestrictedPorts.limitedTo(access, uses(SharingCapability.MAIL_SHARE));
   }
 
-  /** The same request in the account with this id; empty if the user has no such account. */
+  /**
+   * This context for another account; empty if the user has no access to an account with this id.
+   */
   public CompletionStage<Optional<JmapCallContext>> inAccount(String accountId) {
     return JmapAccounts.find(unrestrictedPorts, user(), accountId)
         .thenApply(
@@ -96,7 +98,7 @@ public record JmapCallContext(
                             readBudget)));
   }
 
-  /** The same request in the source account of a {@code /copy} method (RFC 8620 5.4). */
+  /** This context for the source account of a {@code /copy} method (RFC 8620 5.4). */
   public CompletionStage<JmapCallContext> inSourceAccount(MethodArguments arguments) {
     return inAccount(arguments.string("fromAccountId"))
         .thenApply(

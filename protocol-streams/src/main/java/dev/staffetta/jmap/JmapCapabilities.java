@@ -26,12 +26,14 @@ public final class JmapCapabilities {
           SharingCapability.MAIL_SHARE,
           WebSocketCapability.WEB_SOCKET);
 
-  /** RFC 9749: it has no methods, and comes with a key or not at all. */
+  /**
+   * The VAPID capability (RFC 9749). It has no methods and is advertised only together with a key.
+   */
   static final String PUSH_KEY = "urn:ietf:params:jmap:webpush-vapid";
 
   private JmapCapabilities() {}
 
-  /** Whether a client may say that it uses this. */
+  /** Whether a client may list this capability in {@code using}. */
   static boolean isKnown(String uri) {
     return uri.equals(PUSH_KEY)
         || uri.equals(SharingCapability.OWNER.uri())

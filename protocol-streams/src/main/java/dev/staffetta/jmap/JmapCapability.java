@@ -5,20 +5,20 @@ import dev.staffetta.config.JmapSettings;
 
 /** A server capability, as advertised in the session object (RFC 8620 2). */
 public interface JmapCapability {
-  /** Its name, such as {@code urn:ietf:params:jmap:core}. */
+  /** The capability's URI, such as {@code urn:ietf:params:jmap:core}. */
   String uri();
 
-  /** What the session object says of it. */
+  /** The value in the session object's {@code capabilities}. */
   default ObjectNode serverProperties(JmapSettings settings) {
     return JmapJson.object();
   }
 
-  /** Whether accounts have it, not the server alone. */
+  /** Whether the capability is also listed for each account, not only for the server. */
   default boolean isAccountCapability() {
     return true;
   }
 
-  /** What the session object says of it for each account. */
+  /** The value in each account's {@code accountCapabilities}. */
   default ObjectNode accountProperties(JmapSettings settings) {
     return JmapJson.object();
   }

@@ -14,17 +14,17 @@ public final class JmapIds {
 
   private JmapIds() {}
 
-  /** Whether a text can be an id at all. */
+  /** Whether the text is a syntactically valid id. */
   public static boolean isId(String text) {
     return ID.matcher(text).matches();
   }
 
-  /** Of the bytes of a whole content: a message, or what was uploaded. */
+  /** The blob id of a whole content: a message or an upload. */
   public static String ofBlob(ContentId content) {
     return "B" + content;
   }
 
-  /** Of an account: the same on every node, for ever. */
+  /** The id of an account, which is permanent and the same on every node. */
   public static String of(AccountId account) {
     byte[] hash = Hashing.sha256().hashString(account.key(), StandardCharsets.UTF_8).asBytes();
     return "A" + BaseEncoding.base64Url().omitPadding().encode(hash, 0, HASH_IN_BYTES);

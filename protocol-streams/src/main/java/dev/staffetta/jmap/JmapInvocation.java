@@ -7,13 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 /**
  * A method call, or one of the responses to it (RFC 8620 3.2).
  *
- * @param name of the method; {@code error} for a response that is one
- * @param callId chosen by the client, the same in the response
+ * @param name the method name, or {@code error} for an error response
+ * @param callId chosen by the client and echoed in the response
  */
 public record JmapInvocation(String name, ObjectNode arguments, String callId) {
   /**
-   * Reads {@code ["Core/echo", {}, "c1"]}; refused with {@link JmapRequestException} when it is
-   * none.
+   * Parses {@code ["Core/echo", {}, "c1"]}; throws {@link JmapRequestException} if it is malformed.
    */
   static JmapInvocation read(JsonNode json) {
     if (json.isArray()

@@ -26,10 +26,12 @@ import java.util.Map;
  * memory.
  */
 public final class JmapJson {
-  /** How deep a request may be nested; filters of queries are the deepest. */
+  /** The maximum nesting of a request; query filters nest deepest. */
   static final int MAX_DEPTH = 64;
 
-  /** Of values, names and brackets: each is an object in memory. */
+  /**
+   * The maximum number of values, names and brackets, each of which becomes an object in memory.
+   */
   static final int MAX_TOKENS = 300_000;
 
   private static final int MAX_NAME_LENGTH = 1024;
@@ -44,17 +46,18 @@ public final class JmapJson {
                           .maxTokenCount(MAX_TOKENS)
                           .maxNameLength(MAX_NAME_LENGTH)
                           .maxNumberLength(MAX_NUMBER_LENGTH)
-                          // The size of the whole request is the limit.
+                          // Strings are limited only by the request size.
                           .maxStringLength(Integer.MAX_VALUE)
                           .build())
-                  // Else each client's names stay in a table for ever.
+                  // Otherwise field names from clients would stay in Jackson's symbol table
+                  // forever.
                   .configure(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES, false)
                   .build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  /** Of what is no list and no object: 0 for the same. */
+  /** An equality comparator for scalar values: returns 0 if they are equal. */
   private static final Comparator<JsonNode> BY_VALUE =
       (one, other) ->
           one.isNumber() && other.isNumber()
@@ -63,32 +66,34 @@ public final class JmapJson {
 
   private JmapJson() {}
 
-  /** A new object. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** A new list. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }
 
-  /** A list of texts. */
+  /** An array of strings. */
   public static ArrayNode strings(Iterable<String> texts) {
     ArrayNode list = array();
     texts.forEach(list::add);
     return list;
   }
 
-  /** Whether two values are the same, whichever types their numbers have in memory. */
+  /** Whether two values are equal, regardless of the Java types of their numbers. */
   public static boolean isSame(JsonNode one, JsonNode other) {
     return one.equals(BY_VALUE, other);
   }
 
-  /** Reads what a client sent; refused with {@link JmapRequestException} when it is none. */
+  /**
+   * Parses client input; throws {@link JmapRequestException} if it is not I-JSON or exceeds a
+   * limit.
+   */
   public static JsonNode read(byte[] bytes) {
     try {
-      // A decoder of one's own refuses what is no UTF-8; Jackson's would take it for other signs.
+      // A strict decoder rejects invalid UTF-8, which Jackson's own would misread as other
+      // characters.
       JsonNode json =
           MAPPER.readTree(
               new InputStreamReader(
@@ -106,7 +111,10 @@ public final class JmapJson {
     }
   }
 
-  /** Whether some char is written as a surrogate's number; unescaped ones are no UTF-8. */
+  /**
+   * Whether the input may have an escaped surrogate. Unescaped surrogates are already invalid
+   * UTF-8.
+   */
   private static boolean mayHaveSurrogates(byte[] bytes) {
     for (int i = 0; i < bytes.length - 2; i++) {
       if (bytes[i] == '\\' && bytes[i + 1] == 'u' && (bytes[i + 2] | 0x20) == 'd') {
@@ -131,7 +139,7 @@ public final class JmapJson {
     return !json.isTextual() || encoder.canEncode(json.textValue());
   }
 
-  /** Writes in one line. */
+  /** Serializes JSON on one line. */
   public static byte[] write(JsonNode json) {
     try {
       return MAPPER.writeValueAsBytes(json);

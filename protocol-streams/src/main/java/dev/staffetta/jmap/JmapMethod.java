@@ -4,17 +4,19 @@ import java.util.concurrent.CompletionStage;
 
 /** A method that clients call (RFC 8620 3.2). Stateless: one instance serves all requests. */
 public interface JmapMethod {
-  /** Its name, such as {@code Core/echo}. */
+  /** The method name, such as {@code Core/echo}. */
   String name();
 
-  /** What a request must say that it uses (RFC 8620 3.3). */
+  /**
+   * The capability that a request must list in {@code using} to call this method (RFC 8620 3.3).
+   */
   JmapCapability capability();
 
   /**
-   * Answers a call. Called on a thread of streams: must not block.
+   * Executes a call. Runs on a stream dispatcher thread, so it must not block.
    *
-   * @return fails with a {@link JmapMethodException}; a {@link dev.staffetta.model.Refusal} becomes
-   *     one
+   * @return a stage that fails with a {@link JmapMethodException}, or with a {@link
+   *     dev.staffetta.model.Refusal}, which is converted to one
    */
   CompletionStage<JmapMethodResult> invoke(MethodArguments arguments, JmapCallContext context);
 }

@@ -12,43 +12,45 @@ public final class JmapMethodException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String type;
-  private final List<String> arguments;
+  private final List<String> invalidArgumentNames;
 
   /**
-   * @param type as RFC 8620 3.6.2 or the method's own section names it
-   * @param description a sentence for whoever writes the client
+   * Creates a method-level error.
+   *
+   * @param type as named in RFC 8620 3.6.2 or the method's own section
+   * @param description a sentence for the client's developer
    */
   public JmapMethodException(String type, String description) {
     this(type, description, List.of());
   }
 
-  private JmapMethodException(String type, String description, List<String> arguments) {
+  private JmapMethodException(String type, String description, List<String> invalidArgumentNames) {
     super(description, null, false, false);
     this.type = type;
-    this.arguments = List.copyOf(arguments);
+    this.invalidArgumentNames = List.copyOf(invalidArgumentNames);
   }
 
-  /** An argument is missing, of another type, or may not be so. */
+  /** The error for an argument that is missing, has the wrong type or is invalid. */
   public static JmapMethodException invalidArguments(String description) {
     return new JmapMethodException("invalidArguments", description);
   }
 
   /**
-   * The same, of one that a program can find by its name.
+   * An {@code invalidArguments} error that names the argument in machine-readable form.
    *
-   * @param fault what is wrong with it, after its name
+   * @param problem the description of the problem, which follows the argument's name
    */
-  public static JmapMethodException invalidArgument(String name, String fault) {
-    return new JmapMethodException("invalidArguments", name + " " + fault, List.of(name));
+  public static JmapMethodException invalidArgument(String name, String problem) {
+    return new JmapMethodException("invalidArguments", name + " " + problem, List.of(name));
   }
 
-  /** What a failed answer says, whatever it failed with. */
+  /** Converts any failure of a method call to a method-level error. */
   public static JmapMethodException of(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof JmapMethodException error) {
         return error;
       }
-      if (isFault(t)) {
+      if (isBug(t)) {
         return new JmapMethodException("serverFail", "internal server error; see the server log");
       }
     }
@@ -63,8 +65,8 @@ public final class JmapMethodException extends RuntimeException {
         refusal.getMessage());
   }
 
-  /** Whether it would be the same at the next attempt: the code is wrong, not the moment. */
-  private static boolean isFault(Throwable failure) {
+  /** Whether the failure indicates a bug, so that a retry would fail the same way. */
+  private static boolean isBug(Throwable failure) {
     return failure instanceof NullPointerException
         || failure instanceof ClassCastException
         || failure instanceof IndexOutOfBoundsException
@@ -72,16 +74,16 @@ public final class JmapMethodException extends RuntimeException {
         || failure instanceof ArithmeticException;
   }
 
-  /** As RFC 8620 names it. */
+  /** The error type, as named in RFC 8620. */
   public String type() {
     return type;
   }
 
-  /** The arguments of the response that is called {@code error}. */
+  /** The arguments of the {@code error} response. */
   ObjectNode json() {
     ObjectNode json = JmapJson.object().put("type", type).put("description", getMessage());
-    if (!arguments.isEmpty()) {
-      json.set("arguments", JmapJson.strings(arguments));
+    if (!invalidArgumentNames.isEmpty()) {
+      json.set("arguments", JmapJson.strings(invalidArgumentNames));
     }
     return json;
   }

@@ -39,7 +39,6 @@ public final class JmapMethodRegistry {
 
   private JmapMethodRegistry() {}
 
-  /** By their names. */
   static Map<String, JmapMethod> byName() {
     return BY_NAME;
   }

@@ -9,16 +9,16 @@ import java.util.function.Function;
 /**
  * The result of a method call.
  *
- * @param arguments of its response
- * @param implied calls that follow from this one, whose responses come after its own and have its
- *     id (RFC 8620 5.4, RFC 8621 7.5)
+ * @param arguments the arguments of its response
+ * @param implied implicit calls, whose responses follow this one and share its call id (RFC 8620
+ *     5.4, RFC 8621 7.5)
  */
 public record JmapMethodResult(ObjectNode arguments, List<ImplicitCall> implied) {
   /**
-   * A call that no client wrote.
+   * A call that the server makes as a consequence of another.
    *
-   * @param onResponse is given the arguments of its response, unless that is an error, and may
-   *     change them
+   * @param onResponse receives the arguments of its response, unless that is an error, and may
+   *     modify them
    */
   public record ImplicitCall(
       String method, ObjectNode arguments, Function<ObjectNode, CompletionStage<Void>> onResponse) {
@@ -31,12 +31,12 @@ public record JmapMethodResult(ObjectNode arguments, List<ImplicitCall> implied)
     implied = List.copyOf(implied);
   }
 
-  /** One response, and no more. */
+  /** A result without implicit calls. */
   public static JmapMethodResult of(ObjectNode arguments) {
     return new JmapMethodResult(arguments, List.of());
   }
 
-  /** The same, known already. */
+  /** An already completed result without implicit calls. */
   public static CompletionStage<JmapMethodResult> completed(ObjectNode arguments) {
     return CompletableFuture.completedStage(of(arguments));
   }

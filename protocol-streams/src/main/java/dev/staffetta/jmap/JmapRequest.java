@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request (RFC 8620 3.3).
+ * A JMAP request (RFC 8620 3.3).
  *
- * @param using capabilities
- * @param createdIds by the ids that the client chose; empty: it does not want to hear of them
+ * @param using the capabilities that the client uses
+ * @param createdIds ids by creation id; if empty, the response omits them too
  */
 public record JmapRequest(
     List<String> using,
     List<JmapInvocation> methodCalls,
     Optional<Map<String, String>> createdIds) {
 
-  /** Reads one; refused with {@link JmapRequestException} when it is none. */
+  /** Parses a request; throws {@link JmapRequestException} if it is malformed. */
   public static JmapRequest read(JsonNode json) {
     JsonNode using = json.path("using");
     JsonNode calls = json.path("methodCalls");
@@ -49,9 +49,9 @@ public record JmapRequest(
     return Optional.of(ids);
   }
 
-  private static String text(JsonNode json, String otherwise) {
+  private static String text(JsonNode json, String errorDetail) {
     if (!json.isTextual()) {
-      throw JmapRequestException.notRequest(otherwise);
+      throw JmapRequestException.notRequest(errorDetail);
     }
     return json.textValue();
   }

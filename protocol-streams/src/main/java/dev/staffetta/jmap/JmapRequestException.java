@@ -9,44 +9,44 @@ import java.util.Optional;
  */
 public final class JmapRequestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final String TYPES = "urn:ietf:params:jmap:error:";
+  private static final String ERROR_TYPE_PREFIX = "urn:ietf:params:jmap:error:";
 
   private final String type;
   private final int status;
-  private final Optional<String> limit;
+  private final Optional<String> limitName;
 
-  private JmapRequestException(String type, int status, Optional<String> limit, String detail) {
+  private JmapRequestException(String type, int status, Optional<String> limitName, String detail) {
     super(detail, null, false, false);
     this.type = type;
     this.status = status;
-    this.limit = limit;
+    this.limitName = limitName;
   }
 
-  /** It uses what this server has not. */
+  /** The request uses a capability that this server does not support. */
   static JmapRequestException unknownCapability(String detail) {
     return new JmapRequestException("unknownCapability", 400, Optional.empty(), detail);
   }
 
-  /** Its content is no JSON, or not of that type. */
+  /** The body is not JSON, or its content type is wrong. */
   public static JmapRequestException notJson(String detail) {
     return new JmapRequestException("notJSON", 400, Optional.empty(), detail);
   }
 
-  /** It is JSON of another form. */
+  /** The body is JSON but not a Request object. */
   public static JmapRequestException notRequest(String detail) {
     return new JmapRequestException("notRequest", 400, Optional.empty(), detail);
   }
 
   /**
-   * It is past a limit.
+   * The request exceeds a limit.
    *
-   * @param name of the limit in the session object, such as {@code maxSizeRequest}
+   * @param name the limit's name in the session object, such as {@code maxSizeRequest}
    */
   public static JmapRequestException limit(String name, String detail) {
     return new JmapRequestException("limit", 400, Optional.of(name), detail);
   }
 
-  /** Of the HTTP response. */
+  /** The HTTP status code. */
   public int status() {
     return status;
   }
@@ -55,10 +55,10 @@ public final class JmapRequestException extends RuntimeException {
   public ObjectNode json() {
     ObjectNode json =
         JmapJson.object()
-            .put("type", TYPES + type)
+            .put("type", ERROR_TYPE_PREFIX + type)
             .put("status", status)
             .put("detail", getMessage());
-    limit.ifPresent(name -> json.put("limit", name));
+    limitName.ifPresent(name -> json.put("limit", name));
     return json;
   }
 }

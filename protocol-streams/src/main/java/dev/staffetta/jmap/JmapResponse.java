@@ -9,15 +9,15 @@ import java.util.Optional;
 /**
  * The response to a request (RFC 8620 3.4).
  *
- * @param createdIds only if the request had some
- * @param sessionState of the session object as it is now
+ * @param createdIds present only if the request had them
+ * @param sessionState the current state of the session object
  */
 public record JmapResponse(
     List<JmapInvocation> methodResponses,
     Optional<Map<String, String>> createdIds,
     String sessionState) {
 
-  /** As it is sent. */
+  /** The response as JSON. */
   public ObjectNode json() {
     ObjectNode json = JmapJson.object();
     ArrayNode responses = json.putArray("methodResponses");
@@ -30,7 +30,7 @@ public record JmapResponse(
     return json.put("sessionState", sessionState);
   }
 
-  /** The same with the state that the session has after the request. */
+  /** Returns a copy with the session state after the request. */
   public JmapResponse withSessionState(String state) {
     return new JmapResponse(methodResponses, createdIds, state);
   }

@@ -21,9 +21,10 @@ public final class JmapSessionResource {
   }
 
   /**
-   * That of a user, with their own account and those that are shared with them.
+   * Builds a user's session object, with their own account and those shared with them.
    *
-   * @param pushKey by which push services know the server (RFC 9749 3); empty: they do not
+   * @param pushKey the VAPID key that identifies the server to push services (RFC 9749 3), if there
+   *     is one
    */
   public static JmapSessionResource of(
       AccountId account, List<Access> shared, JmapSettings settings, Optional<String> pushKey) {
@@ -48,15 +49,17 @@ public final class JmapSessionResource {
     return new JmapSessionResource(json);
   }
 
-  /** Changes when any of it does, and is the same on nodes with the same settings. */
+  /**
+   * The session state: a hash of the content, so it is the same on nodes with the same settings.
+   */
   public String state() {
     return Hashing.sha256().hashBytes(JmapJson.write(json)).toString().substring(0, 16);
   }
 
   /**
-   * The whole of it.
+   * The complete session object, with URLs and state.
    *
-   * @param origin of the server, as the client knows it: {@code https://mail.example.com}
+   * @param origin the server's origin as the client sees it: {@code https://mail.example.com}
    */
   public ObjectNode json(String origin) {
     String paths = origin + "/jmap/";

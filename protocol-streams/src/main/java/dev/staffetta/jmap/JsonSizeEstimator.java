@@ -9,60 +9,63 @@ import java.util.Map;
  * counting stops at the limit.
  */
 public final class JsonSizeEstimator {
-  /** A bracket, comma, colon, or quote each. */
+  /** The allowance per value for brackets, commas, colons and quotes. */
   private static final int PUNCTUATION_BYTES = 4;
 
-  /** The longest number, and more than {@code false}. */
-  private static final int SCALAR = 24;
+  /**
+   * The allowance for a scalar: enough for the longest number, and more than {@code false} needs.
+   */
+  private static final int SCALAR_BYTES = 24;
 
-  private final long most;
-  private long counted;
+  private final long limitInBytes;
+  private long countedBytes;
 
-  private JsonSizeEstimator(long most) {
-    this.most = most;
+  private JsonSizeEstimator(long limitInBytes) {
+    this.limitInBytes = limitInBytes;
   }
 
-  /** The length in bytes, or something above {@code most}. */
-  public static long of(JsonNode json, long most) {
-    JsonSizeEstimator size = new JsonSizeEstimator(most);
+  /** Returns the length in bytes, or any value above the limit once that is exceeded. */
+  public static long of(JsonNode json, long limitInBytes) {
+    JsonSizeEstimator size = new JsonSizeEstimator(limitInBytes);
     size.count(json);
-    return size.counted;
+    return size.countedBytes;
   }
 
   private void count(JsonNode json) {
-    if (counted > most) {
+    if (countedBytes > limitInBytes) {
       return;
     }
-    counted += PUNCTUATION_BYTES;
+    countedBytes += PUNCTUATION_BYTES;
     if (json.isObject()) {
       for (Map.Entry<String, JsonNode> each : json.properties()) {
         count(each.getKey());
         count(each.getValue());
-        if (counted > most) {
+        if (countedBytes > limitInBytes) {
           return;
         }
       }
     } else if (json.isArray()) {
       for (JsonNode each : json) {
         count(each);
-        if (counted > most) {
+        if (countedBytes > limitInBytes) {
           return;
         }
       }
     } else if (json.isTextual()) {
       count(json.textValue());
     } else {
-      counted += json.isNumber() ? Math.max(SCALAR, json.asText().length()) : SCALAR;
+      countedBytes +=
+          json.isNumber() ? Math.max(SCALAR_BYTES, json.asText().length()) : SCALAR_BYTES;
     }
   }
 
   private void count(String text) {
-    if (counted + text.length() > most) {
-      counted += text.length() + 1L;
+    if (countedBytes + text.length() > limitInBytes) {
+      countedBytes += text.length() + 1L;
       return;
     }
     for (int i = 0; i < text.length(); i++) {
-      counted += length(text.charAt(i));
+      countedBytes += length(text.charAt(i));
     }
   }
 

@@ -11,22 +11,25 @@ import java.util.Optional;
  * {@code invalidArguments} (RFC 8620 3.6.2); {@code null} counts as omitted.
  */
 public record MethodArguments(ObjectNode json) {
-  /** The largest whole number in JMAP, and minus the smallest (RFC 8620 1.3). */
+  /** The largest JMAP integer; its negation is the smallest (RFC 8620 1.3). */
   public static final long MAX_INT = (1L << 53) - 1;
 
-  /** The account it is for, which must be the one that the processor has resolved. */
+  /**
+   * Throws {@code accountNotFound} unless {@code accountId} is the account that the processor has
+   * resolved.
+   */
   public void checkAccount(JmapCallContext context) {
     if (!string("accountId").equals(context.accountId())) {
       throw new JmapMethodException("accountNotFound", "no such account for this user");
     }
   }
 
-  /** As it is; empty: left out, or {@code null}. */
+  /** The raw value of an argument; empty if it is omitted or {@code null}. */
   public Optional<JsonNode> optional(String name) {
     return Optional.ofNullable(json.get(name)).filter(value -> !value.isNull());
   }
 
-  /** A text. */
+  /** A required string argument. */
   public String string(String name) {
     return optionalString(name).orElseThrow(() -> missing(name));
   }
@@ -37,22 +40,22 @@ public record MethodArguments(ObjectNode json) {
         .map(JsonNode::textValue);
   }
 
-  /** With what it is when left out. */
-  public boolean bool(String name, boolean otherwise) {
+  /** A boolean argument with a default. */
+  public boolean bool(String name, boolean defaultValue) {
     return optional(name)
         .map(value -> check(value, value.isBoolean(), name, "true or false"))
         .map(JsonNode::booleanValue)
-        .orElse(otherwise);
+        .orElse(defaultValue);
   }
 
-  /** A whole number, perhaps below 0. */
+  /** An integer argument, which may be negative. */
   public Optional<Long> optionalInt(String name) {
     return optional(name)
         .map(value -> check(value, isInt(value), name, "an integer"))
         .map(JsonNode::longValue);
   }
 
-  /** A whole number, 0 at least. */
+  /** A non-negative integer argument. */
   public Optional<Long> optionalUnsignedInt(String name) {
     return optional(name)
         .map(
@@ -68,14 +71,13 @@ public record MethodArguments(ObjectNode json) {
         && Math.abs(value.longValue()) <= MAX_INT;
   }
 
-  /** An object. */
   public Optional<ObjectNode> optionalObject(String name) {
     return optional(name)
         .map(value -> check(value, value.isObject(), name, "an object"))
         .map(ObjectNode.class::cast);
   }
 
-  /** A list of texts, such as names of properties. */
+  /** A list of strings, such as property names. */
   public Optional<List<String>> optionalStrings(String name) {
     return optional(name)
         .map(value -> check(value, value.isArray(), name, "a list of strings"))
@@ -90,9 +92,9 @@ public record MethodArguments(ObjectNode json) {
     return strings;
   }
 
-  private static JsonNode check(JsonNode value, boolean isRight, String name, String right) {
-    if (!isRight) {
-      throw JmapMethodException.invalidArgument(name, "must be " + right);
+  private static JsonNode check(JsonNode value, boolean isValid, String name, String expected) {
+    if (!isValid) {
+      throw JmapMethodException.invalidArgument(name, "must be " + expected);
     }
     return value;
   }

@@ -12,11 +12,11 @@ public final class PatchObject {
   private PatchObject() {}
 
   /**
-   * The object as it is after the changes; the one given stays as it is. A property set to {@code
-   * null} is there as {@code null}, for the type to take its default; below the first level it is
-   * gone.
+   * Returns a patched copy of the object. A top-level property set to {@code null} stays as {@code
+   * null}, so that the data type can apply its default; a nested one is removed.
    *
-   * @throws InvalidPatchException when a path leads nowhere, or into what another one sets
+   * @throws InvalidPatchException if the parent of a path does not exist, or one path is a prefix
+   *     of another
    */
   public static ObjectNode apply(ObjectNode object, ObjectNode patch) {
     List<String> paths = new ArrayList<>();
@@ -36,8 +36,8 @@ public final class PatchObject {
   }
 
   /**
-   * A patch without properties that are so already: clients may send whole objects back, though
-   * some of what they have is not theirs to set (RFC 8620 5.3).
+   * Removes the properties that already have the patch's value. Clients may send whole objects
+   * back, including properties that they may not set (RFC 8620 5.3).
    */
   public static ObjectNode withoutUnchanged(ObjectNode object, ObjectNode patch) {
     List<String> same =
@@ -52,10 +52,10 @@ public final class PatchObject {
     String[] steps = path.split("/", -1);
     ObjectNode parent = object;
     for (int i = 0; i < steps.length - 1; i++) {
-      if (!(parent.get(unescaped(steps[i])) instanceof ObjectNode below)) {
+      if (!(parent.get(unescaped(steps[i])) instanceof ObjectNode child)) {
         throw new InvalidPatchException("the parent of " + path + " does not exist");
       }
-      parent = below;
+      parent = child;
     }
     String name = unescaped(steps[steps.length - 1]);
     if (value.isNull() && steps.length > 1) {
@@ -73,11 +73,11 @@ public final class PatchObject {
   public static final class InvalidPatchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private InvalidPatchException(String why) {
-      super(why, null, false, false);
+    private InvalidPatchException(String message) {
+      super(message, null, false, false);
     }
 
-    /** As the object's error. */
+    /** The error to report for the object. */
     public SetError error() {
       return new SetError("invalidPatch", getMessage());
     }

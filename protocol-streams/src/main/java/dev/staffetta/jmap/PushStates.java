@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
-/** The states of all accounts that a user reaches, as push reports them (RFC 8620 7.1). */
+/** The states of all accounts that a user can access, as push reports them (RFC 8620 7.1). */
 public record PushStates(SortedMap<String, DataTypeStates> byAccountId) {
-  /** Nothing is known yet. */
+  /** No states are known yet. */
   public static final PushStates UNKNOWN = new PushStates(Collections.emptySortedMap());
 
-  /** A name for them all: the same on every node. */
+  /** An id for this set of states, the same on every node. */
   public String id() {
     return Hashing.sha256()
         .hashString(byAccountId.toString(), StandardCharsets.UTF_8)
@@ -22,12 +22,13 @@ public record PushStates(SortedMap<String, DataTypeStates> byAccountId) {
   }
 
   /**
-   * What a client has.
+   * The states that a client is assumed to have: these, or {@link #UNKNOWN} if its id differs.
    *
-   * @param known the id of the last states that it heard of; empty: it has just fetched these
+   * @param lastEventId the id of the last states that the client received; empty if it has just
+   *     fetched these
    */
-  public PushStates asKnown(Optional<String> known) {
-    return known.filter(id -> !id.equals(id())).isPresent() ? UNKNOWN : this;
+  public PushStates asKnown(Optional<String> lastEventId) {
+    return lastEventId.filter(id -> !id.equals(id())).isPresent() ? UNKNOWN : this;
   }
 
   /** The StateChange object; empty if no type that the client wants has changed. */

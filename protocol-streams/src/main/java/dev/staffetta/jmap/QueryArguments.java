@@ -10,11 +10,11 @@ import java.util.Optional;
  * The standard arguments of every {@code /query} method (RFC 8620 5.5).
  *
  * @param filter see {@link QueryFilterParser}
- * @param sort the first counts most
- * @param position of the first id in the answer; below 0: from the end
- * @param anchor an id that the window is about, in the position's place
- * @param anchorOffset where the window begins, seen from the anchor
- * @param limit ids in the answer
+ * @param sort the comparators, most significant first
+ * @param position the index of the first id to return; negative counts from the end
+ * @param anchor an id that positions the window instead of {@code position}
+ * @param anchorOffset the start of the window relative to the anchor
+ * @param limit the maximum number of ids to return
  */
 public record QueryArguments(
     Optional<ObjectNode> filter,
@@ -25,16 +25,15 @@ public record QueryArguments(
     Optional<Long> limit,
     boolean calculateTotal) {
 
-  /** Comparators in one query: each costs a comparison of everything found. */
+  /** The maximum number of comparators in a query; each adds a comparison of all results. */
   private static final int MAX_COMPARATORS = 16;
 
-  /** Ways to compare texts (RFC 4790), of which all do as the second. */
+  /** The supported collations (RFC 4790). Both behave like i;unicode-casemap. */
   static final List<String> COLLATIONS = List.of("i;ascii-casemap", "i;unicode-casemap");
 
-  /** A part of all results: where it begins, and its ids. */
+  /** A slice of the results: its start position and its ids. */
   public record Window(long position, List<String> ids) {}
 
-  /** Reads the arguments. */
   public static QueryArguments read(MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     return new QueryArguments(
@@ -49,11 +48,11 @@ public record QueryArguments(
 
   static List<ObjectNode> comparators(MethodArguments arguments) {
     List<ObjectNode> sort = new ArrayList<>();
-    JsonNode given = arguments.optional("sort").orElseGet(JmapJson::array);
-    if (!given.isArray()) {
+    JsonNode comparators = arguments.optional("sort").orElseGet(JmapJson::array);
+    if (!comparators.isArray()) {
       throw JmapMethodException.invalidArgument("sort", "must be a list of comparators");
     }
-    for (JsonNode comparator : given) {
+    for (JsonNode comparator : comparators) {
       if (!(comparator instanceof ObjectNode object)
           || !object.path("property").isTextual()
           || (object.hasNonNull("isAscending") && !object.get("isAscending").isBoolean())) {
@@ -74,42 +73,45 @@ public record QueryArguments(
   }
 
   /**
-   * What of all results is wanted.
+   * Selects the requested slice of the results.
    *
-   * @param all ids, sorted
+   * @param resultIds all result ids, sorted
    */
-  public Window window(List<String> all) {
+  public Window window(List<String> resultIds) {
     long begin;
     if (anchor.isPresent()) {
-      int found = all.indexOf(anchor.get());
+      int found = resultIds.indexOf(anchor.get());
       if (found < 0) {
         throw new JmapMethodException("anchorNotFound", "the anchor is not among the results");
       }
       begin = Math.max(0, found + anchorOffset);
     } else {
-      begin = position >= 0 ? position : Math.max(0, all.size() + position);
+      begin = position >= 0 ? position : Math.max(0, resultIds.size() + position);
     }
-    int from = (int) Math.min(all.size(), begin);
-    int to = (int) Math.min(all.size(), from + limit.orElse((long) all.size()));
-    return new Window(begin, List.copyOf(all.subList(from, to)));
+    int from = (int) Math.min(resultIds.size(), begin);
+    int to = (int) Math.min(resultIds.size(), from + limit.orElse((long) resultIds.size()));
+    return new Window(begin, List.copyOf(resultIds.subList(from, to)));
   }
 
   /**
-   * The response.
+   * Builds the response from the complete results.
    *
-   * @param queryState changes when the results may have
-   * @param canCalculateChanges whether {@code /queryChanges} will know this state
-   * @param all ids, sorted
+   * @param queryState changes whenever the results may have changed
+   * @param canCalculateChanges whether {@code /queryChanges} will accept this state
+   * @param resultIds all result ids, sorted
    */
   public ObjectNode response(
-      JmapCallContext context, String queryState, boolean canCalculateChanges, List<String> all) {
-    return response(context, queryState, canCalculateChanges, window(all), all.size());
+      JmapCallContext context,
+      String queryState,
+      boolean canCalculateChanges,
+      List<String> resultIds) {
+    return response(context, queryState, canCalculateChanges, window(resultIds), resultIds.size());
   }
 
   /**
-   * The same, of results that were not all had.
+   * Builds the response from a slice of the results.
    *
-   * @param total how many there are
+   * @param total the total number of results
    */
   public ObjectNode response(
       JmapCallContext context,

@@ -9,10 +9,10 @@ import java.util.Set;
 /**
  * The standard arguments of every {@code /queryChanges} method (RFC 8620 5.6).
  *
- * @param sinceQueryState what the client has
- * @param maxChanges removed and added together
- * @param upToId the last id that the client has; what changed behind it does not matter to it, if
- *     filter and sort are only on what never changes
+ * @param sinceQueryState the client's current query state
+ * @param maxChanges the limit on removed and added ids together
+ * @param upToId the last id that the client has; changes after it can be omitted if filter and sort
+ *     use only immutable properties
  */
 public record QueryChangesArguments(
     Optional<ObjectNode> filter,
@@ -22,7 +22,6 @@ public record QueryChangesArguments(
     Optional<String> upToId,
     boolean calculateTotal) {
 
-  /** Reads the arguments. */
   public static QueryChangesArguments read(MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     return new QueryChangesArguments(
@@ -35,38 +34,38 @@ public record QueryChangesArguments(
   }
 
   /**
-   * The response: what may have changed is taken out and, where it is still among the results, put
-   * in again at its place. That is right whatever it was before.
+   * Builds the response: each object that may have changed is removed and, if it still matches,
+   * added again at its position. This is correct whatever the old results were.
    *
-   * @param created since, so that the client cannot have them
-   * @param touched other objects that were changed or destroyed since
-   * @param all ids as they are now, sorted
+   * @param created objects created since the old state, which the client cannot have
+   * @param touched other objects changed or destroyed since then
+   * @param resultIds all current result ids, sorted
    */
   public ObjectNode response(
       JmapCallContext context,
       String newQueryState,
       Set<String> created,
       Set<String> touched,
-      List<String> all) {
+      List<String> resultIds) {
     ArrayNode removed = JmapJson.strings(touched);
     ArrayNode added = JmapJson.array();
-    for (int index = 0; index < all.size(); index++) {
-      if (created.contains(all.get(index)) || touched.contains(all.get(index))) {
-        added.addObject().put("id", all.get(index)).put("index", index);
+    for (int index = 0; index < resultIds.size(); index++) {
+      if (created.contains(resultIds.get(index)) || touched.contains(resultIds.get(index))) {
+        added.addObject().put("id", resultIds.get(index)).put("index", index);
       }
     }
-    if (maxChanges.filter(most -> removed.size() + added.size() > most).isPresent()) {
+    if (maxChanges.filter(max -> removed.size() + added.size() > max).isPresent()) {
       throw new JmapMethodException("tooManyChanges", "more than " + maxChanges.get() + " changes");
     }
-    return response(context, newQueryState, removed, added, all.size());
+    return response(context, newQueryState, removed, added, resultIds.size());
   }
 
   /**
-   * The same, of results that were not all had.
+   * Builds the response from precomputed changes.
    *
    * @param removed ids
-   * @param added each with its {@code id} and {@code index}
-   * @param total how many results there are now
+   * @param added objects with {@code id} and {@code index}
+   * @param total the current number of results
    */
   public ObjectNode response(
       JmapCallContext context,

@@ -13,10 +13,10 @@ public final class QueryFilterParser {
   private QueryFilterParser() {}
 
   /**
-   * The filter as one predicate.
+   * Parses a filter into one predicate.
    *
-   * @param condition reads one condition, which has no operator; fails with {@code
-   *     unsupportedFilter} for what it does not know
+   * @param condition parses a condition without an operator; throws {@code unsupportedFilter} for
+   *     unknown properties
    */
   public static <T> Predicate<T> read(
       ObjectNode filter, Function<ObjectNode, Predicate<T>> condition) {

@@ -15,25 +15,25 @@ import java.util.regex.Pattern;
  * 3.7).
  */
 final class ResultReferenceResolver {
-  /** What one reference may give: as many values as a request may have. */
+  /** The maximum number of values from one reference: as many as a request may contain. */
   private static final int MAX_VALUES = JmapJson.MAX_TOKENS;
 
-  /** Steps taken and values copied for all references of one call. */
-  private static final int MAX_EFFORT = 4 * MAX_VALUES;
+  /** The limit on path steps and copied values for all references of one call. */
+  private static final int MAX_COST = 4 * MAX_VALUES;
 
   private static final int MAX_PATH_LENGTH = 4096;
-  private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
+  private static final Pattern ARRAY_INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
 
-  private int effort;
+  private int cost;
 
   private ResultReferenceResolver() {}
 
-  /** Whether arguments refer to anything. */
+  /** Whether any argument is a result reference. */
   static boolean hasReferences(ObjectNode arguments) {
     return arguments.properties().stream().anyMatch(each -> each.getKey().startsWith("#"));
   }
 
-  /** The arguments with what they refer to in its place. */
+  /** Returns the arguments with each reference replaced by its value. */
   static ObjectNode resolve(ObjectNode arguments, List<JmapInvocation> responses) {
     ResultReferenceResolver references = new ResultReferenceResolver();
     ObjectNode resolved = JmapJson.object();
@@ -72,24 +72,24 @@ final class ResultReferenceResolver {
     return follow(response.arguments(), steps, 0).orElseThrow(() -> invalid("no value at " + path));
   }
 
-  /** JSON Pointer (RFC 6901), with {@code *} for each element of a list. */
+  /** Evaluates a JSON Pointer (RFC 6901), extended with {@code *} for every element of an array. */
   private Optional<JsonNode> follow(JsonNode from, String[] steps, int next) {
-    JsonNode at = from;
+    JsonNode node = from;
     for (int i = next; i < steps.length; i++) {
       spend(1);
-      if (at.isArray() && steps[i].equals("*")) {
-        return each((ArrayNode) at, steps, i + 1);
+      if (node.isArray() && steps[i].equals("*")) {
+        return followEach((ArrayNode) node, steps, i + 1);
       }
-      JsonNode below = at.isArray() ? element(at, steps[i]) : at.path(steps[i]);
-      if (below.isMissingNode()) {
+      JsonNode child = node.isArray() ? element(node, steps[i]) : node.path(steps[i]);
+      if (child.isMissingNode()) {
         return Optional.empty();
       }
-      at = below;
+      node = child;
     }
-    return Optional.of(at);
+    return Optional.of(node);
   }
 
-  private Optional<JsonNode> each(ArrayNode list, String[] steps, int next) {
+  private Optional<JsonNode> followEach(ArrayNode list, String[] steps, int next) {
     List<JsonNode> found = new ArrayList<>();
     for (JsonNode element : list) {
       Optional<JsonNode> value = follow(element, steps, next);
@@ -97,7 +97,7 @@ final class ResultReferenceResolver {
         return Optional.empty();
       }
       spend(1 + (value.get().isArray() ? value.get().size() : 0));
-      // A list in the place of an element is not nested, its elements are taken (RFC 8620 3.7).
+      // Nested arrays are flattened into the result (RFC 8620 3.7).
       if (value.get().isArray()) {
         value.get().forEach(found::add);
       } else {
@@ -111,15 +111,15 @@ final class ResultReferenceResolver {
   }
 
   private void spend(int amount) {
-    effort += amount;
-    if (effort > MAX_EFFORT) {
+    cost += amount;
+    if (cost > MAX_COST) {
       throw new JmapMethodException(
           "requestTooLarge", "the result references of the call resolve to too many values");
     }
   }
 
   private static JsonNode element(JsonNode list, String index) {
-    boolean isIndex = INDEX.matcher(index).matches();
+    boolean isIndex = ARRAY_INDEX.matcher(index).matches();
     return list.path(isIndex ? Integer.parseInt(index) : -1);
   }
 

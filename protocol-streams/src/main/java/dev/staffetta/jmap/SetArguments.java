@@ -13,8 +13,8 @@ import java.util.Set;
  * The standard arguments of every {@code /set} method (RFC 8620 5.3). Process them in the order
  * create, update, destroy; a {@link SetResponse} collects the outcome for each object.
  *
- * @param create by the ids that the client chose
- * @param update what is to be changed, by id; see {@link PatchObject}
+ * @param create the new objects by creation id
+ * @param update the patches by id; see {@link PatchObject}
  */
 public record SetArguments(
     Optional<String> ifInState,
@@ -22,7 +22,6 @@ public record SetArguments(
     Map<String, ObjectNode> update,
     Set<String> destroy) {
 
-  /** Reads the arguments. */
   public static SetArguments read(MethodArguments arguments, JmapCallContext context) {
     Map<String, ObjectNode> update = new LinkedHashMap<>();
     objects(arguments, "update")
@@ -36,9 +35,9 @@ public record SetArguments(
   }
 
   /**
-   * Reads those of a method that only creates.
+   * Parses the arguments of a method that only creates objects.
    *
-   * @param name of the argument that has the objects, which must be there
+   * @param name the required argument that holds the objects
    */
   public static SetArguments readCreations(
       MethodArguments arguments, JmapCallContext context, String name) {
@@ -55,10 +54,10 @@ public record SetArguments(
       Map<String, ObjectNode> update,
       Set<String> destroy) {
     arguments.checkAccount(context);
-    int most = context.settings().maxObjectsInSet();
-    if (create.size() + update.size() + destroy.size() > most) {
+    int maxObjects = context.settings().maxObjectsInSet();
+    if (create.size() + update.size() + destroy.size() > maxObjects) {
       throw new JmapMethodException(
-          "requestTooLarge", "at most " + most + " objects (maxObjectsInSet)");
+          "requestTooLarge", "at most " + maxObjects + " objects (maxObjectsInSet)");
     }
     return new SetArguments(arguments.optionalString("ifInState"), create, update, destroy);
   }
@@ -75,7 +74,7 @@ public record SetArguments(
     return objects;
   }
 
-  /** Refuses the whole call when the client has seen another state than there is. */
+  /** Throws {@code stateMismatch} if {@code ifInState} differs from the current state. */
   public void checkState(String state) {
     if (ifInState.filter(seen -> !seen.equals(state)).isPresent()) {
       throw new JmapMethodException("stateMismatch", "the current state is " + state);

@@ -7,28 +7,30 @@ import java.util.Collection;
 /**
  * Why one object was not created, updated or destroyed, while others may have been (RFC 8620 5.3).
  *
- * @param type as RFC 8620 5.3 or the type of data names it
+ * @param type as named in RFC 8620 5.3 or by the data type
  * @param details further members, such as {@code properties} or {@code existingId}
  */
 public record SetError(String type, String description, ObjectNode details) {
-  /** Without more than a sentence. */
+  /** Creates an error without details. */
   public SetError(String type, String description) {
     this(type, description, JmapJson.object());
   }
 
-  /** Some properties may not be so. */
+  /** The error for properties with invalid values. */
   public static SetError invalidProperties(String description, Collection<String> properties) {
     ObjectNode details = JmapJson.object();
     details.set("properties", JmapJson.strings(properties));
     return new SetError("invalidProperties", description, details);
   }
 
-  /** There is no such object. */
+  /** The error for an unknown id. */
   public static SetError notFound() {
     return new SetError("notFound", "no such object");
   }
 
-  /** What one object failed with: a {@link SetErrorException}, or a port's refusal. */
+  /**
+   * Converts one object's failure, a {@link SetErrorException} or a port's refusal, to an error.
+   */
   public static SetError of(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof SetErrorException refused) {
@@ -44,13 +46,13 @@ public record SetError(String type, String description, ObjectNode details) {
           case NONEXISTENT -> "notFound";
           case ALREADYEXISTS -> "alreadyExists";
           case NOPERM, CANNOT, LOOP -> "forbidden";
-          // RFC 8620 has no word for it in an object's place.
+          // RFC 8620 defines no SetError type for a temporary failure.
           case UNAVAILABLE, INUSE -> "serverUnavailable";
         },
         refusal.getMessage());
   }
 
-  /** As it stands in a response. */
+  /** The error as it appears in a response. */
   public ObjectNode json() {
     return details.deepCopy().put("type", type).put("description", description);
   }

@@ -11,28 +11,26 @@ public final class SetErrorException extends RuntimeException {
 
   private final transient SetError error;
 
-  /** For a reason that has a name of its own. */
   public SetErrorException(SetError error) {
     super(error.description(), null, false, false);
     this.error = error;
   }
 
-  /** Without more than a sentence. */
+  /** Creates an error without details. */
   public SetErrorException(String type, String description) {
     this(new SetError(type, description));
   }
 
-  /** Properties are missing, wrong, or not the client's to set. */
+  /** The error for properties that are missing, invalid or not settable by the client. */
   public static SetErrorException invalid(String description, String... properties) {
     return new SetErrorException(SetError.invalidProperties(description, List.of(properties)));
   }
 
-  /** There is no such object. */
+  /** The error for an unknown id. */
   public static SetErrorException notFound() {
     return new SetErrorException(SetError.notFound());
   }
 
-  /** Why. */
   public SetError error() {
     return error;
   }

@@ -17,15 +17,14 @@ public final class SetResponse {
   private final ObjectNode notUpdated = JmapJson.object();
   private final ObjectNode notDestroyed = JmapJson.object();
 
-  /** Of a call that has done nothing yet. */
   public SetResponse(JmapCallContext context) {
     this.context = context;
   }
 
   /**
-   * An object is there now, and later calls may name it by the client's own id.
+   * Records a created object, which later calls may reference by its creation id.
    *
-   * @param properties that the client does not know: its {@code id}, and what the server chose
+   * @param properties those that the client does not know: the {@code id} and any server-set values
    */
   public synchronized void created(String creationId, ObjectNode properties) {
     context.created().add(creationId, properties.path("id").asText());
@@ -36,15 +35,15 @@ public final class SetResponse {
     notCreated.set(creationId, error.json());
   }
 
-  /** An object is as the client wants it. */
+  /** Records an object that was updated exactly as requested. */
   public synchronized void updated(String id) {
     updated.set(id, NullNode.getInstance());
   }
 
   /**
-   * The same.
+   * Records an updated object.
    *
-   * @param properties that are otherwise than the client knows
+   * @param properties those that changed in a way the client did not request
    */
   public synchronized void updated(String id, ObjectNode properties) {
     updated.set(id, properties);
@@ -62,7 +61,7 @@ public final class SetResponse {
     notDestroyed.set(id, error.json());
   }
 
-  /** The response; what there is none of is {@code null}. */
+  /** Builds the response; empty collections are {@code null}. */
   public synchronized ObjectNode json(String oldState, String newState) {
     ObjectNode json =
         JmapJson.object()

@@ -6,29 +6,29 @@ import java.util.function.Supplier;
 
 /**
  * Ties the state strings of all data types to the last recovery of the store, so that a state from
- * a history that was rolled back is never taken for a current one (RFC 8620 5.2).
+ * a rolled-back history is never mistaken for a current one (RFC 8620 5.2).
  *
- * <p>Methods see their own states only: the epoch is put in front of what they answer, and taken
- * off what they are asked. States of a store that was never recovered have no prefix.
+ * <p>Methods see only untagged states: the epoch is prefixed to states in responses and stripped
+ * from states in arguments. States of a store that was never recovered have no prefix.
  *
- * @param epoch names the last recovery; 0: there was none
+ * @param epoch identifies the last recovery; 0 if there was none
  */
 record StateEpoch(long epoch) {
-  private static final List<String> IN_RESPONSES =
+  private static final List<String> STATE_PROPERTIES =
       List.of("state", "oldState", "newState", "queryState", "oldQueryState", "newQueryState");
 
-  /** A state as clients get it. */
+  /** Adds the epoch prefix to a state. */
   String tag(String state) {
     return epoch == 0 ? state : prefix() + state;
   }
 
-  /** A method's response as clients get it. */
+  /** Adds the epoch prefix to all states in a method's response. */
   ObjectNode tag(String method, ObjectNode response) {
     if (!appliesTo(method)) {
       return response;
     }
     ObjectNode tagged = JmapJson.object().setAll(response);
-    for (String name : IN_RESPONSES) {
+    for (String name : STATE_PROPERTIES) {
       if (response.path(name).isTextual()) {
         tagged.put(name, tag(response.get(name).textValue()));
       }
@@ -37,9 +37,9 @@ record StateEpoch(long epoch) {
   }
 
   /**
-   * A client's arguments as the method takes them.
+   * Strips the epoch prefix from all states in a client's arguments.
    *
-   * @throws JmapMethodException if they name a state of another epoch
+   * @throws JmapMethodException if a state belongs to another epoch
    */
   ObjectNode untag(String method, ObjectNode arguments) {
     if (!appliesTo(method)) {
@@ -60,11 +60,11 @@ record StateEpoch(long epoch) {
     return plain;
   }
 
-  private void untag(ObjectNode arguments, String name, Supplier<JmapMethodException> otherwise) {
+  private void untag(ObjectNode arguments, String name, Supplier<JmapMethodException> error) {
     if (arguments.path(name).isTextual()) {
       String state = arguments.get(name).textValue();
       if (!state.startsWith(prefix())) {
-        throw otherwise.get();
+        throw error.get();
       }
       arguments.put(name, state.substring(prefix().length()));
     }
@@ -74,7 +74,7 @@ record StateEpoch(long epoch) {
     return epoch != 0 && !method.equals("Core/echo");
   }
 
-  /** No untagged state has a dot. */
+  /** The prefix ends with a dot, which no untagged state contains. */
   private String prefix() {
     return Long.toString(epoch, Character.MAX_RADIX) + ".";
   }

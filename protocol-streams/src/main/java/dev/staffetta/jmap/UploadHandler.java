@@ -20,71 +20,71 @@ import org.apache.pekko.util.ByteString;
 public final class UploadHandler {
   private final JmapSettings settings;
   private final JmapPorts ports;
-  private final HourlyLimiter uploaded;
+  private final HourlyLimiter uploadLimiter;
 
-  /** Of one node, with one count of what each account has uploaded. */
+  /** Creates the handler of one node, which counts each account's uploads. */
   public UploadHandler(JmapSettings settings, JmapPorts ports) {
     this.settings = settings;
     this.ports = ports;
-    this.uploaded = new HourlyLimiter(settings.maxUploadedInBytes());
+    this.uploadLimiter = new HourlyLimiter(settings.maxUploadedInBytes());
   }
 
-  /** What was uploaded. */
+  /** A stored upload. */
   public record Upload(ContentId content, long size) {
-    /** By which later requests name it. */
+    /** The blob id by which later requests reference the upload. */
     public String blobId() {
       return JmapIds.ofBlob(content);
     }
   }
 
   /**
-   * Takes one; fails with {@link JmapRequestException} when it is too large, and with {@link
-   * Refusal.Code#OVERQUOTA} when the account has uploaded too much lately.
+   * Stores an upload. Fails with {@link JmapRequestException} if it is too large, and with {@link
+   * Refusal.Code#OVERQUOTA} if the account has exceeded its hourly limit.
    */
   public CompletionStage<Upload> store(AccountId account, Source<ByteString, ?> bytes) {
-    return spooled(bytes)
+    return spool(bytes)
         .thenCompose(
             upload ->
-                kept(account, upload)
+                keep(account, upload)
                     .whenComplete((done, failure) -> upload.release())
                     .thenApply(done -> new Upload(upload.content(), upload.size())));
   }
 
   /**
-   * Hears out who sends more than is taken, and says so: a client that still sends when the answer
-   * comes may never see it.
+   * Drains an oversized upload and then rejects it, because a client that is still sending may
+   * never see an early response.
    */
   public CompletionStage<Upload> drainAndReject(Source<ByteString, ?> bytes) {
     return bytes
-        .limitWeighted(mostHeard(), chunk -> (long) chunk.size())
+        .limitWeighted(maxDrainedBytes(), chunk -> (long) chunk.size())
         .runWith(Sink.ignore(), ports.materializer())
         .handle(
-            (heard, failure) -> {
+            (done, failure) -> {
               throw tooLarge();
             });
   }
 
-  private long mostHeard() {
+  private long maxDrainedBytes() {
     return Math.max(settings.maxUploadSizeInBytes(), settings.maxUploadedInBytes());
   }
 
-  private CompletionStage<SpooledMessage> spooled(Source<ByteString, ?> bytes) {
+  private CompletionStage<SpooledMessage> spool(Source<ByteString, ?> bytes) {
     Spool.Writer writer = ports.spool().open();
-    long most = settings.maxUploadSizeInBytes();
+    long maxSize = settings.maxUploadSizeInBytes();
     return bytes
-        .limitWeighted(mostHeard(), chunk -> (long) chunk.size())
+        .limitWeighted(maxDrainedBytes(), chunk -> (long) chunk.size())
         .runWith(
             Sink.foldAsync(
                 0L,
                 (before, chunk) -> {
                   long size = before + chunk.size();
-                  return size > most
+                  return size > maxSize
                       ? CompletableFuture.completedStage(size)
                       : writer.append(chunk).thenApply(taken -> size);
                 }),
             ports.materializer())
         .thenCompose(
-            size -> size > most ? CompletableFuture.failedStage(tooLarge()) : writer.finish())
+            size -> size > maxSize ? CompletableFuture.failedStage(tooLarge()) : writer.finish())
         .exceptionallyCompose(
             failure -> {
               writer.discard();
@@ -96,14 +96,13 @@ public final class UploadHandler {
             });
   }
 
-  private CompletionStage<Void> kept(AccountId account, SpooledMessage upload) {
-    return uploaded.tryAcquire(account, upload.size())
+  private CompletionStage<Void> keep(AccountId account, SpooledMessage upload) {
+    return uploadLimiter.tryAcquire(account, upload.size())
         ? ports.contents().keep(account, upload)
         : CompletableFuture.failedStage(
             new Refusal(Refusal.Code.OVERQUOTA, "hourly upload limit exceeded, try again later"));
   }
 
-  /** What is said of one that is larger than any may be. */
   private JmapRequestException tooLarge() {
     return JmapRequestException.limit(
         "maxSizeUpload", "at most " + settings.maxUploadSizeInBytes() + " bytes");

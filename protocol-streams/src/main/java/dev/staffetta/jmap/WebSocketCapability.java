@@ -14,7 +14,10 @@ public enum WebSocketCapability implements JmapCapability {
     return "urn:ietf:params:jmap:websocket";
   }
 
-  /** Its URL comes with the others', since it depends on how the client reaches the server. */
+  /**
+   * The URL is added with the other session URLs, since it depends on how the client reaches the
+   * server.
+   */
   @Override
   public ObjectNode serverProperties(JmapSettings settings) {
     return JmapJson.object().put("supportsPush", true);

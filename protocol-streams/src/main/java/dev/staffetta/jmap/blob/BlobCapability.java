@@ -10,7 +10,7 @@ import java.util.List;
 public enum BlobCapability implements JmapCapability {
   BLOB;
 
-  /** Pieces that one blob may be made of. */
+  /** The maximum number of data sources that one blob may be built from. */
   static final int MAX_SOURCES = 64;
 
   static final List<String> TYPES = List.of("Email", "Mailbox", "Thread");

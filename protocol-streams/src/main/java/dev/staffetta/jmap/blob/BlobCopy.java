@@ -77,7 +77,7 @@ final class BlobCopy implements JmapMethod {
         });
   }
 
-  /** Gives the blob's id in the destination. */
+  /** Copies one blob and returns its id in the destination account. */
   private static CompletionStage<String> copy(String id, JmapCallContext from, JmapCallContext to) {
     return BlobSlicer.open(from, id)
         .thenApply(found -> found.orElseThrow(SetErrorException::notFound))

@@ -15,10 +15,10 @@ import java.util.Map;
 final class BlobDigester {
   static final List<String> NAMES = List.of("sha", "sha-256", "sha-512");
 
-  private final Map<String, MessageDigest> byName = new LinkedHashMap<>();
+  private final Map<String, MessageDigest> digestsByName = new LinkedHashMap<>();
 
   BlobDigester(List<String> names) {
-    names.forEach(name -> byName.put(name, digest(name)));
+    names.forEach(name -> digestsByName.put(name, digest(name)));
   }
 
   private static MessageDigest digest(String name) {
@@ -31,13 +31,13 @@ final class BlobDigester {
   }
 
   void update(byte[] bytes) {
-    byName.values().forEach(digest -> digest.update(bytes));
+    digestsByName.values().forEach(digest -> digest.update(bytes));
   }
 
-  /** In Base64, by their names. */
+  /** Returns the Base64 digests by algorithm name. */
   Map<String, String> finish() {
     Map<String, String> all = new LinkedHashMap<>();
-    byName.forEach(
+    digestsByName.forEach(
         (name, digest) -> all.put(name, Base64.getEncoder().encodeToString(digest.digest())));
     return all;
   }

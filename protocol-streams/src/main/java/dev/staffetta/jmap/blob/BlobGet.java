@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code Blob/get} (RFC 9404 4.2): returns the bytes of blobs in the response. */
 final class BlobGet implements JmapMethod {
-  private static final String DIGEST = "digest:";
-  private static final Set<String> DATA = Set.of("data", "data:asText", "data:asBase64");
+  private static final String DIGEST_PREFIX = "digest:";
+  private static final Set<String> DATA_PROPERTIES = Set.of("data", "data:asText", "data:asBase64");
 
   @Override
   public String name() {
@@ -42,13 +42,13 @@ final class BlobGet implements JmapMethod {
         GetArguments.read(arguments, context, List.of("data", "size"), BlobGet::isProperty);
     List<String> ids =
         call.ids().orElseThrow(() -> JmapMethodException.invalidArgument("ids", "is missing"));
-    BlobRange.RangeRequest wanted =
+    BlobRange.RangeRequest rangeRequest =
         new BlobRange.RangeRequest(
             arguments.optionalUnsignedInt("offset").orElse(0L),
             arguments.optionalUnsignedInt("length"),
-            call.properties().stream().anyMatch(DATA::contains),
+            call.properties().stream().anyMatch(DATA_PROPERTIES::contains),
             digests(call.properties()));
-    ResultCollector found = new ResultCollector(context.settings().maxResponseSizeInBytes());
+    ResultCollector results = new ResultCollector(context.settings().maxResponseSizeInBytes());
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (String id : ids) {
       all =
@@ -56,21 +56,24 @@ final class BlobGet implements JmapMethod {
               .thenCompose(
                   blob -> {
                     if (blob.isEmpty()) {
-                      found.notFound.add(id);
+                      results.notFound.add(id);
                       return CompletableFuture.completedStage(null);
                     }
                     return BlobRange.read(
-                            wanted, blob.get(), found.left, context.ports().materializer())
+                            rangeRequest,
+                            blob.get(),
+                            results.remainingBytes,
+                            context.ports().materializer())
                         .thenAccept(
                             range -> {
-                              found.left -= range.bytes().size();
-                              found.list.add(json(id, range, call.properties()));
+                              results.remainingBytes -= range.bytes().size();
+                              results.list.add(json(id, range, call.properties()));
                             });
                   });
     }
     return all.thenApply(
         done -> {
-          ObjectNode response = GetArguments.response(context, "", found.list, found.notFound);
+          ObjectNode response = GetArguments.response(context, "", results.list, results.notFound);
           response.remove("state");
           return JmapMethodResult.of(response);
         });
@@ -78,30 +81,30 @@ final class BlobGet implements JmapMethod {
 
   private static List<String> digests(Set<String> properties) {
     return properties.stream()
-        .filter(property -> property.startsWith(DIGEST))
-        .map(property -> property.substring(DIGEST.length()))
+        .filter(property -> property.startsWith(DIGEST_PREFIX))
+        .map(property -> property.substring(DIGEST_PREFIX.length()))
         .toList();
   }
 
-  /** What was read so far; changed by one step after the other. */
+  /** The results so far. Modified by one step at a time. */
   private static final class ResultCollector {
     private final List<ObjectNode> list = new ArrayList<>();
     private final List<String> notFound = new ArrayList<>();
 
-    /** Bytes that may still go into the response. */
-    private long left;
+    /** The bytes of blob data that still fit into the response. */
+    private long remainingBytes;
 
-    ResultCollector(long left) {
-      this.left = left;
+    ResultCollector(long remainingBytes) {
+      this.remainingBytes = remainingBytes;
     }
   }
 
   private static boolean isProperty(String name) {
     return name.equals("id")
         || name.equals("size")
-        || DATA.contains(name)
-        || (name.startsWith(DIGEST)
-            && BlobDigester.NAMES.contains(name.substring(DIGEST.length())));
+        || DATA_PROPERTIES.contains(name)
+        || (name.startsWith(DIGEST_PREFIX)
+            && BlobDigester.NAMES.contains(name.substring(DIGEST_PREFIX.length())));
   }
 
   private static ObjectNode json(String id, BlobRange range, Set<String> properties) {
@@ -123,11 +126,11 @@ final class BlobGet implements JmapMethod {
     if (range.isTruncated()) {
       json.put("isTruncated", true);
     }
-    range.digests().forEach((name, digest) -> json.put(DIGEST + name, digest));
+    range.digests().forEach((name, digest) -> json.put(DIGEST_PREFIX + name, digest));
     return properties.contains("size") ? json.put("size", range.sizeOfBlob()) : json;
   }
 
-  /** Empty: it is no UTF-8. */
+  /** Decodes UTF-8; empty if the bytes are invalid. */
   private static Optional<String> text(byte[] bytes) {
     try {
       return Optional.of(

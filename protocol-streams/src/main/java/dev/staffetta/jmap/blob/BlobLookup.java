@@ -43,7 +43,7 @@ final class BlobLookup implements JmapMethod {
     if (!BlobCapability.TYPES.containsAll(types)) {
       throw new JmapMethodException("unknownDataType", "only " + BlobCapability.TYPES);
     }
-    // All of them are of mail, which is not there for who does not use it (RFC 9404 4.3).
+    // All supported types are mail types, which require the mail capability (RFC 9404 4.3).
     if (!types.isEmpty() && !context.uses(MailCapability.MAIL)) {
       throw new JmapMethodException(
           "unknownDataType", types + " require the capability " + MailCapability.MAIL.uri());
@@ -97,12 +97,12 @@ final class BlobLookup implements JmapMethod {
           type,
           JmapJson.strings(
               mail.map(
-                      there ->
+                      email ->
                           switch (type) {
-                            case "Email" -> List.of(ImapObjectIds.of(there.id()));
-                            case "Thread" -> List.of(ImapObjectIds.ofThread(there.thread()));
+                            case "Email" -> List.of(ImapObjectIds.of(email.id()));
+                            case "Thread" -> List.of(ImapObjectIds.ofThread(email.thread()));
                             default ->
-                                there.places().stream()
+                                email.places().stream()
                                     .map(
                                         place ->
                                             ImapObjectIds.of(

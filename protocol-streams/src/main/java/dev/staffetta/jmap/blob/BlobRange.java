@@ -15,17 +15,17 @@ import org.apache.pekko.util.ByteStringBuilder;
  * A byte range of a blob, read as a stream. A client may want only a few bytes, the size or a
  * digest of a large blob (RFC 9404 4.2), and no more than that is ever held in memory.
  *
- * @param bytes none, where only digests or the size are wanted
- * @param isTruncated whether the blob ends before the stretch does
- * @param digests of the stretch, by their names
+ * @param bytes empty if only digests or the size were requested
+ * @param isTruncated whether the blob ends before the range does
+ * @param digests the digests of the range, by algorithm name
  */
 record BlobRange(
     ByteString bytes, boolean isTruncated, long sizeOfBlob, Map<String, String> digests) {
   /**
-   * What is asked of each blob.
+   * The range and values requested for each blob.
    *
-   * @param length empty: up to the end
-   * @param digests names of {@link BlobDigester#NAMES}
+   * @param length empty means up to the end
+   * @param digests algorithm names from {@link BlobDigester#NAMES}
    */
   record RangeRequest(
       long offset, Optional<Long> length, boolean isDataWanted, List<String> digests) {
@@ -35,54 +35,54 @@ record BlobRange(
   }
 
   /**
-   * Reads one.
+   * Reads the range from a blob.
    *
-   * @param most bytes that there is room for
+   * @param maxBytes the maximum number of data bytes to return
    */
   static CompletionStage<BlobRange> read(
-      RangeRequest wanted, EmailBlob.OpenBlob blob, long most, Materializer materializer) {
-    RangeCollector reading = new RangeCollector(wanted, most);
+      RangeRequest request, EmailBlob.OpenBlob blob, long maxBytes, Materializer materializer) {
+    RangeCollector collector = new RangeCollector(request, maxBytes);
     return blob.bytes()
-        // How large a blob is without its encoding, only its end tells.
-        .takeWhile(chunk -> blob.size().isEmpty() || reading.size < wanted.end())
-        .runWith(Sink.foreach(reading::offer), materializer)
-        .thenApply(done -> reading.finish(blob.size().orElse(reading.size)));
+        // If the decoded size is unknown, read to the end to determine it.
+        .takeWhile(chunk -> blob.size().isEmpty() || collector.bytesSeen < request.end())
+        .runWith(Sink.foreach(collector::offer), materializer)
+        .thenApply(done -> collector.finish(blob.size().orElse(collector.bytesSeen)));
   }
 
-  /** What was read so far; used by one stream. */
+  /** Accumulates the range as chunks arrive; used by one stream. */
   private static final class RangeCollector {
-    private final RangeRequest wanted;
-    private final long most;
-    private final BlobDigester digests;
+    private final RangeRequest request;
+    private final long maxBytes;
+    private final BlobDigester digester;
     private final ByteStringBuilder bytes = new ByteStringBuilder();
-    private long size;
+    private long bytesSeen;
 
-    RangeCollector(RangeRequest wanted, long most) {
-      this.wanted = wanted;
-      this.most = most;
-      this.digests = new BlobDigester(wanted.digests());
+    RangeCollector(RangeRequest request, long maxBytes) {
+      this.request = request;
+      this.maxBytes = maxBytes;
+      this.digester = new BlobDigester(request.digests());
     }
 
     void offer(ByteString chunk) {
-      int from = (int) Math.min(chunk.size(), Math.max(0, wanted.offset() - size));
-      int to = (int) Math.min(chunk.size(), Math.max(from, wanted.end() - size));
-      size += chunk.size();
-      ByteString some = chunk.slice(from, to);
-      digests.update(some.toArrayUnsafe());
-      if (wanted.isDataWanted()) {
-        if (bytes.length() + some.size() > most) {
+      int from = (int) Math.min(chunk.size(), Math.max(0, request.offset() - bytesSeen));
+      int to = (int) Math.min(chunk.size(), Math.max(from, request.end() - bytesSeen));
+      bytesSeen += chunk.size();
+      ByteString slice = chunk.slice(from, to);
+      digester.update(slice.toArrayUnsafe());
+      if (request.isDataWanted()) {
+        if (bytes.length() + slice.size() > maxBytes) {
           throw new JmapMethodException(
               "requestTooLarge", "request a smaller range, or download the blob");
         }
-        bytes.append(some);
+        bytes.append(slice);
       }
     }
 
     BlobRange finish(long sizeOfBlob) {
       boolean isTruncated =
-          wanted.offset() > sizeOfBlob
-              || (wanted.length().isPresent() && wanted.end() > sizeOfBlob);
-      return new BlobRange(bytes.result(), isTruncated, sizeOfBlob, digests.finish());
+          request.offset() > sizeOfBlob
+              || (request.length().isPresent() && request.end() > sizeOfBlob);
+      return new BlobRange(bytes.result(), isTruncated, sizeOfBlob, digester.finish());
     }
   }
 }

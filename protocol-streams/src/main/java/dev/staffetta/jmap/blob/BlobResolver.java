@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public final class BlobResolver {
   private BlobResolver() {}
 
-  /** Opens one; empty: there is none of this id. */
+  /** Opens a blob; empty if there is none with this id. */
   public static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapPorts ports, Access access, String blobId, BlobReadBudget budget) {
     return access.isOwn() && SieveScriptBlob.isScriptBlobId(blobId)

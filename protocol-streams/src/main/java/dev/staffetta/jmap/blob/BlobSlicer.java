@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
 final class BlobSlicer {
   private BlobSlicer() {}
 
-  /** Empty: there is no such blob. */
+  /** Opens a blob; empty if there is none with this id. */
   static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapCallContext context, String blobId) {
     return BlobResolver.open(
@@ -23,10 +23,10 @@ final class BlobSlicer {
   }
 
   /**
-   * A stretch of a stream; fails with {@link IllegalArgumentException} at its end when it is not
-   * all there (RFC 9404 4.1).
+   * A byte range of a stream. Fails with {@link IllegalArgumentException} if the stream ends before
+   * the range does (RFC 9404 4.1).
    *
-   * @param length empty: up to the end
+   * @param length empty means up to the end
    */
   static Source<ByteString, ?> slice(
       Source<ByteString, ?> bytes, long offset, Optional<Long> length) {
@@ -41,21 +41,21 @@ final class BlobSlicer {
                 throw new IllegalArgumentException(
                     "the range exceeds the blob size of " + before + " octets");
               }
-              ByteString some = chunk.orElse(ByteString.emptyByteString());
-              long after = before + some.size();
-              int from = (int) Math.min(some.size(), Math.max(0, offset - before));
-              int to = (int) Math.min(some.size(), Math.max(0, end - before));
+              ByteString data = chunk.orElse(ByteString.emptyByteString());
+              long after = before + data.size();
+              int from = (int) Math.min(data.size(), Math.max(0, offset - before));
+              int to = (int) Math.min(data.size(), Math.max(0, end - before));
               return Pair.create(
                   after,
                   new Slice(
-                      from < to ? some.slice(from, to) : ByteString.emptyByteString(),
+                      from < to ? data.slice(from, to) : ByteString.emptyByteString(),
                       before >= end));
             },
             before -> Optional.empty())
-        .takeWhile(cut -> !cut.isBehind())
+        .takeWhile(slice -> !slice.isPastEnd())
         .map(Slice::bytes)
-        .filter(cut -> !cut.isEmpty());
+        .filter(slice -> !slice.isEmpty());
   }
 
-  private record Slice(ByteString bytes, boolean isBehind) {}
+  private record Slice(ByteString bytes, boolean isPastEnd) {}
 }

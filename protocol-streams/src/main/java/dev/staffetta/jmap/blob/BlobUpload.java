@@ -25,12 +25,13 @@ import org.apache.pekko.util.ByteString;
 
 /** {@code Blob/upload} (RFC 9404 4.1): creates blobs from text and from ranges of other blobs. */
 final class BlobUpload implements JmapMethod {
-  private static final String TEXT = "data:asText";
-  private static final String BASE64 = "data:asBase64";
-  private static final String BLOB = "blobId";
+  private static final String TEXT_PROPERTY = "data:asText";
+  private static final String BASE64_PROPERTY = "data:asBase64";
+  private static final String BLOB_ID_PROPERTY = "blobId";
 
-  /** Whence octets come: each source says one of them (RFC 9404 4.1). */
-  private static final List<String> SOURCES = List.of(TEXT, BASE64, BLOB);
+  /** The kinds of data source; each source must have exactly one (RFC 9404 4.1). */
+  private static final List<String> SOURCE_PROPERTIES =
+      List.of(TEXT_PROPERTY, BASE64_PROPERTY, BLOB_ID_PROPERTY);
 
   @Override
   public String name() {
@@ -72,15 +73,15 @@ final class BlobUpload implements JmapMethod {
       if (t instanceof JmapRequestException tooLarge) {
         return new SetError("tooLarge", tooLarge.getMessage());
       }
-      if (t instanceof IllegalArgumentException wrong) {
-        return SetError.invalidProperties(wrong.getMessage(), List.of("data"));
+      if (t instanceof IllegalArgumentException invalid) {
+        return SetError.invalidProperties(invalid.getMessage(), List.of("data"));
       }
     }
     return SetError.of(failure);
   }
 
-  private static CompletionStage<ObjectNode> create(ObjectNode wanted, JmapCallContext context) {
-    JsonNode sources = wanted.path("data");
+  private static CompletionStage<ObjectNode> create(ObjectNode creation, JmapCallContext context) {
+    JsonNode sources = creation.path("data");
     if (!sources.isArray() || sources.size() > BlobCapability.MAX_SOURCES) {
       return CompletableFuture.failedStage(
           new IllegalArgumentException(
@@ -99,25 +100,25 @@ final class BlobUpload implements JmapMethod {
             upload ->
                 JmapJson.object()
                     .put("id", upload.blobId())
-                    .put("type", wanted.path("type").asText("application/octet-stream"))
+                    .put("type", creation.path("type").asText("application/octet-stream"))
                     .put("size", upload.size()));
   }
 
   private static CompletionStage<Source<ByteString, ?>> source(
       JsonNode source, JmapCallContext context) {
     try {
-      if (SOURCES.stream().filter(source::hasNonNull).count() != 1) {
-        throw new IllegalArgumentException("a source must be one of " + SOURCES);
+      if (SOURCE_PROPERTIES.stream().filter(source::hasNonNull).count() != 1) {
+        throw new IllegalArgumentException("a source must be one of " + SOURCE_PROPERTIES);
       }
-      if (source.hasNonNull(TEXT)) {
-        return bytes(text(source, TEXT).getBytes(StandardCharsets.UTF_8));
+      if (source.hasNonNull(TEXT_PROPERTY)) {
+        return bytes(text(source, TEXT_PROPERTY).getBytes(StandardCharsets.UTF_8));
       }
-      if (source.hasNonNull(BASE64)) {
-        return bytes(Base64.getDecoder().decode(text(source, BASE64)));
+      if (source.hasNonNull(BASE64_PROPERTY)) {
+        return bytes(Base64.getDecoder().decode(text(source, BASE64_PROPERTY)));
       }
       long offset = number(source, "offset").orElse(0L);
       Optional<Long> length = number(source, "length");
-      return BlobSlicer.open(context, text(source, BLOB))
+      return BlobSlicer.open(context, text(source, BLOB_ID_PROPERTY))
           .thenApply(
               blob ->
                   BlobSlicer.slice(

@@ -17,12 +17,11 @@ import java.util.concurrent.CompletionStage;
 final class AllEmailsLister {
   private AllEmailsLister() {}
 
-  /** All mails. */
   static CompletionStage<List<ContentId>> listEmails(JmapCallContext context) {
     return find(context, false);
   }
 
-  /** One mail of each thread. */
+  /** Lists one email from each thread. */
   static CompletionStage<List<ContentId>> listOnePerThread(JmapCallContext context) {
     return find(context, true);
   }

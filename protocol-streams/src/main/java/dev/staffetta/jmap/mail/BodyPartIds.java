@@ -13,10 +13,10 @@ import java.util.Optional;
  * 6.4.5.1); an embedded message counts as one part.
  */
 final class BodyPartIds {
-  private final Map<String, BodyPart> parts = new LinkedHashMap<>();
+  private final Map<String, BodyPart> partsById = new LinkedHashMap<>();
 
-  /** Two parts may be alike. */
-  private final IdentityHashMap<BodyPart, String> ids = new IdentityHashMap<>();
+  /** Keyed by identity, because two different parts may be equal. */
+  private final IdentityHashMap<BodyPart, String> idsByPart = new IdentityHashMap<>();
 
   private BodyPartIds() {}
 
@@ -43,51 +43,51 @@ final class BodyPartIds {
   }
 
   private void add(BodyPart part, String id) {
-    parts.put(id, part);
-    ids.put(part, id);
+    partsById.put(id, part);
+    idsByPart.put(part, id);
   }
 
   /**
-   * A part that was found.
+   * The result of a lookup.
    *
-   * @param within empty: it is the one; else that part of the encoded message, or that file of the
-   *     TNEF stream, which this one is
+   * @param within empty if {@code part} is the part itself; otherwise the rest of the id, which
+   *     lies inside the encoded message or TNEF stream that {@code part} holds
    */
   record FoundPart(BodyPart part, Optional<String> within) {}
 
-  /** A part by its id, which may lead into messages within the message. */
+  /** Finds a part by its id, which may lead into embedded messages. */
   static Optional<FoundPart> find(BodyPart message, String id) {
-    BodyPart whole = message;
-    String left = id;
+    BodyPart current = message;
+    String remainingId = id;
     while (true) {
-      BodyPartIds ids = of(whole);
-      String rest = left;
-      Optional<String> met =
-          ids.parts.keySet().stream()
+      BodyPartIds ids = of(current);
+      String rest = remainingId;
+      Optional<String> longestMatch =
+          ids.partsById.keySet().stream()
               .filter(part -> rest.equals(part) || rest.startsWith(part + "."))
               .max(Comparator.comparingInt(String::length));
-      if (met.isEmpty()) {
+      if (longestMatch.isEmpty()) {
         return Optional.empty();
       }
-      BodyPart part = ids.parts.get(met.get());
-      if (met.get().equals(left)) {
+      BodyPart part = ids.partsById.get(longestMatch.get());
+      if (longestMatch.get().equals(remainingId)) {
         return Optional.of(new FoundPart(part, Optional.empty()));
       }
-      left = left.substring(met.get().length() + 1);
+      remainingId = remainingId.substring(longestMatch.get().length() + 1);
       if (part.message().isEmpty()) {
         return TnefAttachments.isTnef(part)
-            ? Optional.of(new FoundPart(part, Optional.of(left)))
+            ? Optional.of(new FoundPart(part, Optional.of(remainingId)))
             : Optional.empty();
       }
       if (!TransferDecoder.isIdentity(part.encoding())) {
-        return Optional.of(new FoundPart(part, Optional.of(left)));
+        return Optional.of(new FoundPart(part, Optional.of(remainingId)));
       }
-      whole = part.message().get().body();
+      current = part.message().get().body();
     }
   }
 
-  /** Empty: it is a multipart. */
+  /** The id of a part; empty for a multipart. */
   Optional<String> id(BodyPart part) {
-    return Optional.ofNullable(ids.get(part));
+    return Optional.ofNullable(idsByPart.get(part));
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * EmailBodyPart).
  */
 final class BodyPartJsonWriter {
-  /** Unless a client says otherwise (RFC 8621 4.2). */
+  /** The properties returned unless the client names others (RFC 8621 4.2). */
   static final List<String> DEFAULT_PROPERTIES =
       List.of(
           "partId",
@@ -33,26 +33,27 @@ final class BodyPartJsonWriter {
           "location");
 
   private final Set<String> properties;
-  private final Map<String, HeaderProperty> fields = new LinkedHashMap<>();
+  private final Map<String, HeaderProperty> headerProperties = new LinkedHashMap<>();
   private final MessageByteSource message;
-  private final BodyPartIds ids;
-  private final ResponseSizeLimiter room;
+  private final BodyPartIds partIds;
+  private final ResponseSizeLimiter sizeLimiter;
 
   BodyPartJsonWriter(
       Set<String> properties,
       MessageByteSource message,
-      BodyPartIds ids,
-      ResponseSizeLimiter room) {
+      BodyPartIds partIds,
+      ResponseSizeLimiter sizeLimiter) {
     this.properties = properties;
-    this.room = room;
+    this.sizeLimiter = sizeLimiter;
     this.message = message;
-    this.ids = ids;
+    this.partIds = partIds;
     properties.stream()
         .filter(property -> property.startsWith("header:"))
-        .forEach(property -> fields.put(property, HeaderProperty.of(property).orElseThrow()));
+        .forEach(
+            property -> headerProperties.put(property, HeaderProperty.of(property).orElseThrow()));
   }
 
-  /** Refuses what parts do not have. */
+  /** Throws {@code invalidArguments} for an unknown body part property. */
   static void check(Set<String> properties) {
     HeaderProperty.checkCount(properties);
     for (String property : properties) {
@@ -70,7 +71,7 @@ final class BodyPartJsonWriter {
         || property.equals("subParts");
   }
 
-  /** Whether parts have a property. */
+  /** Whether the name is a valid body part property. */
   static boolean isProperty(String property) {
     return property.startsWith("header:")
         ? HeaderProperty.isHeaderProperty(property)
@@ -85,13 +86,13 @@ final class BodyPartJsonWriter {
     return all;
   }
 
-  /** A part with all below it. */
+  /** Writes a part and its descendants. */
   CompletionStage<ObjectNode> write(BodyPart part) {
     ObjectNode json = JmapJson.object();
     boolean isMultipart = part.type().is("multipart");
-    String id = ids.id(part).orElse(null);
+    String id = partIds.id(part).orElse(null);
     put(json, "partId", id);
-    put(json, "blobId", ids.id(part).flatMap(message::blobId).orElse(null));
+    put(json, "blobId", partIds.id(part).flatMap(message::blobId).orElse(null));
     put(json, "name", EmailBodyPartLists.nameOf(part).orElse(null));
     put(json, "type", part.type().type() + "/" + part.type().subtype());
     put(json, "charset", charset(part));
@@ -106,32 +107,35 @@ final class BodyPartJsonWriter {
         part.languages().forEach(languages::add);
       }
     }
-    CompletionStage<ObjectNode> written = CompletableFuture.completedStage(room.charge(json));
+    CompletionStage<ObjectNode> written =
+        CompletableFuture.completedStage(sizeLimiter.charge(json));
     if (properties.contains("size")) {
       written =
           written.thenCombine(
               isMultipart
                   ? CompletableFuture.completedStage(0L)
                   : DecodedSizeCalculator.of(part, message),
-              (so, size) -> so.put("size", size));
+              (partJson, size) -> partJson.put("size", size));
     }
-    if (properties.contains("headers") || !fields.isEmpty()) {
+    if (properties.contains("headers") || !headerProperties.isEmpty()) {
       written =
           written.thenCombine(
               message.header(part),
-              (so, header) -> {
+              (partJson, header) -> {
                 if (properties.contains("headers")) {
-                  so.set("headers", room.charge(headers(header)));
+                  partJson.set("headers", sizeLimiter.charge(headers(header)));
                 }
-                fields.forEach((name, field) -> so.set(name, room.charge(field.valueIn(header))));
-                return so;
+                headerProperties.forEach(
+                    (name, field) -> partJson.set(name, sizeLimiter.charge(field.valueIn(header))));
+                return partJson;
               });
     }
     if (isMultipart) {
-      return written.thenCombine(writeAll(part.parts()), (so, parts) -> so.set("subParts", parts));
+      return written.thenCombine(
+          writeAll(part.parts()), (partJson, parts) -> partJson.set("subParts", parts));
     }
     return properties.contains("subParts")
-        ? written.thenApply(so -> so.putNull("subParts"))
+        ? written.thenApply(partJson -> partJson.putNull("subParts"))
         : written;
   }
 
@@ -141,7 +145,7 @@ final class BodyPartJsonWriter {
     }
   }
 
-  /** Of text without one it is the one that MIME says. */
+  /** The declared charset; a text part without one has MIME's default, us-ascii. */
   private static String charset(BodyPart part) {
     return part.type()
         .parameter("charset")

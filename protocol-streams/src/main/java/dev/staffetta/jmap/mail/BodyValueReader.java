@@ -11,62 +11,62 @@ import java.util.concurrent.CompletionStage;
  * Reads the text of a part (RFC 8621 4.1.4, EmailBodyValue). It reads in chunks, so that text too
  * long for the response is detected before all of it is in memory.
  *
- * @param most bytes of UTF-8 that a client wants
- * @param room what all texts of the response share
+ * @param most the client's limit in bytes of UTF-8
+ * @param room the response size limit, shared by all body values
  */
 record BodyValueReader(MessageByteSource message, int most, ResponseSizeLimiter room) {
-  /** Bytes of a message that are read at a time. */
+  /** The number of message bytes read at a time. */
   private static final int CHUNK_BYTES = 1024 * 1024;
 
   CompletionStage<ObjectNode> read(BodyPart part) {
     return new ValueCollector(part).readRemaining();
   }
 
-  /** One text; its fields are changed by one step after the other. */
+  /** Accumulates one body value. Modified by one step at a time. */
   private final class ValueCollector {
     private final BodyPart part;
     private final TextDecoder decoder;
     private final StringBuilder text = new StringBuilder();
 
-    /** How much of the body is looked at. */
-    private final long wanted;
+    /** The number of encoded body bytes to read. */
+    private final long bytesToRead;
 
-    private long read;
+    private long bytesRead;
 
     ValueCollector(BodyPart part) {
       this.part = part;
       this.decoder = TextDecoder.of(part);
-      // An encoding takes three bytes for one, and soft line ends besides.
-      this.wanted = Math.min(part.bodySize(), 4L * most + 1024);
+      // A transfer encoding needs up to three bytes per octet, plus soft line breaks.
+      this.bytesToRead = Math.min(part.bodySize(), 4L * most + 1024);
     }
 
     CompletionStage<ObjectNode> readRemaining() {
-      if (read == wanted) {
+      if (bytesRead == bytesToRead) {
         return CompletableFuture.completedStage(value());
       }
-      int length = (int) Math.min(wanted - read, CHUNK_BYTES);
+      int length = (int) Math.min(bytesToRead - bytesRead, CHUNK_BYTES);
       return message
-          .read(part.bodyOffset() + read, length)
+          .read(part.bodyOffset() + bytesRead, length)
           .thenCompose(
               bytes -> {
                 add(decoder.decode(bytes.toArrayUnsafe(), 0, bytes.size()));
                 room.require(Math.min(text.length(), most));
-                read += length;
+                bytesRead += length;
                 return readRemaining();
               });
     }
 
-    /** A line end may be in two pieces. */
-    private void add(String piece) {
+    /** Appends text with CRLF converted to LF, even if a CRLF is split across chunks. */
+    private void add(String chunk) {
       int last = text.length() - 1;
-      if (piece.startsWith("\n") && last >= 0 && text.charAt(last) == '\r') {
+      if (chunk.startsWith("\n") && last >= 0 && text.charAt(last) == '\r') {
         text.setLength(last);
       }
-      text.append(piece.replace("\r\n", "\n"));
+      text.append(chunk.replace("\r\n", "\n"));
     }
 
     private ObjectNode value() {
-      boolean isWhole = wanted == part.bodySize();
+      boolean isWhole = bytesToRead == part.bodySize();
       if (isWhole) {
         add(decoder.finish());
       }
@@ -74,7 +74,7 @@ record BodyValueReader(MessageByteSource message, int most, ResponseSizeLimiter 
       String shown = EmailTextConverter.truncate(all, most);
       boolean isTruncated = !isWhole || shown.length() < all.length();
       if (isTruncated && part.type().is("text", "html")) {
-        shown = outsideTag(shown);
+        shown = withoutPartialTag(shown);
       }
       return JmapJson.object()
           .put("value", shown)
@@ -83,8 +83,8 @@ record BodyValueReader(MessageByteSource message, int most, ResponseSizeLimiter 
     }
   }
 
-  /** Without a tag that is cut (RFC 8621 4.2). */
-  private static String outsideTag(String html) {
+  /** Drops a trailing tag that was cut by truncation (RFC 8621 4.2). */
+  private static String withoutPartialTag(String html) {
     int open = html.lastIndexOf('<');
     return open > html.lastIndexOf('>') ? html.substring(0, open) : html;
   }

@@ -22,22 +22,22 @@ import org.apache.pekko.util.ByteString;
  * never held in memory in full.
  */
 record ComposedMessage(List<Segment> pieces) {
-  /** Octets that make whole lines of base64 (RFC 2045 6.8). */
-  private static final int LINES = 57 * 1000;
+  /** A block size in octets that encodes to whole base64 lines (RFC 2045 6.8). */
+  private static final int BASE64_BLOCK_BYTES = 57 * 1000;
 
   private static final Source<ByteString, NotUsed> LINE_END =
       Source.single(ByteString.fromString("\r\n"));
 
-  /** A stretch of the message. */
+  /** A section of the message: literal bytes or a blob. */
   sealed interface Segment {}
 
-  /** As it stands there. */
+  /** Literal bytes. */
   record Text(ByteString bytes) implements Segment {}
 
   /**
-   * What a blob holds.
+   * The content of a blob.
    *
-   * @param isEncoded in base64, in lines; else as it is
+   * @param isEncoded whether to encode it as base64 lines rather than copy it unchanged
    */
   record Blob(String blobId, boolean isEncoded) implements Segment {}
 
@@ -45,31 +45,31 @@ record ComposedMessage(List<Segment> pieces) {
     pieces = List.copyOf(pieces);
   }
 
-  /**
-   * The bytes; fails with {@link SetErrorException} when blobs are missing, and names all of them.
-   */
+  /** Streams the message. Fails with a {@link SetErrorException} that lists all missing blobs. */
   CompletionStage<Source<ByteString, NotUsed>> bytes(JmapCallContext context) {
     CompletionStage<List<Source<ByteString, NotUsed>>> all =
         CompletableFuture.completedStage(new ArrayList<>());
     List<String> missing = new ArrayList<>();
-    AtomicLong room = new AtomicLong(context.settings().maxAttachmentsSizeInBytes());
-    for (Segment piece : pieces) {
-      if (piece instanceof Text text) {
+    AtomicLong remainingBytes = new AtomicLong(context.settings().maxAttachmentsSizeInBytes());
+    for (Segment segment : pieces) {
+      if (segment instanceof Text text) {
         all = all.thenApply(list -> plus(list, Source.single(text.bytes())));
       } else {
-        Blob wanted = (Blob) piece;
+        Blob blobSegment = (Blob) segment;
         all =
             all.thenCombine(
-                EmailBlobReader.open(context, wanted.blobId()),
+                EmailBlobReader.open(context, blobSegment.blobId()),
                 (list, blob) -> {
                   if (blob.isEmpty()) {
-                    missing.add(wanted.blobId());
+                    missing.add(blobSegment.blobId());
                     return list;
                   }
                   Source<ByteString, NotUsed> bytes = blob.get().bytes();
                   return plus(
                       list,
-                      wanted.isEncoded() ? base64(within(room, bytes)) : bytes.concat(LINE_END));
+                      blobSegment.isEncoded()
+                          ? base64(limitSize(remainingBytes, bytes))
+                          : bytes.concat(LINE_END));
                 });
       }
     }
@@ -80,23 +80,23 @@ record ComposedMessage(List<Segment> pieces) {
             details.set("notFound", JmapJson.strings(missing));
             throw new SetErrorException(new SetError("blobNotFound", "blobs not found", details));
           }
-          // A chain of concat stages would pass each chunk through a stage for every piece.
+          // A chain of concat stages would pass each chunk through one stage per segment.
           return Source.from(list).flatMapConcat(source -> source);
         });
   }
 
   private static List<Source<ByteString, NotUsed>> plus(
-      List<Source<ByteString, NotUsed>> list, Source<ByteString, NotUsed> one) {
-    list.add(one);
+      List<Source<ByteString, NotUsed>> list, Source<ByteString, NotUsed> source) {
+    list.add(source);
     return list;
   }
 
   /** Counts an attachment against the advertised limit (RFC 8621 1.3.1). */
-  private static Source<ByteString, NotUsed> within(
-      AtomicLong room, Source<ByteString, NotUsed> bytes) {
+  private static Source<ByteString, NotUsed> limitSize(
+      AtomicLong remainingBytes, Source<ByteString, NotUsed> bytes) {
     return bytes.map(
         chunk -> {
-          if (room.addAndGet(-chunk.size()) < 0) {
+          if (remainingBytes.addAndGet(-chunk.size()) < 0) {
             throw new SetErrorException(
                 "tooLarge", "the attachments exceed maxSizeAttachmentsPerEmail");
           }
@@ -110,12 +110,15 @@ record ComposedMessage(List<Segment> pieces) {
         .concat(Source.single(Optional.empty()))
         .statefulMap(
             ByteString::emptyByteString,
-            (held, chunk) -> {
-              ByteString all = held.concat(chunk.orElse(ByteString.emptyByteString()));
-              int whole = chunk.isPresent() ? all.size() / LINES * LINES : all.size();
+            (pending, chunk) -> {
+              ByteString all = pending.concat(chunk.orElse(ByteString.emptyByteString()));
+              int whole =
+                  chunk.isPresent()
+                      ? all.size() / BASE64_BLOCK_BYTES * BASE64_BLOCK_BYTES
+                      : all.size();
               return Pair.create(all.drop(whole), encoded(all.take(whole)));
             },
-            held -> Optional.empty())
+            pending -> Optional.empty())
         .filter(some -> !some.isEmpty());
   }
 

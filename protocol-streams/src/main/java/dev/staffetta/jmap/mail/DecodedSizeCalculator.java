@@ -28,10 +28,12 @@ final class DecodedSizeCalculator {
 
   private DecodedSizeCalculator() {}
 
-  /** A stretch of a message, in bytes. */
+  /** A byte range of a message. */
   record PartRange(long offset, int length) {}
 
-  /** What is read for the size of a part, where it is little and no more than that. */
+  /**
+   * The short range that is normally enough to compute a part's size: the tail of a base64 body.
+   */
   static Optional<PartRange> rangeToRead(BodyPart part) {
     int tail = (int) Math.min(TAIL_BYTES, part.bodySize());
     return tail > 0 && part.encoding().orElse("").equals("base64")
@@ -71,10 +73,10 @@ final class DecodedSizeCalculator {
     long lineEndsAfter = lines.group(5).chars().filter(c -> c == '\n').count();
     long fullLines = part.lines() - Math.max(1, lineEndsAfter);
     int width = lines.group(1).length();
-    long letters = fullLines * width + lines.group(3).length();
-    long size = letters + fullLines * lines.group(2).length() + lines.group(5).length();
-    return size == part.bodySize() && letters % 4 == 0
-        ? OptionalLong.of(letters / 4 * 3 - lines.group(4).length())
+    long base64Chars = fullLines * width + lines.group(3).length();
+    long size = base64Chars + fullLines * lines.group(2).length() + lines.group(5).length();
+    return size == part.bodySize() && base64Chars % 4 == 0
+        ? OptionalLong.of(base64Chars / 4 * 3 - lines.group(4).length())
         : OptionalLong.empty();
   }
 
@@ -88,7 +90,7 @@ final class DecodedSizeCalculator {
             .thenApply(bytes -> (long) decoded(part, bytes).size());
   }
 
-  /** A part's body without its encoding. */
+  /** Transfer-decodes a part's body. */
   static ByteString decoded(BodyPart part, ByteString body) {
     TransferDecoder decoder = TransferDecoder.of(part.encoding());
     ByteString start =

@@ -27,40 +27,42 @@ import org.apache.pekko.util.ByteString;
  * A blob that is an email, or one of its parts with the transfer encoding removed (RFC 8620 6.2,
  * RFC 8621 4.1.4). Such blobs are never stored separately: the id encodes their location.
  *
- * @param partId empty: the whole mail
+ * @param partId empty for the whole email
  */
 public record EmailBlob(ContentId mail, Optional<String> partId) {
-  /** Of a message that is encoded within another one, in bytes: it is whole in memory. */
+  /**
+   * The size limit for a transfer-encoded embedded message, which is decoded entirely in memory.
+   */
   private static final long MAX_ENCODED_MESSAGE_BYTES = 16L * 1024 * 1024;
 
-  /** RFC 8620 1.2. Also what keeps the pattern's recursion shallow. */
+  /** The id length limit of RFC 8620 1.2, which also keeps the pattern's recursion shallow. */
   private static final int MAX_ID_LENGTH = 255;
 
-  private static final Pattern ID =
+  private static final Pattern ID_PATTERN =
       Pattern.compile("B([0-9a-f]{16})([0-9a-f]{16})((?:_[1-9][0-9]{0,4})*+)");
 
   /**
-   * What a blob holds.
+   * The content of a blob.
    *
-   * @param size in bytes, if it is known without reading all of it
-   * @param type {@code message/rfc822}, or what the part says it is
+   * @param size in bytes, if known without reading everything
+   * @param type {@code message/rfc822}, or the part's declared type
    */
   public record OpenBlob(Optional<Long> size, String type, Source<ByteString, NotUsed> bytes) {}
 
-  /** Of a whole mail. */
+  /** The blob id of a whole email. */
   static String idOf(ContentId mail) {
     HexFormat hex = HexFormat.of();
     return "B" + hex.toHexDigits(mail.high()) + hex.toHexDigits(mail.low());
   }
 
-  /** Of a part. */
+  /** The blob id of a part. */
   static String idOf(ContentId mail, String partId) {
     return idOf(mail) + "_" + partId.replace('.', '_');
   }
 
-  /** The blob of an id; empty: it is none of a mail. */
+  /** Parses a blob id; empty if it does not denote an email or a part. */
   public static Optional<EmailBlob> of(String blobId) {
-    Matcher matcher = ID.matcher(blobId);
+    Matcher matcher = ID_PATTERN.matcher(blobId);
     if (blobId.length() > MAX_ID_LENGTH || !matcher.matches()) {
       return Optional.empty();
     }
@@ -74,9 +76,9 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
   }
 
   /**
-   * Opens it; empty: the user can see no such email or part in the account. In a shared account,
-   * any other blob is looked for among the user's own, since uploads are stored with the uploader
-   * (RFC 8620 6.1).
+   * Opens the blob; empty if the user can see no such email or part in the account. In a shared
+   * account, any other blob is looked up among the user's own, since uploads are stored with the
+   * uploader (RFC 8620 6.1).
    *
    * @param budget is charged for all stored bytes that are read
    */
@@ -132,12 +134,12 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     BodyPart part = found.get().part();
-    Optional<String> within = found.get().within();
+    Optional<String> innerId = found.get().within();
     OpenBlob opened = open(part, stored.read(part.bodyOffset(), part.bodySize()));
-    return within.isPresent() && part.message().isEmpty()
-        ? openTnefFile(opened, within.get(), materializer)
+    return innerId.isPresent() && part.message().isEmpty()
+        ? openTnefFile(opened, innerId.get(), materializer)
         : CompletableFuture.completedStage(
-            Optional.of(within.map(inner -> nestedPartId(opened, inner)).orElse(opened)));
+            Optional.of(innerId.map(inner -> nestedPartId(opened, inner)).orElse(opened)));
   }
 
   private static CompletionStage<Optional<OpenBlob>> openTnefFile(
@@ -155,7 +157,9 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
                                 TnefAttachments.bytes(tnef.bytes(), file))));
   }
 
-  /** What a part holds of a message that is encoded: only decoding all of it tells where it is. */
+  /**
+   * Opens a part of a transfer-encoded message, which must be decoded in full to locate the part.
+   */
   private static OpenBlob nestedPartId(OpenBlob message, String id) {
     return new OpenBlob(
         Optional.empty(),
@@ -193,11 +197,11 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
   }
 
   private static OpenBlob open(BodyPart part, Source<ByteString, NotUsed> body) {
-    boolean isAsItIs = TransferDecoder.isIdentity(part.encoding());
+    boolean isIdentity = TransferDecoder.isIdentity(part.encoding());
     return new OpenBlob(
-        isAsItIs ? Optional.of(part.bodySize()) : Optional.empty(),
+        isIdentity ? Optional.of(part.bodySize()) : Optional.empty(),
         part.type().type() + "/" + part.type().subtype(),
-        isAsItIs ? body : decoded(part, body));
+        isIdentity ? body : decoded(part, body));
   }
 
   private static Source<ByteString, NotUsed> decoded(
@@ -217,7 +221,7 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
         .filter(bytes -> !bytes.isEmpty());
   }
 
-  /** The id of a part of the message that this blob is. */
+  /** The blob id of a part inside the message that this blob holds. */
   String nestedPartId(String inner) {
     return idOf(mail, partId.map(outer -> outer + "." + inner).orElse(inner));
   }

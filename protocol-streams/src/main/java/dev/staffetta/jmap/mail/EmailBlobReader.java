@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
 final class EmailBlobReader {
   private EmailBlobReader() {}
 
-  /** Opens one; empty: there is none. */
+  /** Opens a blob; empty if there is none with this id. */
   static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapCallContext context, String blobId) {
     return EmailBlob.of(context.created().resolve(blobId).orElse(blobId))
@@ -20,24 +20,24 @@ final class EmailBlobReader {
         .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 
-  /** The whole of one in memory; empty: it is larger than {@code most}. */
+  /** Reads a whole blob into memory; empty if it exceeds the given size. */
   static CompletionStage<Optional<ByteString>> read(
-      JmapCallContext context, EmailBlob.OpenBlob blob, long most) {
-    if (blob.size().orElse(0L) > most) {
+      JmapCallContext context, EmailBlob.OpenBlob blob, long maxBytes) {
+    if (blob.size().orElse(0L) > maxBytes) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    // How large it is without its encoding, only reading it tells.
+    // The decoded size may be unknown until the blob is read, so count while reading.
     return blob.bytes()
         .statefulMap(
             () -> 0L,
             (before, chunk) ->
                 Pair.create(before + chunk.size(), Pair.create(before + chunk.size(), chunk)),
             all -> Optional.empty())
-        .takeWhile(part -> part.first() <= most, true)
+        .takeWhile(part -> part.first() <= maxBytes, true)
         .map(Pair::second)
         .runWith(
             Sink.fold(ByteString.emptyByteString(), ByteString::concat),
             context.ports().materializer())
-        .thenApply(bytes -> Optional.of(bytes).filter(all -> all.size() <= most));
+        .thenApply(bytes -> Optional.of(bytes).filter(all -> all.size() <= maxBytes));
   }
 }

@@ -19,16 +19,17 @@ public record EmailBodyPartLists(
     attachments = List.copyOf(attachments);
   }
 
-  /** Those of a message. */
+  /** Classifies the parts of a message. */
   public static EmailBodyPartLists of(BodyPart message) {
-    PartClassifier sorter = new PartClassifier();
-    sorter.sort(List.of(message), "mixed", false, true, true);
-    return new EmailBodyPartLists(sorter.text, sorter.html, sorter.attachments);
+    PartClassifier classifier = new PartClassifier();
+    classifier.classify(List.of(message), "mixed", false, true, true);
+    return new EmailBodyPartLists(
+        classifier.textParts, classifier.htmlParts, classifier.attachments);
   }
 
   /**
-   * Whether there is something to be downloaded. Apple Mail marks documents and photos as inline,
-   * so the disposition alone does not tell.
+   * Whether the message has a downloadable file. Apple Mail marks documents and photos as inline,
+   * so the disposition alone is not enough.
    */
   public boolean hasAttachment() {
     return attachments.stream().anyMatch(part -> !isInline(part) || isFile(part))
@@ -36,7 +37,9 @@ public record EmailBodyPartLists(
   }
 
   private static boolean isInline(BodyPart part) {
-    return part.disposition().filter(shown -> shown.type().equals("inline")).isPresent();
+    return part.disposition()
+        .filter(disposition -> disposition.type().equals("inline"))
+        .isPresent();
   }
 
   /** Whether an inline part is a file, and not a signature or something that the HTML embeds. */
@@ -47,14 +50,16 @@ public record EmailBodyPartLists(
     return !part.type().subtype().endsWith("-signature");
   }
 
-  /** The name that a part is to be saved under. */
+  /** The file name of a part. */
   public static Optional<String> nameOf(BodyPart part) {
     return part.disposition()
-        .flatMap(shown -> text(shown.parameter("filename"), shown.parameters(), "filename"))
+        .flatMap(
+            disposition ->
+                text(disposition.parameter("filename"), disposition.parameters(), "filename"))
         .or(() -> text(part.type().parameter("name"), part.type().parameters(), "name"));
   }
 
-  /** Many programs use encoded words, which have no place there (RFC 2047 5). */
+  /** Many mail clients use encoded words in parameters, although RFC 2047 5 forbids it. */
   private static Optional<String> text(
       Optional<String> value, List<MimeParameter> parameters, String name) {
     boolean isPlain = parameters.stream().noneMatch(p -> p.name().startsWith(name + "*"));
@@ -65,47 +70,47 @@ public record EmailBodyPartLists(
     return part.type().is("image") || part.type().is("audio") || part.type().is("video");
   }
 
-  /** Walks through the parts, as the RFC suggests it. Used once. */
+  /** Classifies parts with the algorithm that RFC 8621 4.1.4 suggests. Single use. */
   private static final class PartClassifier {
-    private final List<BodyPart> text = new ArrayList<>();
-    private final List<BodyPart> html = new ArrayList<>();
+    private final List<BodyPart> textParts = new ArrayList<>();
+    private final List<BodyPart> htmlParts = new ArrayList<>();
     private final List<BodyPart> attachments = new ArrayList<>();
 
     /**
-     * Puts parts into their lists.
+     * Adds parts to their lists.
      *
-     * @param within the subtype of the multipart that they are in
-     * @param isText whether the text's list takes more; likewise the HTML's: below a choice that
-     *     was made one does not
+     * @param parentSubtype the subtype of the enclosing multipart
+     * @param isText whether the text list still accepts parts; it does not inside the HTML branch
+     *     of an alternative, and vice versa
      */
-    private void sort(
+    private void classify(
         List<BodyPart> parts,
-        String within,
+        String parentSubtype,
         boolean isInAlternative,
         boolean isText,
         boolean isHtml) {
-      boolean isAlternative = within.equals("alternative");
+      boolean isAlternative = parentSubtype.equals("alternative");
       boolean takesText = isText;
       boolean takesHtml = isHtml;
-      int textsBefore = text.size();
-      int htmlsBefore = html.size();
+      int textsBefore = textParts.size();
+      int htmlsBefore = htmlParts.size();
       for (int i = 0; i < parts.size(); i++) {
         BodyPart part = parts.get(i);
         if (part.type().is("multipart")) {
           String subtype = part.type().subtype();
-          sort(
+          classify(
               part.parts(),
               subtype,
               isInAlternative || subtype.equals("alternative"),
               takesText,
               takesHtml);
-        } else if (!isShown(part, within, i)) {
+        } else if (!isBodyPart(part, parentSubtype, i)) {
           attachments.add(part);
         } else if (isAlternative) {
           if (part.type().is("text", "plain")) {
-            add(text, part, takesText);
+            add(textParts, part, takesText);
           } else if (part.type().is("text", "html")) {
-            add(html, part, takesHtml);
+            add(htmlParts, part, takesHtml);
           } else {
             attachments.add(part);
           }
@@ -114,20 +119,20 @@ public record EmailBodyPartLists(
             takesHtml &= !part.type().is("text", "plain");
             takesText &= !part.type().is("text", "html");
           }
-          add(text, part, takesText);
-          add(html, part, takesHtml);
+          add(textParts, part, takesText);
+          add(htmlParts, part, takesHtml);
           if (isMedia(part) && !(takesText && takesHtml)) {
             attachments.add(part);
           }
         }
       }
       if (isAlternative && takesText && takesHtml) {
-        boolean hasText = text.size() > textsBefore;
-        boolean hasHtml = html.size() > htmlsBefore;
+        boolean hasText = textParts.size() > textsBefore;
+        boolean hasHtml = htmlParts.size() > htmlsBefore;
         if (hasHtml && !hasText) {
-          text.addAll(List.copyOf(html.subList(htmlsBefore, html.size())));
+          textParts.addAll(List.copyOf(htmlParts.subList(htmlsBefore, htmlParts.size())));
         } else if (hasText && !hasHtml) {
-          html.addAll(List.copyOf(text.subList(textsBefore, text.size())));
+          htmlParts.addAll(List.copyOf(textParts.subList(textsBefore, textParts.size())));
         }
       }
     }
@@ -139,15 +144,17 @@ public record EmailBodyPartLists(
     }
 
     /** Whether a part belongs to the body, not to the attachments. */
-    private static boolean isShown(BodyPart part, String within, int index) {
+    private static boolean isBodyPart(BodyPart part, String parentSubtype, int index) {
       boolean isAttachment =
-          part.disposition().filter(shown -> shown.type().equals("attachment")).isPresent();
+          part.disposition()
+              .filter(disposition -> disposition.type().equals("attachment"))
+              .isPresent();
       boolean isBody =
           part.type().is("text", "plain") || part.type().is("text", "html") || isMedia(part);
       return !isAttachment
           && isBody
           && (index == 0
-              || (!within.equals("related") && (isMedia(part) || nameOf(part).isEmpty())));
+              || (!parentSubtype.equals("related") && (isMedia(part) || nameOf(part).isEmpty())));
     }
   }
 }

@@ -28,8 +28,9 @@ import org.apache.pekko.util.ByteString;
  * Builds a message from an Email object that a client wants to create (RFC 8621 4.6). Used once.
  */
 final class EmailComposer {
-  private static final Set<String> METADATA = Set.of("mailboxIds", "keywords", "receivedAt");
-  private static final Set<String> BODY =
+  private static final Set<String> METADATA_PROPERTIES =
+      Set.of("mailboxIds", "keywords", "receivedAt");
+  private static final Set<String> BODY_PROPERTIES =
       Set.of("bodyStructure", "bodyValues", "textBody", "htmlBody", "attachments");
 
   private static final Set<String> PART_PROPERTIES =
@@ -46,8 +47,8 @@ final class EmailComposer {
           "location",
           "subParts");
 
-  /** Header fields that parts have properties for. */
-  private static final Map<String, String> FIELD_OF =
+  /** The header field that each body part property maps to. */
+  private static final Map<String, String> FIELD_BY_PROPERTY =
       Map.of(
           "type", "content-type",
           "charset", "content-type",
@@ -57,7 +58,7 @@ final class EmailComposer {
           "language", "content-language",
           "location", "content-location");
 
-  /** RFC 5322 2.1.1, without the line end. */
+  /** The line length limit of RFC 5322 2.1.1, excluding the line end. */
   private static final int MAX_LINE_LENGTH = 998;
 
   private static final int MAX_DEPTH = 20;
@@ -67,25 +68,27 @@ final class EmailComposer {
   private final Instant now;
   private final String domain;
   private final StringBuilder header = new StringBuilder();
-  private final Set<String> fields = new HashSet<>();
+  private final Set<String> fieldNames = new HashSet<>();
 
-  /** Of these, the ones given as an empty list, which are not written. */
-  private final Set<String> omitted = new HashSet<>();
+  /** The fields that were given as an empty list and are therefore not written. */
+  private final Set<String> omittedFields = new HashSet<>();
 
-  private final List<Segment> pieces = new ArrayList<>();
+  private final List<Segment> segments = new ArrayList<>();
 
-  /** Where the client gave each part, for what is said of it. */
-  private final IdentityHashMap<JsonNode, String> paths = new IdentityHashMap<>();
+  /** The property path at which the client gave each part, for error messages. */
+  private final IdentityHashMap<JsonNode, String> propertyPaths = new IdentityHashMap<>();
 
   private final long maxLength;
-  private int boundaries;
+  private int boundaryCount;
   private int partCount;
-  private long length;
+  private long totalLength;
 
   /**
-   * @param id unique, for what is to be told apart from all others
-   * @param domain whose message it is
-   * @param maxLength characters of body values and field names, each as often as it is used
+   * Creates a composer for one email.
+   *
+   * @param id a unique id, used in the Message-ID and in boundaries
+   * @param domain the domain of the generated Message-ID
+   * @param maxLength the limit on characters in body values and field names, counting each use
    */
   EmailComposer(ObjectNode email, ContentId id, Instant now, String domain, long maxLength) {
     this.maxLength = maxLength;
@@ -95,14 +98,16 @@ final class EmailComposer {
     this.domain = domain;
   }
 
-  /** The message; throws {@link SetErrorException}. */
+  /** Builds the message; throws {@link SetErrorException} if the Email object is invalid. */
   ComposedMessage compose() {
     for (Map.Entry<String, JsonNode> entry : email.properties()) {
       String name = entry.getKey();
-      if (METADATA.contains(name) || BODY.contains(name) || entry.getValue().isNull()) {
+      if (METADATA_PROPERTIES.contains(name)
+          || BODY_PROPERTIES.contains(name)
+          || entry.getValue().isNull()) {
         continue;
       }
-      field(name, entry.getValue(), header, fields, "");
+      addField(name, entry.getValue(), header, fieldNames, "");
     }
     if (!hasField("date")) {
       header
@@ -116,58 +121,66 @@ final class EmailComposer {
     if (!hasField("mime-version")) {
       header.append("MIME-Version: 1.0\r\n");
     }
-    part(structure(), header, new HashSet<>(fields), 0);
-    return new ComposedMessage(pieces);
+    writePart(structure(), header, new HashSet<>(fieldNames), 0);
+    return new ComposedMessage(segments);
   }
 
   /**
-   * Adds the header field of a property.
+   * Adds the header field for a property.
    *
-   * @param part where the part is whose property it is, with a slash; empty: it is the mail's
+   * @param partPath the path of the part that has the property, with a trailing slash; empty for
+   *     the email itself
    */
-  private void field(String name, JsonNode value, StringBuilder to, Set<String> met, String part) {
+  private void addField(
+      String name, JsonNode value, StringBuilder to, Set<String> seenFields, String partPath) {
     Optional<HeaderProperty> field;
     try {
       field = HeaderProperty.of(name);
     } catch (JmapMethodException e) {
-      throw SetErrorException.invalid(e.getMessage(), part + name);
+      throw SetErrorException.invalid(e.getMessage(), partPath + name);
     }
-    boolean isOfPart = !part.isEmpty();
+    boolean isOfPart = !partPath.isEmpty();
     if (field.isEmpty() || (isOfPart && !name.startsWith("header:"))) {
-      throw SetErrorException.invalid("unknown or server-set property", part + name);
+      throw SetErrorException.invalid("unknown or server-set property", partPath + name);
     }
     String fieldName = field.get().field().toLowerCase(Locale.ROOT);
     boolean isContent = fieldName.startsWith("content-");
     boolean isMisplaced = isOfPart ? fieldName.equals("mime-version") : isContent;
     if (isMisplaced || fieldName.equals("content-transfer-encoding")) {
-      throw SetErrorException.invalid("this header field is not allowed here", part + name);
+      throw SetErrorException.invalid("this header field is not allowed here", partPath + name);
     }
-    if (!met.add(fieldName)) {
-      throw SetErrorException.invalid("a header field is given twice", part + name);
+    if (!seenFields.add(fieldName)) {
+      throw SetErrorException.invalid("a header field is given twice", partPath + name);
     }
     reserve((long) fieldName.length() * (field.get().isAll() ? value.size() : 1));
-    String composed = HeaderComposer.compose(part + name, field.get(), value);
+    String composed = HeaderComposer.compose(partPath + name, field.get(), value);
     if (composed.isEmpty() && !isOfPart) {
-      omitted.add(fieldName);
+      omittedFields.add(fieldName);
     }
     to.append(composed);
   }
 
   private boolean hasField(String name) {
-    return fields.contains(name) && !omitted.contains(name);
+    return fieldNames.contains(name) && !omittedFields.contains(name);
   }
 
-  /** Counts what a short request can repeat many times, before it is copied. */
+  /**
+   * Counts characters against the limit before they are copied, because a short request can repeat
+   * a value many times.
+   */
   private void reserve(long characters) {
-    length += characters;
-    if (length > maxLength) {
+    totalLength += characters;
+    if (totalLength > maxLength) {
       throw new SetErrorException(
           "tooLarge",
           "the body values, counting repeats, total more than " + maxLength + " characters");
     }
   }
 
-  /** The parts as a tree, however the client gave them. */
+  /**
+   * Builds the part tree from {@code bodyStructure}, or from {@code textBody}, {@code htmlBody} and
+   * {@code attachments}.
+   */
   private JsonNode structure() {
     if (email.hasNonNull("bodyStructure")) {
       String[] others =
@@ -177,20 +190,20 @@ final class EmailComposer {
       if (others.length > 0) {
         throw SetErrorException.invalid("not allowed together with bodyStructure", others);
       }
-      paths.put(email.get("bodyStructure"), "bodyStructure");
+      propertyPaths.put(email.get("bodyStructure"), "bodyStructure");
       return email.get("bodyStructure");
     }
     if (email.hasNonNull("attachments") && !email.get("attachments").isArray()) {
       throw SetErrorException.invalid("must be a list of parts", "attachments");
     }
     List<JsonNode> texts = new ArrayList<>();
-    only("textBody", "text/plain").ifPresent(texts::add);
-    Optional<JsonNode> html = only("htmlBody", "text/html");
+    singlePart("textBody", "text/plain").ifPresent(texts::add);
+    Optional<JsonNode> html = singlePart("htmlBody", "text/html");
     List<JsonNode> related = new ArrayList<>();
     List<JsonNode> attached = new ArrayList<>();
     for (JsonNode given : email.path("attachments")) {
       JsonNode part = attachment(given);
-      paths.put(part, "attachments/" + (related.size() + attached.size()));
+      propertyPaths.put(part, "attachments/" + (related.size() + attached.size()));
       boolean isRelated =
           html.isPresent()
               && part.path("disposition").asText().equals("inline")
@@ -209,18 +222,18 @@ final class EmailComposer {
     return multipart("mixed", attached);
   }
 
-  /** What is given as one is shown as one, unless the client says how to show it. */
+  /** Defaults the disposition of an attachment to {@code attachment}. */
   private static JsonNode attachment(JsonNode part) {
-    boolean isSaid =
+    boolean hasDisposition =
         part.hasNonNull("disposition")
             || part.properties().stream()
                 .anyMatch(each -> isOf("content-disposition", each.getKey()));
-    return isSaid || !(part instanceof ObjectNode object)
+    return hasDisposition || !(part instanceof ObjectNode object)
         ? part
         : object.deepCopy().put("disposition", "attachment");
   }
 
-  private Optional<JsonNode> only(String list, String type) {
+  private Optional<JsonNode> singlePart(String list, String type) {
     JsonNode parts = email.path(list);
     if (parts.isMissingNode() || parts.isNull() || (parts.isArray() && parts.isEmpty())) {
       return Optional.empty();
@@ -234,13 +247,13 @@ final class EmailComposer {
       throw SetErrorException.invalid("must be a single part of type " + type, list);
     }
     ObjectNode part = parts.get(0).deepCopy();
-    paths.put(part, list + "/0");
-    // A field of its own says it as well.
+    propertyPaths.put(part, list + "/0");
+    // The type may also be given as a Content-Type header property.
     boolean hasField = part.properties().stream().anyMatch(each -> isContentType(each.getKey()));
     return Optional.of(hasField || part.hasNonNull("type") ? part : part.put("type", type));
   }
 
-  /** One part is what it is. */
+  /** Wraps parts in a multipart; a single part is returned unwrapped. */
   private static JsonNode multipart(String subtype, List<JsonNode> parts) {
     if (parts.size() == 1) {
       return parts.get(0);
@@ -258,13 +271,14 @@ final class EmailComposer {
     return (property.toLowerCase(Locale.ROOT) + ":").startsWith("header:" + field + ":");
   }
 
-  /** Where a part's properties are, with a slash. */
+  /** The property path of a part, with a trailing slash. */
   private String pathOf(JsonNode part) {
-    return paths.containsKey(part) ? paths.get(part) + "/" : "";
+    return propertyPaths.containsKey(part) ? propertyPaths.get(part) + "/" : "";
   }
 
-  /** Writes a part with its header, which may have begun. */
-  private void part(JsonNode part, StringBuilder begun, Set<String> met, int depth) {
+  /** Writes a part, appending its header fields to those already started. */
+  private void writePart(
+      JsonNode part, StringBuilder partHeader, Set<String> seenFields, int depth) {
     String path = pathOf(part);
     if (!part.isObject() || depth > MAX_DEPTH) {
       throw SetErrorException.invalid(
@@ -278,12 +292,13 @@ final class EmailComposer {
     for (Map.Entry<String, JsonNode> entry : part.properties()) {
       String name = entry.getKey();
       if (!PART_PROPERTIES.contains(name) && !entry.getValue().isNull()) {
-        field(name, entry.getValue(), isContentType(name) ? typeField : begun, met, path);
+        addField(
+            name, entry.getValue(), isContentType(name) ? typeField : partHeader, seenFields, path);
       }
     }
-    FIELD_OF.forEach(
+    FIELD_BY_PROPERTY.forEach(
         (name, field) -> {
-          if (part.hasNonNull(name) && met.contains(field)) {
+          if (part.hasNonNull(name) && seenFields.contains(field)) {
             throw SetErrorException.invalid("a header field is given twice", path + name);
           }
         });
@@ -299,9 +314,9 @@ final class EmailComposer {
     if (isMultipart) {
       int number = 0;
       for (JsonNode inner : part.get("subParts")) {
-        paths.putIfAbsent(inner, path + "subParts/" + number++);
+        propertyPaths.putIfAbsent(inner, path + "subParts/" + number++);
       }
-      parts(part.get("subParts"), type, begun, depth);
+      writeMultipart(part.get("subParts"), type, partHeader, depth);
       return;
     }
     if (part.hasNonNull("partId") && (part.hasNonNull("blobId") || part.hasNonNull("size"))) {
@@ -312,57 +327,59 @@ final class EmailComposer {
               .map(name -> path + name)
               .toArray(String[]::new));
     }
-    PartHeaderComposer.describe(part, path, begun);
+    PartHeaderComposer.describe(part, path, partHeader);
     if (part.hasNonNull("blobId")) {
-      blob(part, type, begun);
+      writeBlob(part, type, partHeader);
     } else {
-      text(part, type, begun, depth > 0);
+      writeText(part, type, partHeader, depth > 0);
     }
   }
 
-  private void parts(JsonNode parts, PartContentType type, StringBuilder begun, int depth) {
-    String boundary = "=_" + id + "_" + boundaries++;
-    begun
+  private void writeMultipart(
+      JsonNode parts, PartContentType type, StringBuilder partHeader, int depth) {
+    String boundary = "=_" + id + "_" + boundaryCount++;
+    partHeader
         .append("Content-Type: ")
         .append(type.without("boundary"))
         .append("; boundary=\"")
         .append(boundary)
         .append("\"\r\n\r\n");
-    add(begun.toString());
+    add(partHeader.toString());
     for (JsonNode part : parts) {
-      part(part, new StringBuilder("--" + boundary + "\r\n"), new HashSet<>(), depth + 1);
+      writePart(part, new StringBuilder("--" + boundary + "\r\n"), new HashSet<>(), depth + 1);
     }
     add("--" + boundary + "--\r\n");
   }
 
   private void add(String text) {
-    pieces.add(new Text(ByteString.fromString(text, StandardCharsets.UTF_8)));
+    segments.add(new Text(ByteString.fromString(text, StandardCharsets.UTF_8)));
   }
 
-  private void blob(JsonNode part, PartContentType type, StringBuilder begun) {
-    begun
+  private void writeBlob(JsonNode part, PartContentType type, StringBuilder partHeader) {
+    partHeader
         .append("Content-Type: ")
         .append(type.without(part.hasNonNull("charset") ? "charset" : "boundary"));
     if (part.hasNonNull("charset")) {
-      begun
+      partHeader
           .append("; charset=")
           .append(
               PartHeaderComposer.plain(part, pathOf(part), "charset")
                   .replaceAll("[^A-Za-z0-9_.:-]", ""));
     }
-    // A message within another is never encoded (RFC 2046 5.2.1).
+    // An embedded message must not be encoded (RFC 2046 5.2.1).
     boolean isMessage = type.hasType("message");
-    begun.append("\r\nContent-Transfer-Encoding: ").append(isMessage ? "8bit" : "base64");
-    add(begun.append("\r\n\r\n").toString());
-    pieces.add(new Blob(part.get("blobId").asText(), !isMessage));
+    partHeader.append("\r\nContent-Transfer-Encoding: ").append(isMessage ? "8bit" : "base64");
+    add(partHeader.append("\r\n\r\n").toString());
+    segments.add(new Blob(part.get("blobId").asText(), !isMessage));
   }
 
   /**
-   * Writes a text.
+   * Writes a text part.
    *
-   * @param isWithin whether a delimiter follows, to which the last line end belongs
+   * @param isNested whether a delimiter follows, which needs its own preceding line end
    */
-  private void text(JsonNode part, PartContentType type, StringBuilder begun, boolean isWithin) {
+  private void writeText(
+      JsonNode part, PartContentType type, StringBuilder partHeader, boolean isNested) {
     String value = "";
     if (part.hasNonNull("partId")) {
       value = value(part.get("partId").asText(), pathOf(part));
@@ -376,42 +393,42 @@ final class EmailComposer {
     byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
     boolean isPlain = isPlain(bytes);
     boolean isAscii = lines.chars().allMatch(c -> c < 0x80);
-    begun.append("Content-Type: ").append(type.without("charset"));
+    partHeader.append("Content-Type: ").append(type.without("charset"));
     if (type.hasType("text")) {
-      begun.append("; charset=").append(isAscii ? "us-ascii" : "utf-8");
+      partHeader.append("; charset=").append(isAscii ? "us-ascii" : "utf-8");
     }
-    begun.append("\r\nContent-Transfer-Encoding: ");
-    begun.append(isPlain ? isAscii ? "7bit" : "8bit" : "base64");
-    add(begun.append("\r\n\r\n").toString());
-    pieces.add(
+    partHeader.append("\r\nContent-Transfer-Encoding: ");
+    partHeader.append(isPlain ? isAscii ? "7bit" : "8bit" : "base64");
+    add(partHeader.append("\r\n\r\n").toString());
+    segments.add(
         new Text(
             isPlain
                 ? ByteString.fromArrayUnsafe(bytes)
                 : ByteString.fromArrayUnsafe(java.util.Base64.getMimeEncoder().encode(bytes))));
-    if (!isPlain || isWithin) {
+    if (!isPlain || isNested) {
       add("\r\n");
     }
   }
 
-  /** The text that a part is to have, which must be whole (RFC 8621 4.6). */
+  /** Returns the body value of a part, which must not be truncated or damaged (RFC 8621 4.6). */
   private String value(String partId, String path) {
     JsonNode given = email.path("bodyValues").path(partId);
     if (!given.path("value").isTextual()) {
       throw SetErrorException.invalid("no body value for part " + partId, path + "partId");
     }
-    String[] faults =
+    String[] invalidProperties =
         Stream.of("isEncodingProblem", "isTruncated")
             .filter(name -> given.path(name).asBoolean())
             .map(name -> "bodyValues/" + partId + "/" + name)
             .toArray(String[]::new);
-    if (faults.length > 0) {
+    if (invalidProperties.length > 0) {
       throw SetErrorException.invalid(
-          "a truncated or incorrectly decoded body value cannot be sent", faults);
+          "a truncated or incorrectly decoded body value cannot be sent", invalidProperties);
     }
     return given.get("value").textValue();
   }
 
-  /** Whether lines are such as may stand in a message as they are. */
+  /** Whether the bytes can be sent unencoded: no NUL and no overlong line. */
   private static boolean isPlain(byte[] bytes) {
     int line = 0;
     for (byte b : bytes) {

@@ -29,7 +29,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * {@code Email/copy} (RFC 8621 4.7): streams emails from another account. An original is destroyed
- * only after its copy is durable, and {@link EmailMove} has that completed after a crash.
+ * only after its copy is durable, and {@link EmailMove} ensures that this is completed after a
+ * crash.
  */
 final class EmailCopy implements JmapMethod {
   private static final Set<String> PROPERTIES =
@@ -66,7 +67,8 @@ final class EmailCopy implements JmapMethod {
     arguments
         .optionalString("destroyFromIfInState")
         .ifPresent(state -> destroy.put("ifInState", state));
-    // A condition on the state cannot be evaluated after a crash.
+    // A destroy with ifInState is not recorded as a move: its condition cannot be evaluated after a
+    // crash.
     boolean isMove = destroysOriginals && !destroy.has("ifInState");
     EmailMove move = new EmailMove(from, to);
     List<ContentId> ids =
@@ -129,7 +131,7 @@ final class EmailCopy implements JmapMethod {
     try {
       move.add(original, Collections.min(EmailPatch.mailboxes(copy.path("mailboxIds"), to)));
     } catch (SetErrorException refused) {
-      // It is not moved; the copy or the destruction reports why.
+      // The email is left out of the move; the copy or the destroy step reports the error.
     }
   }
 

@@ -71,7 +71,7 @@ final class EmailGet implements JmapMethod {
     return call.ids().orElse(List.of()).stream().filter(id -> !found.contains(id)).toList();
   }
 
-  /** A mail whose content is gone is gone itself. */
+  /** Writes the emails as JSON, omitting any whose content no longer exists. */
   static CompletionStage<List<ObjectNode>> write(
       EmailList found, EmailPropertySelection request, JmapCallContext context) {
     EmailJsonWriter writer = new EmailJsonWriter(request, context);
@@ -84,33 +84,33 @@ final class EmailGet implements JmapMethod {
     return new EmailSummaryReader(context.ports().contents(), context.account())
         .read(
             found.mails().stream().map(Email::id).toList(),
-            (some, summaries) -> write(some, summaries, mails, writer, context));
+            (batch, summaries) -> write(batch, summaries, mails, writer, context));
   }
 
   private static CompletionStage<List<ObjectNode>> write(
-      List<ContentId> some,
+      List<ContentId> batch,
       List<Optional<MessageSummary>> summaries,
       Map<ContentId, Email> mails,
       EmailJsonWriter writer,
       JmapCallContext context) {
-    List<ContentId> there = new ArrayList<>();
-    List<MessageSummary> read = new ArrayList<>();
-    for (int i = 0; i < some.size(); i++) {
+    List<ContentId> existingIds = new ArrayList<>();
+    List<MessageSummary> existingSummaries = new ArrayList<>();
+    for (int i = 0; i < batch.size(); i++) {
       if (summaries.get(i).isPresent()) {
-        there.add(some.get(i));
-        read.add(summaries.get(i).get());
+        existingIds.add(batch.get(i));
+        existingSummaries.add(summaries.get(i).get());
       }
     }
     CompletionStage<List<ObjectNode>> all = CompletableFuture.completedStage(new ArrayList<>());
-    for (int from = 0; from < there.size(); from += PrefetchedMessageBytes.BATCH_SIZE) {
+    for (int from = 0; from < existingIds.size(); from += PrefetchedMessageBytes.BATCH_SIZE) {
       int start = from;
-      int end = Math.min(there.size(), from + PrefetchedMessageBytes.BATCH_SIZE);
+      int end = Math.min(existingIds.size(), from + PrefetchedMessageBytes.BATCH_SIZE);
       all =
           all.thenCompose(
               list ->
                   PrefetchedMessageBytes.of(
-                          there.subList(start, end),
-                          read.subList(start, end),
+                          existingIds.subList(start, end),
+                          existingSummaries.subList(start, end),
                           writer.request(),
                           context)
                       .thenCompose(
@@ -119,8 +119,9 @@ final class EmailGet implements JmapMethod {
                                 CompletableFuture.completedStage(list);
                             for (int i = 0; i < bytes.size(); i++) {
                               ObjectNode json =
-                                  writer.writeIndexProperties(mails.get(there.get(start + i)));
-                              MessageSummary summary = read.get(start + i);
+                                  writer.writeIndexProperties(
+                                      mails.get(existingIds.get(start + i)));
+                              MessageSummary summary = existingSummaries.get(start + i);
                               MessageByteSource message = bytes.get(i);
                               written =
                                   written.thenCompose(

@@ -36,11 +36,11 @@ final class EmailImport implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     SetArguments call = SetArguments.readCreations(arguments, context, "emails");
-    return createAll(call, context, (email, there) -> importOne(email, there, context))
+    return createAll(call, context, (email, existing) -> importOne(email, existing, context))
         .thenApply(JmapMethodResult::of);
   }
 
-  /** Runs a call that only creates emails, one after another, and gives its response. */
+  /** Runs a call that only creates emails, one after another, and returns its response. */
   static CompletionStage<ObjectNode> createAll(
       SetArguments call,
       JmapCallContext context,
@@ -55,13 +55,13 @@ final class EmailImport implements JmapMethod {
               call.checkState(before.state());
               return ExistingMailboxes.of(call, context)
                   .thenCompose(
-                      there -> saveAll(call, response, email -> create.apply(email, there)))
+                      existing -> saveAll(call, response, email -> create.apply(email, existing)))
                   .thenCompose(created -> EmailSet.reportCreated(created, response, context))
                   .thenApply(state -> created(response.json(before.state(), state)));
             });
   }
 
-  /** Nothing is changed or destroyed here. */
+  /** Removes the update and destroy members, which a create-only response does not have. */
   private static ObjectNode created(ObjectNode json) {
     json.remove(List.of("updated", "destroyed", "notUpdated", "notDestroyed"));
     return json;
@@ -89,16 +89,16 @@ final class EmailImport implements JmapMethod {
     return all.thenApply(done -> created);
   }
 
-  private static Instant receivedAt(ObjectNode email, MessageHeaderProbe head) {
-    if (!head.hasFields()) {
+  private static Instant receivedAt(ObjectNode email, MessageHeaderProbe header) {
+    if (!header.hasFields()) {
       throw new SetErrorException("invalidEmail", "the message must begin with a header");
     }
     return EmailSet.receivedAt(
-        email.path("receivedAt"), head.lastReceived().orElseGet(Instant::now));
+        email.path("receivedAt"), header.lastReceived().orElseGet(Instant::now));
   }
 
   private static CompletionStage<EmailSaver.SavedEmail> importOne(
-      ObjectNode email, ExistingMailboxes there, JmapCallContext context) {
+      ObjectNode email, ExistingMailboxes existing, JmapCallContext context) {
     List<String> missing =
         Stream.of("blobId", "mailboxIds").filter(name -> !email.hasNonNull(name)).toList();
     if (!missing.isEmpty()) {
@@ -106,7 +106,7 @@ final class EmailImport implements JmapMethod {
           "required properties are missing", missing.toArray(String[]::new));
     }
     Set<Long> mailboxes = EmailPatch.mailboxes(email.path("mailboxIds"), context);
-    there.require(mailboxes);
+    existing.require(mailboxes);
     Set<String> keywords =
         email.hasNonNull("keywords") ? EmailPatch.keywords(email.get("keywords")) : Set.of();
     return EmailBlobReader.open(context, email.path("blobId").asText())
@@ -116,7 +116,7 @@ final class EmailImport implements JmapMethod {
         .thenCompose(
             bytes ->
                 MessageHeaderProbe.of(bytes, context.ports().materializer())
-                    .thenApply(head -> receivedAt(email, head))
+                    .thenApply(header -> receivedAt(email, header))
                     .thenCompose(
                         receivedAt ->
                             new EmailSaver(context).save(bytes, mailboxes, keywords, receivedAt)));

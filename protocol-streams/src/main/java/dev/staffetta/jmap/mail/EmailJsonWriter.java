@@ -26,25 +26,25 @@ import java.util.concurrent.CompletionStage;
  * Writes emails as JSON with the properties that a call asks for (RFC 8621 4.1). Used for one call.
  */
 final class EmailJsonWriter {
-  /** RFC 8621 4.1.4. */
+  /** The maximum preview length (RFC 8621 4.1.4). */
   private static final int PREVIEW_CHARACTERS = 256;
 
   private final EmailPropertySelection request;
   private final JmapCallContext context;
-  private final ResponseSizeLimiter room;
+  private final ResponseSizeLimiter sizeLimiter;
 
   EmailJsonWriter(EmailPropertySelection request, JmapCallContext context) {
     this.request = request;
     this.context = context;
-    this.room = new ResponseSizeLimiter(context);
+    this.sizeLimiter = new ResponseSizeLimiter(context);
   }
 
-  /** What the call wants. */
+  /** The properties that the call requested. */
   EmailPropertySelection request() {
     return request;
   }
 
-  /** What the account's index knows of a mail. */
+  /** Writes the properties that the account's index provides. */
   ObjectNode writeIndexProperties(Email mail) {
     return writeIndexProperties(mail, request);
   }
@@ -78,29 +78,32 @@ final class EmailJsonWriter {
     return json;
   }
 
-  /** Adds what the message itself says. */
+  /** Adds the properties that require the message's structure or content. */
   CompletionStage<ObjectNode> addMessageProperties(
       ObjectNode json, MessageSummary summary, MessageByteSource message) {
     BodyPart body = summary.body();
     EmailBodyPartLists lists = EmailBodyPartLists.of(body);
     BodyPartIds ids = BodyPartIds.of(body);
-    BodyPartJsonWriter parts = new BodyPartJsonWriter(request.bodyProperties(), message, ids, room);
+    BodyPartJsonWriter parts =
+        new BodyPartJsonWriter(request.bodyProperties(), message, ids, sizeLimiter);
     if (request.wants("hasAttachment")) {
       json.put("hasAttachment", lists.hasAttachment());
     }
     CompletionStage<ObjectNode> written = CompletableFuture.completedStage(json);
     if (request.readsHeader()) {
-      written = written.thenCompose(so -> message.header(body).thenApply(h -> header(so, h)));
+      written = written.thenCompose(email -> message.header(body).thenApply(h -> header(email, h)));
     }
     if (request.wants("preview")) {
       written =
           written.thenCompose(
-              so ->
-                  preview(body, message, PREVIEW_CHARACTERS).thenApply(t -> so.put("preview", t)));
+              email ->
+                  preview(body, message, PREVIEW_CHARACTERS)
+                      .thenApply(t -> email.put("preview", t)));
     }
     if (request.wants("bodyStructure")) {
       written =
-          written.thenCompose(so -> parts.write(body).thenApply(b -> so.set("bodyStructure", b)));
+          written.thenCompose(
+              email -> parts.write(body).thenApply(b -> email.set("bodyStructure", b)));
     }
     written = withList(written, "textBody", lists.textBody(), parts);
     written = withList(written, "htmlBody", lists.htmlBody(), parts);
@@ -108,26 +111,31 @@ final class EmailJsonWriter {
     if (request.wants(EmailPropertySelection.TNEF_ATTACHMENTS)) {
       written =
           written.thenCompose(
-              so ->
+              email ->
                   TnefAttachments.write(lists.attachments(), ids, message, context)
                       .thenApply(
                           files ->
-                              so.set(EmailPropertySelection.TNEF_ATTACHMENTS, room.charge(files))));
+                              email.set(
+                                  EmailPropertySelection.TNEF_ATTACHMENTS,
+                                  sizeLimiter.charge(files))));
     }
     return request.wants("bodyValues")
-        ? written.thenCompose(so -> withValues(so, wantedTexts(body, lists), ids, message))
+        ? written.thenCompose(email -> withValues(email, wantedTexts(body, lists), ids, message))
         : written;
   }
 
   private ObjectNode header(ObjectNode json, RawHeaderFields header) {
     if (request.wants("headers")) {
-      json.set("headers", room.charge(BodyPartJsonWriter.headers(header)));
+      json.set("headers", sizeLimiter.charge(BodyPartJsonWriter.headers(header)));
     }
-    request.fields().forEach((name, field) -> json.set(name, room.charge(field.valueIn(header))));
-    // Email/parse has set it to null: a blob's sender wrote all of its header.
+    request
+        .fields()
+        .forEach((name, field) -> json.set(name, sizeLimiter.charge(field.valueIn(header))));
+    // Email/parse has already set this to null, because a blob's header is entirely under its
+    // sender's control.
     if (request.wants(EmailPropertySelection.SENDER_VERDICT)
         && !json.has(EmailPropertySelection.SENDER_VERDICT)) {
-      json.set(EmailPropertySelection.SENDER_VERDICT, room.charge(senderVerdict(header)));
+      json.set(EmailPropertySelection.SENDER_VERDICT, sizeLimiter.charge(senderVerdict(header)));
     }
     if (request.wants(EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE)
         && !json.has(EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE)) {
@@ -151,33 +159,35 @@ final class EmailJsonWriter {
       List<BodyPart> list,
       BodyPartJsonWriter parts) {
     return request.wants(name)
-        ? written.thenCompose(so -> parts.writeAll(list).thenApply(json -> so.set(name, json)))
+        ? written.thenCompose(
+            email -> parts.writeAll(list).thenApply(json -> email.set(name, json)))
         : written;
   }
 
-  /** The first words of a message, as many characters at most. */
-  static CompletionStage<String> preview(BodyPart body, MessageByteSource message, int most) {
+  /** The preview of a message, limited to the given number of characters. */
+  static CompletionStage<String> preview(
+      BodyPart body, MessageByteSource message, int maxCharacters) {
     CompletionStage<String> preview = CompletableFuture.completedStage("");
     for (BodyPart part : PreviewExtractor.candidates(body)) {
       preview =
           preview.thenCompose(
               text ->
                   text.isEmpty()
-                      ? previewOfPart(part, message, most)
+                      ? previewOfPart(part, message, maxCharacters)
                       : CompletableFuture.completedStage(text));
     }
     return preview;
   }
 
   private static CompletionStage<String> previewOfPart(
-      BodyPart part, MessageByteSource message, int most) {
+      BodyPart part, MessageByteSource message, int maxCharacters) {
     return message
         .read(part.bodyOffset(), PreviewExtractor.bytesNeeded(part))
         .thenApply(
             bytes -> {
               PreviewExtractor preview = new PreviewExtractor(part);
               preview.offer(bytes.toArrayUnsafe());
-              return preview.finish(most);
+              return preview.finish(maxCharacters);
             });
   }
 
@@ -204,18 +214,18 @@ final class EmailJsonWriter {
   private CompletionStage<ObjectNode> withValues(
       ObjectNode json, Set<BodyPart> texts, BodyPartIds ids, MessageByteSource message) {
     ObjectNode values = json.putObject("bodyValues");
-    BodyValueReader reader = new BodyValueReader(message, request.mostBytes(), room);
+    BodyValueReader reader = new BodyValueReader(message, request.mostBytes(), sizeLimiter);
     CompletionStage<ObjectNode> written = CompletableFuture.completedStage(json);
     for (BodyPart part : texts) {
       written =
           written.thenCompose(
-              so ->
+              email ->
                   reader
                       .read(part)
                       .thenApply(
                           value -> {
-                            values.set(ids.id(part).orElseThrow(), room.charge(value));
-                            return so;
+                            values.set(ids.id(part).orElseThrow(), sizeLimiter.charge(value));
+                            return email;
                           }));
     }
     return written;

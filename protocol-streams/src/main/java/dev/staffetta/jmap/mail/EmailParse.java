@@ -25,13 +25,13 @@ import org.apache.pekko.util.ByteString;
  * others.
  */
 final class EmailParse implements JmapMethod {
-  /** Held in memory, one at a time. */
+  /** The size limit for a message; messages are held in memory one at a time. */
   private static final long MAX_MESSAGE_BYTES = 16L * 1024 * 1024;
 
-  private static final ByteString MBOX = ByteString.fromString("From ");
+  private static final ByteString MBOX_PREFIX = ByteString.fromString("From ");
 
-  /** What only a mail in a mailbox has. */
-  private static final Set<String> NONE =
+  /** Properties that only an email in a mailbox has; they are null for a parsed blob. */
+  private static final Set<String> NULL_PROPERTIES =
       Set.of(
           "id",
           "mailboxIds",
@@ -98,12 +98,12 @@ final class EmailParse implements JmapMethod {
         });
   }
 
-  /** Whether it begins with a header field, or with the line that old programs put before one. */
+  /** Whether the bytes start with a header field or an mbox "From " line. */
   private static boolean isMessage(ByteString bytes) {
     int colon = bytes.indexOf((byte) ':');
     ByteString start = bytes.take(Math.max(0, colon));
     return start.indexOf((byte) '\n') < 0
-        && (start.take(MBOX.size()).equals(MBOX)
+        && (start.take(MBOX_PREFIX.size()).equals(MBOX_PREFIX)
             || !RawHeaderFields.of(bytes.take(colon + 1).toArrayUnsafe()).fields().isEmpty());
   }
 
@@ -111,17 +111,17 @@ final class EmailParse implements JmapMethod {
       String blobId, ByteString bytes, EmailPropertySelection request, EmailJsonWriter writer) {
     MessageSummary summary = MessageParser.parse(bytes);
     ObjectNode json = JmapJson.object();
-    NONE.stream().filter(request::wants).sorted().forEach(json::putNull);
+    NULL_PROPERTIES.stream().filter(request::wants).sorted().forEach(json::putNull);
     if (request.wants("blobId")) {
       json.put("blobId", blobId);
     }
     if (request.wants("size")) {
       json.put("size", bytes.size());
     }
-    return writer.addMessageProperties(json, summary, within(blobId, bytes));
+    return writer.addMessageProperties(json, summary, byteSource(blobId, bytes));
   }
 
-  private static MessageByteSource within(String blobId, ByteString bytes) {
+  private static MessageByteSource byteSource(String blobId, ByteString bytes) {
     return new MessageByteSource() {
       @Override
       public CompletionStage<ByteString> read(long offset, long length) {

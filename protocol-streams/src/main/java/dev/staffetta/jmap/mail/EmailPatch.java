@@ -18,11 +18,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A client's update to an email: its keywords and mailboxes, replaced as a whole or changed one by
- * one (RFC 8621 4.6, RFC 8620 5.3). Emails with the same update are changed together.
+ * A client's update to an email: its keywords and mailboxes, replaced as a whole or changed
+ * individually (RFC 8621 4.6, RFC 8620 5.3). Emails with the same update are changed together.
  *
- * @param keywords all that it is to have; empty: as they are but for the next two
- * @param mailboxes likewise
+ * @param keywords the replacement set; if empty, only the added and removed keywords apply
+ * @param mailboxes the replacement set; if empty, only the added and removed mailboxes apply
  */
 record EmailPatch(
     Optional<Set<String>> keywords,
@@ -31,68 +31,69 @@ record EmailPatch(
     Optional<Set<Long>> mailboxes,
     Set<Long> mailboxesAdded,
     Set<Long> mailboxesRemoved) {
-  /** RFC 8621 4.1.1. */
+  /** Characters that a keyword must not contain (RFC 8621 4.1.1). */
   private static final String NOT_IN_KEYWORDS = "(){]%*\"\\";
 
-  private static final Map<String, String> SYSTEM =
+  private static final Map<String, String> SYSTEM_FLAG_BY_KEYWORD =
       Map.of(
           "$seen", "\\Seen",
           "$answered", "\\Answered",
           "$flagged", "\\Flagged",
           "$draft", "\\Draft");
 
-  /** Reads a patch; throws {@link SetErrorException}. */
+  /** Parses a patch; throws {@link SetErrorException} if it is invalid. */
   static EmailPatch of(ObjectNode patch, JmapCallContext context) {
     Optional<Set<String>> keywords = Optional.empty();
     Optional<Set<Long>> mailboxes = Optional.empty();
-    Map<String, Boolean> someKeywords = new HashMap<>();
-    Map<Long, Boolean> someMailboxes = new HashMap<>();
-    List<String> fixed = new ArrayList<>();
+    Map<String, Boolean> keywordChanges = new HashMap<>();
+    Map<Long, Boolean> mailboxChanges = new HashMap<>();
+    List<String> immutable = new ArrayList<>();
     for (Map.Entry<String, JsonNode> entry : patch.properties()) {
       String name = entry.getKey();
       JsonNode value = entry.getValue();
       if (name.equals("keywords")) {
-        // RFC 8620 5.3: null stands for the default, which is none.
+        // RFC 8620 5.3: null means the default, which is no keywords.
         keywords = Optional.of(value.isNull() ? Set.of() : keywords(value));
       } else if (name.equals("mailboxIds")) {
         mailboxes = Optional.of(mailboxes(value, context));
       } else if (name.startsWith("keywords/")) {
-        someKeywords.put(keyword(member(name)), isThere(name, value));
+        keywordChanges.put(keyword(member(name)), isSet(name, value));
       } else if (name.startsWith("mailboxIds/")) {
-        someMailboxes.put(mailbox(member(name), context), isThere(name, value));
+        mailboxChanges.put(mailbox(member(name), context), isSet(name, value));
       } else {
-        fixed.add(name);
+        immutable.add(name);
       }
     }
-    if (!fixed.isEmpty()) {
+    if (!immutable.isEmpty()) {
       throw SetErrorException.invalid(
-          "only keywords and mailboxIds of an email can be changed", fixed.toArray(String[]::new));
+          "only keywords and mailboxIds of an email can be changed",
+          immutable.toArray(String[]::new));
     }
-    if ((keywords.isPresent() && !someKeywords.isEmpty())
-        || (mailboxes.isPresent() && !someMailboxes.isEmpty())) {
+    if ((keywords.isPresent() && !keywordChanges.isEmpty())
+        || (mailboxes.isPresent() && !mailboxChanges.isEmpty())) {
       throw new SetErrorException("invalidPatch", "a property is both replaced and patched");
     }
     return new EmailPatch(
         keywords,
-        thatAre(someKeywords, true),
-        thatAre(someKeywords, false),
+        keysWithValue(keywordChanges, true),
+        keysWithValue(keywordChanges, false),
         mailboxes,
-        thatAre(someMailboxes, true),
-        thatAre(someMailboxes, false));
+        keysWithValue(mailboxChanges, true),
+        keysWithValue(mailboxChanges, false));
   }
 
-  private static <T> Set<T> thatAre(Map<T, Boolean> some, boolean wanted) {
-    Set<T> those = new HashSet<>();
-    some.forEach(
-        (one, isThere) -> {
-          if (isThere == wanted) {
-            those.add(one);
+  private static <T> Set<T> keysWithValue(Map<T, Boolean> changes, boolean wanted) {
+    Set<T> keys = new HashSet<>();
+    changes.forEach(
+        (key, isPresent) -> {
+          if (isPresent == wanted) {
+            keys.add(key);
           }
         });
-    return those;
+    return keys;
   }
 
-  /** What a path names within its property (RFC 6901 3); below that there is nothing. */
+  /** The member that a path names within its property (RFC 6901 3). Deeper paths are invalid. */
   private static String member(String path) {
     String member = path.substring(path.indexOf('/') + 1);
     if (member.indexOf('/') >= 0) {
@@ -101,14 +102,14 @@ record EmailPatch(
     return member.replace("~1", "/").replace("~0", "~");
   }
 
-  private static boolean isThere(String name, JsonNode value) {
+  private static boolean isSet(String name, JsonNode value) {
     if (!value.isNull() && !(value.isBoolean() && value.booleanValue())) {
       throw SetErrorException.invalid("must be true, or null to remove it", name);
     }
     return !value.isNull();
   }
 
-  /** Keywords of a whole property. */
+  /** Parses a complete {@code keywords} property. */
   static Set<String> keywords(JsonNode json) {
     Set<String> keywords = new TreeSet<>();
     for (Map.Entry<String, JsonNode> entry : entries(json, "keywords")) {
@@ -117,7 +118,7 @@ record EmailPatch(
     return keywords;
   }
 
-  /** Mailboxes of a whole property, at least one. */
+  /** Parses a complete {@code mailboxIds} property, which needs at least one mailbox. */
   static Set<Long> mailboxes(JsonNode json, JmapCallContext context) {
     Set<Long> mailboxes = new TreeSet<>();
     for (Map.Entry<String, JsonNode> entry : entries(json, "mailboxIds")) {
@@ -164,14 +165,14 @@ record EmailPatch(
         .orElseThrow(() -> SetErrorException.invalid("no such mailbox: " + id, "mailboxIds"));
   }
 
-  /** As IMAP has them. */
+  /** Converts JMAP keywords to IMAP flag names. */
   static Set<String> flags(Set<String> keywords) {
     Set<String> flags = new HashSet<>();
-    keywords.forEach(keyword -> flags.add(SYSTEM.getOrDefault(keyword, keyword)));
+    keywords.forEach(keyword -> flags.add(SYSTEM_FLAG_BY_KEYWORD.getOrDefault(keyword, keyword)));
     return flags;
   }
 
-  /** The mailboxes that a mail is to be in. */
+  /** The mailboxes that an email is in after this patch. */
   Set<Long> mailboxesOf(Email mail) {
     Set<Long> wanted = new TreeSet<>();
     if (mailboxes.isPresent()) {

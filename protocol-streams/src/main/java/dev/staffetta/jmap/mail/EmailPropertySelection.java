@@ -10,11 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The email properties that a client asks for (RFC 8621 4.2).
+ * The email properties that a client requested (RFC 8621 4.2).
  *
- * @param fields those of the properties that stand for header fields
- * @param mostBytes of each text; how long all are together is for {@link ResponseSizeLimiter} to
- *     say
+ * @param fields the requested properties that map to header fields
+ * @param mostBytes the limit for each body value; {@link ResponseSizeLimiter} limits their total
  */
 record EmailPropertySelection(
     Set<String> properties,
@@ -27,13 +26,16 @@ record EmailPropertySelection(
   /** Our own property, returned only on request: see {@code docs/jmap.md}. */
   static final String SENDER_VERDICT = "senderVerdict";
 
-  /** Likewise: whether the server can unsubscribe from the message's list (RFC 8058). */
+  /**
+   * A Staffetta-specific property: whether the server can unsubscribe from the message's list (RFC
+   * 8058).
+   */
   static final String ONE_CLICK_UNSUBSCRIBE = "oneClickUnsubscribe";
 
-  /** Likewise: the files in {@code winmail.dat} parts. */
+  /** A Staffetta-specific property: the files in {@code winmail.dat} parts. */
   static final String TNEF_ATTACHMENTS = "tnefAttachments";
 
-  /** Properties that stand for no header field. */
+  /** Properties that do not map to a header field. */
   static final Set<String> NON_HEADER_PROPERTIES =
       Set.of(
           "id",
@@ -55,7 +57,7 @@ record EmailPropertySelection(
           ONE_CLICK_UNSUBSCRIBE,
           TNEF_ATTACHMENTS);
 
-  /** Unless the client says otherwise, {@code Email/get}. */
+  /** The default properties of {@code Email/get}. */
   static final List<String> GET_DEFAULTS =
       List.of(
           "id",
@@ -83,7 +85,7 @@ record EmailPropertySelection(
           "htmlBody",
           "attachments");
 
-  /** Likewise {@code Email/parse} (RFC 8621 4.9). */
+  /** The default properties of {@code Email/parse} (RFC 8621 4.9). */
   static final List<String> PARSE_DEFAULTS =
       GET_DEFAULTS.subList(GET_DEFAULTS.indexOf("messageId"), GET_DEFAULTS.size());
 
@@ -91,9 +93,9 @@ record EmailPropertySelection(
     return NON_HEADER_PROPERTIES.contains(name) || HeaderProperty.of(name).isPresent();
   }
 
-  static EmailPropertySelection of(MethodArguments arguments, List<String> usual) {
+  static EmailPropertySelection of(MethodArguments arguments, List<String> defaults) {
     Set<String> properties =
-        new LinkedHashSet<>(arguments.optionalStrings("properties").orElse(usual));
+        new LinkedHashSet<>(arguments.optionalStrings("properties").orElse(defaults));
     HeaderProperty.checkCount(properties);
     Map<String, HeaderProperty> fields = new LinkedHashMap<>();
     for (String property : properties) {
@@ -110,7 +112,7 @@ record EmailPropertySelection(
                 .optionalStrings("bodyProperties")
                 .orElse(BodyPartJsonWriter.DEFAULT_PROPERTIES));
     BodyPartJsonWriter.check(bodyProperties);
-    long most = arguments.optionalUnsignedInt("maxBodyValueBytes").orElse(0L);
+    long maxBodyValueBytes = arguments.optionalUnsignedInt("maxBodyValueBytes").orElse(0L);
     return new EmailPropertySelection(
         properties,
         fields,
@@ -118,30 +120,32 @@ record EmailPropertySelection(
         arguments.bool("fetchTextBodyValues", false),
         arguments.bool("fetchHTMLBodyValues", false),
         arguments.bool("fetchAllBodyValues", false),
-        most == 0 ? Integer.MAX_VALUE : (int) Math.min(most, Integer.MAX_VALUE));
+        maxBodyValueBytes == 0
+            ? Integer.MAX_VALUE
+            : (int) Math.min(maxBodyValueBytes, Integer.MAX_VALUE));
   }
 
   boolean wants(String property) {
     return properties.contains(property);
   }
 
-  /** Whether any of these is wanted. */
-  boolean wantsAny(String... some) {
-    return List.of(some).stream().anyMatch(properties::contains);
+  /** Whether any of these properties was requested. */
+  boolean wantsAny(String... names) {
+    return List.of(names).stream().anyMatch(properties::contains);
   }
 
-  /** Whether the header of each message is read. */
+  /** Whether each message's header must be read. */
   boolean readsHeader() {
     return !fields.isEmpty() || wantsAny("headers", SENDER_VERDICT, ONE_CLICK_UNSUBSCRIBE);
   }
 
-  /** Whether it is asked how large parts are. */
+  /** Whether the sizes of body parts were requested. */
   boolean readsPartSizes() {
     return bodyProperties.contains("size")
         && wantsAny("bodyStructure", "textBody", "htmlBody", "attachments");
   }
 
-  /** Whether what mailboxes know is enough. */
+  /** Whether the email index alone provides all requested properties. */
   boolean needsOnlyIndex() {
     return !readsHeader()
         && !wantsAny(

@@ -35,7 +35,7 @@ final class EmailQueryChanges implements JmapMethod {
       MethodArguments arguments, JmapCallContext context) {
     QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
     EmailSearchQuery query = EmailQueryParser.query(arguments);
-    long most = call.maxChanges().orElse((long) EmailIndex.MAX_BATCH_SIZE);
+    long maxChanges = call.maxChanges().orElse((long) EmailIndex.MAX_BATCH_SIZE);
     return ChangesArguments.orCannotCalculate(
             context
                 .ports()
@@ -45,7 +45,7 @@ final class EmailQueryChanges implements JmapMethod {
                     query,
                     call.sinceQueryState(),
                     call.upToId().flatMap(JmapMailIds::parseEmailId),
-                    (int) Math.min(most, EmailIndex.MAX_BATCH_SIZE)))
+                    (int) Math.min(maxChanges, EmailIndex.MAX_BATCH_SIZE)))
         .thenApply(changes -> JmapMethodResult.of(response(changes, call, context)))
         .exceptionally(
             failure -> {
@@ -62,7 +62,11 @@ final class EmailQueryChanges implements JmapMethod {
     changes
         .added()
         .forEach(
-            one -> added.addObject().put("id", JmapMailIds.of(one.id())).put("index", one.index()));
+            entry ->
+                added
+                    .addObject()
+                    .put("id", JmapMailIds.of(entry.id()))
+                    .put("index", entry.index()));
     return call.response(
         context,
         changes.state(),

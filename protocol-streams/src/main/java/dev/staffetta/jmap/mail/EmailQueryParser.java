@@ -28,7 +28,7 @@ import java.util.Set;
 
 /** Parses the filter and sort order of an email query (RFC 8621 4.4). */
 final class EmailQueryParser {
-  /** By what mails can be sorted, as clients call it. */
+  /** The supported sort properties, by their JMAP names. */
   static final Map<String, SortProperty> ORDERS =
       Map.of(
           "receivedAt", SortProperty.RECEIVED_AT,
@@ -41,13 +41,13 @@ final class EmailQueryParser {
           "allInThreadHaveKeyword", SortProperty.ALL_IN_THREAD_HAVE_KEYWORD,
           "someInThreadHaveKeyword", SortProperty.SOME_IN_THREAD_HAVE_KEYWORD);
 
-  private static final Set<SortProperty> BY_KEYWORD =
+  private static final Set<SortProperty> KEYWORD_SORTS =
       Set.of(
           SortProperty.KEYWORD,
           SortProperty.ALL_IN_THREAD_HAVE_KEYWORD,
           SortProperty.SOME_IN_THREAD_HAVE_KEYWORD);
 
-  private static final Map<String, TextLocation> TEXTS =
+  private static final Map<String, TextLocation> TEXT_CONDITIONS =
       Map.of(
           "text",
           TextLocation.ANYWHERE,
@@ -66,28 +66,28 @@ final class EmailQueryParser {
           "attachmentName",
           TextLocation.FILE_NAME);
 
-  /** Each is tried on every mail. */
+  /** The maximum number of filter terms; each is evaluated for every email. */
   private static final int MAX_TERMS = 200;
 
-  /** Checked before a text is split into words. */
+  /** The length limit for a search text, checked before it is split into words. */
   private static final int MAX_TEXT_LENGTH = 8 * 1024;
 
   private final List<Term> terms = new ArrayList<>();
 
   private EmailQueryParser() {}
 
-  /** What the arguments of a query say. */
+  /** Parses the arguments of a query. */
   static EmailSearchQuery query(MethodArguments arguments) {
-    EmailQueryParser reader = new EmailQueryParser();
+    EmailQueryParser parser = new EmailQueryParser();
     Optional<ObjectNode> filter = arguments.optionalObject("filter");
-    filter.ifPresent(reader::read);
+    filter.ifPresent(parser::read);
     return new EmailSearchQuery(
-        filter.isPresent() ? new EmailQueryFilter(reader.terms) : EmailQueryFilter.MATCH_ALL,
+        filter.isPresent() ? new EmailQueryFilter(parser.terms) : EmailQueryFilter.MATCH_ALL,
         orders(arguments),
         arguments.bool("collapseThreads", false));
   }
 
-  /** The texts that a filter looks for, as they are to be shown (RFC 8621 5). */
+  /** The texts that a filter searches for, to be highlighted in search snippets (RFC 8621 5). */
   static List<HasText> texts(EmailQueryFilter filter) {
     return filter.terms().stream()
         .filter(HasText.class::isInstance)
@@ -136,9 +136,9 @@ final class EmailQueryParser {
   }
 
   private void condition(String name, JsonNode value) {
-    if (TEXTS.containsKey(name)) {
+    if (TEXT_CONDITIONS.containsKey(name)) {
       List<String> words = SearchWords.split(text(name, value));
-      words.forEach(word -> add(new HasText(TEXTS.get(name), word)));
+      words.forEach(word -> add(new HasText(TEXT_CONDITIONS.get(name), word)));
       add(new All(words.size()));
       return;
     }
@@ -217,7 +217,7 @@ final class EmailQueryParser {
     return value;
   }
 
-  /** No mail is in a mailbox that there is not. */
+  /** An invalid mailbox id becomes 0, which matches no email. */
   private static long mailbox(JsonNode value) {
     return JmapMailIds.parseMailboxId(text("a mailbox", value)).orElse(0L);
   }
@@ -253,7 +253,7 @@ final class EmailQueryParser {
               "unsupportedSort", "emails cannot be sorted by " + comparator.path("property"));
         }
         String keyword = Unicode.toLowerCase(comparator.path("keyword").asText(""));
-        if (BY_KEYWORD.contains(by) && keyword.isEmpty()) {
+        if (KEYWORD_SORTS.contains(by) && keyword.isEmpty()) {
           throw JmapMethodException.invalidArguments(
               "sorting by keyword requires the keyword property");
         }

@@ -24,7 +24,7 @@ record EmailRights(Access access) {
     keywords.forEach(keyword -> require(mailboxes, rightFor(keyword), "set " + keyword + " in"));
   }
 
-  /** Those of the keywords that the user may set in all the mailboxes. */
+  /** Filters the keywords to those that the user may set in all the mailboxes. */
   Set<String> permitted(Set<Long> mailboxes, Set<String> keywords) {
     return keywords.stream()
         .filter(keyword -> mailboxes.stream().allMatch(mailbox -> has(mailbox, rightFor(keyword))))

@@ -21,23 +21,23 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Saves messages as new emails, where the user may add them.
+ * Saves messages as new emails, after checking that the user may add them.
  *
- * @param id of the new email; empty: a random one
+ * @param id the id of the new email; if empty, a random one is used
  */
 record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<ContentId> id) {
-  /** For messages that a client has composed or uploaded. */
+  /** Creates a saver for messages that a client has composed or uploaded. */
   EmailSaver(JmapCallContext context) {
     this(context, context.settings().maxUploadSizeInBytes(), Optional.empty());
   }
 
-  /** A new mail. */
+  /** A newly saved email. */
   record SavedEmail(ContentId id, long size) {}
 
   /**
-   * Saves a message in mailboxes, the first of which is given it first.
+   * Appends a message to the first mailbox and copies it to the others.
    *
-   * @param keywords as JMAP has them
+   * @param keywords JMAP keywords
    */
   CompletionStage<SavedEmail> save(
       Source<ByteString, NotUsed> bytes,
@@ -59,7 +59,7 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
             })
         .thenCompose(
             message ->
-                place(withId(message), mailboxes, keywords, receivedAt)
+                store(withId(message), mailboxes, keywords, receivedAt)
                     .whenComplete((saved, failure) -> message.release()));
   }
 
@@ -102,11 +102,11 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
     return writer.append(chunk).thenApply(taken -> Done.getInstance());
   }
 
-  private CompletionStage<SavedEmail> place(
+  private CompletionStage<SavedEmail> store(
       SpooledMessage message, Set<Long> mailboxes, Set<String> keywords, Instant receivedAt) {
-    Iterator<Long> left = mailboxes.iterator();
-    MailboxId first = new MailboxId(context.account(), left.next());
-    CompletionStage<Long> placed =
+    Iterator<Long> remaining = mailboxes.iterator();
+    MailboxId first = new MailboxId(context.account(), remaining.next());
+    CompletionStage<Long> stored =
         new EmailUpdater(context)
             .checkQuota(message.size() * mailboxes.size())
             .thenCompose(
@@ -116,10 +116,10 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
                         .mailboxes()
                         .append(first, message, EmailPatch.flags(keywords), receivedAt))
             .thenApply(appended -> appended.uid());
-    while (left.hasNext()) {
-      MailboxId next = new MailboxId(context.account(), left.next());
-      placed =
-          placed.thenCompose(
+    while (remaining.hasNext()) {
+      MailboxId next = new MailboxId(context.account(), remaining.next());
+      stored =
+          stored.thenCompose(
               uid ->
                   context
                       .ports()
@@ -127,6 +127,6 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
                       .copy(first, UidSet.of(uid), next, ContentId.random())
                       .thenApply(copied -> uid));
     }
-    return placed.thenApply(uid -> new SavedEmail(message.content(), message.size()));
+    return stored.thenApply(uid -> new SavedEmail(message.content(), message.size()));
   }
 }

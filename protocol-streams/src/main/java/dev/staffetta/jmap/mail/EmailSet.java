@@ -35,8 +35,10 @@ import java.util.stream.Stream;
 
 /** {@code Email/set} (RFC 8621 4.6). */
 final class EmailSet implements JmapMethod {
-  /** To destroy mails that other clients move about. */
-  private static final int MAX_TRIES = 5;
+  /**
+   * The maximum number of attempts to destroy emails that other clients are moving concurrently.
+   */
+  private static final int MAX_DESTROY_ATTEMPTS = 5;
 
   @Override
   public String name() {
@@ -68,30 +70,31 @@ final class EmailSet implements JmapMethod {
                   .thenCompose(
                       changes ->
                           ExistingMailboxes.of(changes, context)
-                              .thenCompose(there -> run(changes, response, before, there, context)))
+                              .thenCompose(
+                                  existing -> run(changes, response, before, existing, context)))
                   .thenApply(state -> JmapMethodResult.of(response.json(before.state(), state)));
             });
   }
 
-  /** Gives the state after it all. */
+  /** Runs the creates, updates and destroys, and returns the resulting state. */
   private static CompletionStage<String> run(
       SetArguments call,
       SetResponse response,
       EmailList before,
-      ExistingMailboxes there,
+      ExistingMailboxes existing,
       JmapCallContext context) {
-    return create(call, response, there, context)
+    return create(call, response, existing, context)
         .thenCompose(
             created ->
-                update(call, response, before, there, context)
+                update(call, response, before, existing, context)
                     .thenCompose(done -> destroy(call, response, before, context))
                     .thenCompose(done -> reportCreated(created, response, context)));
   }
 
   /**
-   * Tells of new mails what the client does not know.
+   * Reports the server-set properties of new emails.
    *
-   * @return the state with them
+   * @return the state that includes them
    */
   static CompletionStage<String> reportCreated(
       Map<String, EmailSaver.SavedEmail> created, SetResponse response, JmapCallContext context) {
@@ -119,15 +122,16 @@ final class EmailSet implements JmapMethod {
             });
   }
 
-  // Creation.
-
   private static CompletionStage<Map<String, EmailSaver.SavedEmail>> create(
-      SetArguments call, SetResponse response, ExistingMailboxes there, JmapCallContext context) {
+      SetArguments call,
+      SetResponse response,
+      ExistingMailboxes existing,
+      JmapCallContext context) {
     Map<String, EmailSaver.SavedEmail> created = new LinkedHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (Map.Entry<String, ObjectNode> entry : call.create().entrySet()) {
       all =
-          all.thenCompose(before -> each(() -> create(entry.getValue(), there, context)))
+          all.thenCompose(before -> each(() -> create(entry.getValue(), existing, context)))
               .handle(
                   (saved, failure) -> {
                     if (failure == null) {
@@ -141,15 +145,15 @@ final class EmailSet implements JmapMethod {
     return all.thenApply(done -> created);
   }
 
-  /** A failure before the first step is one like any other. */
+  /** Runs a step, turning a synchronous exception into a failed stage. */
   static <T> CompletionStage<T> each(Supplier<CompletionStage<T>> step) {
     return CompletableFuture.completedStage(null).thenCompose(start -> step.get());
   }
 
   private static CompletionStage<EmailSaver.SavedEmail> create(
-      ObjectNode email, ExistingMailboxes there, JmapCallContext context) {
+      ObjectNode email, ExistingMailboxes existing, JmapCallContext context) {
     Set<Long> mailboxes = EmailPatch.mailboxes(email.path("mailboxIds"), context);
-    there.require(mailboxes);
+    existing.require(mailboxes);
     Set<String> keywords =
         email.hasNonNull("keywords") ? EmailPatch.keywords(email.get("keywords")) : Set.of();
     Instant now = Instant.now();
@@ -169,20 +173,18 @@ final class EmailSet implements JmapMethod {
                     .save(bytes, mailboxes, keywords, receivedAt(email.path("receivedAt"), now)));
   }
 
-  static Instant receivedAt(JsonNode given, Instant otherwise) {
-    if (given.isMissingNode() || given.isNull()) {
-      return otherwise;
+  static Instant receivedAt(JsonNode value, Instant defaultTime) {
+    if (value.isMissingNode() || value.isNull()) {
+      return defaultTime;
     }
     try {
-      return Instant.parse(given.asText());
+      return Instant.parse(value.asText());
     } catch (DateTimeParseException e) {
       throw SetErrorException.invalid("must be a time such as 2026-01-02T03:04:05Z", "receivedAt");
     }
   }
 
-  // Changes: mails that are to be changed alike are changed together.
-
-  /** What mails have in common that are filed together. */
+  /** The old and new mailboxes of an email; emails with equal values are moved together. */
   private record MailboxMove(Set<Long> from, Set<Long> to) {}
 
   private static CompletionStage<Void> update(
@@ -191,12 +193,12 @@ final class EmailSet implements JmapMethod {
       EmailList before,
       ExistingMailboxes mailboxes,
       JmapCallContext context) {
-    Map<String, Email> there = byId(before);
-    Map<EmailPatch, List<Email>> marks = new LinkedHashMap<>();
-    Map<MailboxMove, List<Email>> filings = new LinkedHashMap<>();
+    Map<String, Email> existing = byId(before);
+    Map<EmailPatch, List<Email>> emailsByPatch = new LinkedHashMap<>();
+    Map<MailboxMove, List<Email>> emailsByMove = new LinkedHashMap<>();
     for (Map.Entry<String, ObjectNode> entry : call.update().entrySet()) {
       String id = entry.getKey();
-      Email mail = there.get(id);
+      Email mail = existing.get(id);
       try {
         if (mail == null) {
           throw SetErrorException.notFound();
@@ -211,40 +213,45 @@ final class EmailSet implements JmapMethod {
           mailboxes.require(to);
         }
         EmailPatch change = new EmailRights(context.access()).requireUpdate(mail, patch);
-        marks.computeIfAbsent(change, unmet -> new ArrayList<>()).add(mail);
+        emailsByPatch.computeIfAbsent(change, key -> new ArrayList<>()).add(mail);
         if (!from.equals(to)) {
-          filings.computeIfAbsent(new MailboxMove(from, to), unmet -> new ArrayList<>()).add(mail);
+          emailsByMove
+              .computeIfAbsent(new MailboxMove(from, to), key -> new ArrayList<>())
+              .add(mail);
         }
       } catch (SetErrorException e) {
         response.notUpdated(id, e.error());
       }
     }
-    EmailUpdater mover = new EmailUpdater(context);
+    EmailUpdater updater = new EmailUpdater(context);
     Map<ContentId, SetError> failed = new HashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (Map.Entry<EmailPatch, List<Email>> some : marks.entrySet()) {
+    for (Map.Entry<EmailPatch, List<Email>> group : emailsByPatch.entrySet()) {
       all =
-          all.thenCompose(done -> mover.updateKeywords(some.getValue(), some.getKey()))
+          all.thenCompose(done -> updater.updateKeywords(group.getValue(), group.getKey()))
               .exceptionally(
-                  failure -> note(errorOf(failure, "tooManyKeywords"), some.getValue(), failed));
+                  failure ->
+                      recordFailure(errorOf(failure, "tooManyKeywords"), group.getValue(), failed));
     }
-    for (Map.Entry<MailboxMove, List<Email>> some : filings.entrySet()) {
+    for (Map.Entry<MailboxMove, List<Email>> group : emailsByMove.entrySet()) {
       all =
           all.thenCompose(
                   done -> {
-                    // One change is made as a whole, or refused (RFC 8620 5.3).
-                    List<Email> left =
-                        some.getValue().stream().filter(m -> !failed.containsKey(m.id())).toList();
-                    return left.isEmpty()
+                    // An update succeeds or fails as a whole (RFC 8620 5.3), so skip emails whose
+                    // keyword change failed.
+                    List<Email> remaining =
+                        group.getValue().stream().filter(m -> !failed.containsKey(m.id())).toList();
+                    return remaining.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : mover.setMailboxes(left, some.getKey().to());
+                        : updater.setMailboxes(remaining, group.getKey().to());
                   })
               .exceptionally(
-                  failure -> note(errorOf(failure, "overQuota"), some.getValue(), failed));
+                  failure ->
+                      recordFailure(errorOf(failure, "overQuota"), group.getValue(), failed));
     }
     return all.thenAccept(
         done ->
-            marks.values().stream()
+            emailsByPatch.values().stream()
                 .flatMap(List::stream)
                 .forEach(
                     mail -> {
@@ -256,20 +263,21 @@ final class EmailSet implements JmapMethod {
                     }));
   }
 
-  private static Void note(SetError error, List<Email> mails, Map<ContentId, SetError> failed) {
+  private static Void recordFailure(
+      SetError error, List<Email> mails, Map<ContentId, SetError> failed) {
     mails.forEach(mail -> failed.putIfAbsent(mail.id(), error));
     return null;
   }
 
   /**
-   * What went wrong with one mail (RFC 8621 4.6).
+   * Converts the failure for one email to a SetError (RFC 8621 4.6).
    *
-   * @param limit what it is called when there are too many of something
+   * @param limitErrorType the error type to use for a LIMIT refusal
    */
-  static SetError errorOf(Throwable failure, String limit) {
+  static SetError errorOf(Throwable failure, String limitErrorType) {
     Refusal refusal = Refusal.of(failure);
     return refusal.code() == Refusal.Code.LIMIT
-        ? new SetError(limit, refusal.getMessage())
+        ? new SetError(limitErrorType, refusal.getMessage())
         : SetError.of(failure);
   }
 
@@ -279,22 +287,20 @@ final class EmailSet implements JmapMethod {
             Collectors.toMap(mail -> JmapMailIds.of(mail.id()), mail -> mail, (one, same) -> one));
   }
 
-  // Destruction.
-
   private static CompletionStage<Void> destroy(
       SetArguments call, SetResponse response, EmailList before, JmapCallContext context) {
-    Map<String, Email> there = byId(before);
+    Map<String, Email> existing = byId(before);
     List<Email> mails = new ArrayList<>();
     for (String id : call.destroy()) {
       try {
-        Email mail = Optional.ofNullable(there.get(id)).orElseThrow(SetErrorException::notFound);
+        Email mail = Optional.ofNullable(existing.get(id)).orElseThrow(SetErrorException::notFound);
         new EmailRights(context.access()).requireDestroy(mail);
         mails.add(mail);
       } catch (SetErrorException e) {
         response.notDestroyed(id, e.error());
       }
     }
-    return destroy(mails, MAX_TRIES, context)
+    return destroy(mails, MAX_DESTROY_ATTEMPTS, context)
         .handle(
             (done, failure) -> {
               for (Email mail : mails) {
@@ -308,9 +314,9 @@ final class EmailSet implements JmapMethod {
             });
   }
 
-  /** Again where another client has moved or copied some meanwhile. */
+  /** Destroys emails, and retries those that another client has moved or copied in the meantime. */
   private static CompletionStage<Void> destroy(
-      List<Email> mails, int tries, JmapCallContext context) {
+      List<Email> mails, int attemptsLeft, JmapCallContext context) {
     return new EmailUpdater(context)
         .destroy(mails)
         .thenCompose(
@@ -320,13 +326,13 @@ final class EmailSet implements JmapMethod {
                     .mails()
                     .emails(context.account(), mails.stream().map(Email::id).toList()))
         .thenCompose(
-            left -> {
-              if (left.mails().isEmpty()) {
+            remaining -> {
+              if (remaining.mails().isEmpty()) {
                 return CompletableFuture.completedStage(null);
               }
-              left.mails().forEach(new EmailRights(context.access())::requireDestroy);
-              return tries > 1
-                  ? destroy(left.mails(), tries - 1, context)
+              remaining.mails().forEach(new EmailRights(context.access())::requireDestroy);
+              return attemptsLeft > 1
+                  ? destroy(remaining.mails(), attemptsLeft - 1, context)
                   : CompletableFuture.failedStage(
                       new Refusal(Refusal.Code.INUSE, "other clients are moving these emails"));
             });

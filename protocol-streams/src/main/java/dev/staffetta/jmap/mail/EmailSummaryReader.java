@@ -11,35 +11,39 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the summaries of many emails, in the batches in which they are delivered, and keeps only
+ * Reads the summaries of many emails in the batches in which the store returns them, and keeps only
  * the values derived from them, since the summary of an inbound message can take a megabyte.
  */
 public record EmailSummaryReader(ContentStore contents, AccountId account) {
-  /** Makes something of mails whose summaries came together; empty: the content is gone. */
+  /**
+   * Maps one batch of emails and their summaries; a summary is empty if the content no longer
+   * exists.
+   */
   public interface BatchMapper<T> {
     CompletionStage<List<T>> apply(List<ContentId> mails, List<Optional<MessageSummary>> summaries);
   }
 
-  /** What is made of each, in the order of the mails. */
-  public <T> CompletionStage<List<T>> read(List<ContentId> mails, BatchMapper<T> use) {
-    return read(mails, use, new ArrayList<>(mails.size()));
+  /** Returns the mapped values in the order of the emails. */
+  public <T> CompletionStage<List<T>> read(List<ContentId> mails, BatchMapper<T> mapper) {
+    return read(mails, mapper, new ArrayList<>(mails.size()));
   }
 
   private <T> CompletionStage<List<T>> read(
-      List<ContentId> mails, BatchMapper<T> use, List<T> made) {
+      List<ContentId> mails, BatchMapper<T> mapper, List<T> results) {
     if (mails.isEmpty()) {
-      return CompletableFuture.completedStage(made);
+      return CompletableFuture.completedStage(results);
     }
     return contents
         .summariesOfExisting(account, mails)
         .thenCompose(
             summaries -> {
               int count = summaries.size();
-              return use.apply(mails.subList(0, count), summaries)
+              return mapper
+                  .apply(mails.subList(0, count), summaries)
                   .thenCompose(
-                      some -> {
-                        made.addAll(some);
-                        return read(mails.subList(count, mails.size()), use, made);
+                      batchResults -> {
+                        results.addAll(batchResults);
+                        return read(mails.subList(count, mails.size()), mapper, results);
                       });
             });
   }

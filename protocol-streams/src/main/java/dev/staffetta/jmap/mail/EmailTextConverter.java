@@ -6,16 +6,19 @@ import java.nio.charset.StandardCharsets;
 final class EmailTextConverter {
   private EmailTextConverter() {}
 
-  /** Octets that say no charset, a char each: UTF-8, with a mark for what is none. */
+  /**
+   * Decodes unlabelled octets, one per char, as UTF-8; invalid sequences become replacement
+   * characters.
+   */
   static String decodeAsUtf8(String octets) {
     return octets.chars().allMatch(c -> c < 0x80)
         ? octets
         : new String(octets.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
-  /** The start of a text, no more than so many bytes of UTF-8, no character cut. */
-  static String truncate(String text, int bytes) {
-    if (text.length() * 3L <= bytes) {
+  /** Truncates a text to the given number of UTF-8 bytes without splitting a character. */
+  static String truncate(String text, int maxBytes) {
+    if (text.length() * 3L <= maxBytes) {
       return text;
     }
     int size = 0;
@@ -23,7 +26,7 @@ final class EmailTextConverter {
     while (at < text.length()) {
       int c = text.codePointAt(at);
       size += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-      if (size > bytes) {
+      if (size > maxBytes) {
         return text.substring(0, at);
       }
       at += Character.charCount(c);

@@ -36,12 +36,12 @@ record EmailUpdater(JmapCallContext context) {
     return new MailboxId(context.account(), mailbox);
   }
 
-  /** The UIDs of places, by their mailboxes. */
+  /** Groups the UIDs of the emails by mailbox number. */
   private static Map<Long, UidSet> byMailbox(Collection<Email> mails) {
     Map<Long, List<Long>> uids = new TreeMap<>();
     for (Email mail : mails) {
-      for (MessageLocation place : mail.places()) {
-        uids.computeIfAbsent(place.mailbox(), unmet -> new ArrayList<>()).add(place.uid());
+      for (MessageLocation location : mail.places()) {
+        uids.computeIfAbsent(location.mailbox(), key -> new ArrayList<>()).add(location.uid());
       }
     }
     Map<Long, UidSet> sets = new TreeMap<>();
@@ -55,26 +55,26 @@ record EmailUpdater(JmapCallContext context) {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Gives some mails the same keywords, or adds and takes away the same. */
+  /** Applies the same keyword change to all the emails. */
   CompletionStage<Void> updateKeywords(Collection<Email> mails, EmailPatch change) {
-    CompletionStage<Void> marked = done();
-    for (Map.Entry<Long, UidSet> some : byMailbox(mails).entrySet()) {
+    CompletionStage<Void> updated = done();
+    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
       if (change.keywords().isPresent()) {
-        marked = updateKeywords(marked, some, StoreMode.REPLACE, change.keywords().get());
+        updated = updateKeywords(updated, mailboxUids, StoreMode.REPLACE, change.keywords().get());
       }
       if (!change.keywordsAdded().isEmpty()) {
-        marked = updateKeywords(marked, some, StoreMode.ADD, change.keywordsAdded());
+        updated = updateKeywords(updated, mailboxUids, StoreMode.ADD, change.keywordsAdded());
       }
       if (!change.keywordsRemoved().isEmpty()) {
-        marked = updateKeywords(marked, some, StoreMode.REMOVE, change.keywordsRemoved());
+        updated = updateKeywords(updated, mailboxUids, StoreMode.REMOVE, change.keywordsRemoved());
       }
     }
-    return marked;
+    return updated;
   }
 
   private CompletionStage<Void> updateKeywords(
       CompletionStage<Void> before,
-      Map.Entry<Long, UidSet> some,
+      Map.Entry<Long, UidSet> mailboxUids,
       StoreMode mode,
       Set<String> keywords) {
     return before
@@ -82,64 +82,71 @@ record EmailUpdater(JmapCallContext context) {
             done ->
                 mailboxes()
                     .store(
-                        id(some.getKey()),
-                        some.getValue(),
+                        id(mailboxUids.getKey()),
+                        mailboxUids.getValue(),
                         mode,
                         EmailPatch.flags(keywords),
                         Optional.empty()))
         .thenAccept(stored -> {});
   }
 
-  /** Removes mails from wherever they are. */
+  /** Expunges the emails from all their mailboxes. */
   CompletionStage<Void> destroy(Collection<Email> mails) {
     CompletionStage<Void> destroyed = done();
-    for (Map.Entry<Long, UidSet> some : byMailbox(mails).entrySet()) {
-      destroyed = destroyed.thenCompose(before -> remove(some.getKey(), some.getValue()));
+    for (Map.Entry<Long, UidSet> mailboxUids : byMailbox(mails).entrySet()) {
+      destroyed =
+          destroyed.thenCompose(before -> remove(mailboxUids.getKey(), mailboxUids.getValue()));
     }
     return destroyed;
   }
 
   private CompletionStage<Void> remove(long mailbox, UidSet uids) {
-    return mailboxes().expunge(id(mailbox), new Expunge.Exactly(uids)).thenAccept(gone -> {});
+    return mailboxes().expunge(id(mailbox), new Expunge.Exactly(uids)).thenAccept(result -> {});
   }
 
   /**
-   * Has mails that are in the same mailboxes be in these.
+   * Changes the mailboxes of emails that currently share the same mailboxes.
    *
-   * @param wanted at least one
+   * @param targets the new mailboxes, at least one
    */
-  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> wanted) {
-    Map<Long, UidSet> places = byMailbox(mails);
-    Set<Long> left = new TreeSet<>(places.keySet());
-    left.removeAll(wanted);
-    Set<Long> added = new TreeSet<>(wanted);
-    added.removeAll(places.keySet());
-    // One that is left and one that is added are a move, which no crash leaves half done.
-    Iterator<Long> leaving = left.iterator();
+  CompletionStage<Void> setMailboxes(Collection<Email> mails, Set<Long> targets) {
+    Map<Long, UidSet> uidsByMailbox = byMailbox(mails);
+    Set<Long> removed = new TreeSet<>(uidsByMailbox.keySet());
+    removed.removeAll(targets);
+    Set<Long> added = new TreeSet<>(targets);
+    added.removeAll(uidsByMailbox.keySet());
+    // One removed and one added mailbox are handled as a move, which a crash cannot leave half
+    // done.
+    Iterator<Long> leaving = removed.iterator();
     Iterator<Long> adding = added.iterator();
-    long source = leaving.hasNext() ? leaving.next() : places.keySet().iterator().next();
-    CompletionStage<Void> filed = done();
+    long source = leaving.hasNext() ? leaving.next() : uidsByMailbox.keySet().iterator().next();
+    CompletionStage<Void> updated = done();
     Optional<Long> moved =
-        !left.isEmpty() && adding.hasNext() ? Optional.of(adding.next()) : Optional.empty();
+        !removed.isEmpty() && adding.hasNext() ? Optional.of(adding.next()) : Optional.empty();
     while (adding.hasNext()) {
       long target = adding.next();
-      filed = filed.thenCompose(before -> copy(mails, source, places.get(source), target));
+      updated =
+          updated.thenCompose(before -> copy(mails, source, uidsByMailbox.get(source), target));
     }
     if (moved.isPresent()) {
-      filed =
-          filed.thenCompose(
+      updated =
+          updated.thenCompose(
               before ->
                   mailboxes()
-                      .move(id(source), places.get(source), id(moved.get()), ContentId.random())
-                      .thenAccept(there -> {}));
-    } else if (!left.isEmpty()) {
-      filed = filed.thenCompose(before -> remove(source, places.get(source)));
+                      .move(
+                          id(source),
+                          uidsByMailbox.get(source),
+                          id(moved.get()),
+                          ContentId.random())
+                      .thenAccept(result -> {}));
+    } else if (!removed.isEmpty()) {
+      updated = updated.thenCompose(before -> remove(source, uidsByMailbox.get(source)));
     }
     while (leaving.hasNext()) {
       long mailbox = leaving.next();
-      filed = filed.thenCompose(before -> remove(mailbox, places.get(mailbox)));
+      updated = updated.thenCompose(before -> remove(mailbox, uidsByMailbox.get(mailbox)));
     }
-    return filed;
+    return updated;
   }
 
   private CompletionStage<Void> copy(
@@ -147,10 +154,10 @@ record EmailUpdater(JmapCallContext context) {
     long octets = mails.stream().mapToLong(Email::size).sum();
     return checkQuota(octets)
         .thenCompose(room -> mailboxes().copy(id(source), uids, id(target), ContentId.random()))
-        .thenAccept(there -> {});
+        .thenAccept(result -> {});
   }
 
-  /** What is added must be within the account's quota. */
+  /** Fails with OVERQUOTA unless the account has room for this many more octets. */
   CompletionStage<Void> checkQuota(long octets) {
     return context
         .ports()

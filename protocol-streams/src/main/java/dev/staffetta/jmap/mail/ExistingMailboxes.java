@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
  * target mailboxes or rejected before it is added to any.
  */
 record ExistingMailboxes(Set<Long> numbers) {
-  /** Those for a call, which may name none. */
+  /** Loads the account's mailboxes, unless the call does not refer to any. */
   static CompletionStage<ExistingMailboxes> of(SetArguments call, JmapCallContext context) {
-    boolean namesSome =
+    boolean refersToMailboxes =
         !call.create().isEmpty()
             || call.update().values().stream()
                 .flatMap(patch -> patch.properties().stream())
                 .anyMatch(change -> change.getKey().startsWith("mailboxIds"));
-    if (!namesSome) {
+    if (!refersToMailboxes) {
       return CompletableFuture.completedStage(new ExistingMailboxes(Set.of()));
     }
     return context
@@ -37,7 +37,7 @@ record ExistingMailboxes(Set<Long> numbers) {
                         .collect(Collectors.toSet())));
   }
 
-  /** Refuses mailboxes that there are not. */
+  /** Throws {@code invalidProperties} if one of the mailboxes does not exist. */
   void require(Set<Long> wanted) {
     for (long mailbox : wanted) {
       if (!numbers.contains(mailbox)) {

@@ -14,24 +14,26 @@ import java.util.regex.Pattern;
 
 /** Writes header fields from the values that a client supplies (RFC 8621 4.6). */
 final class HeaderComposer {
-  /** RFC 5322 3.3. */
+  /** The date format of RFC 5322 3.3. */
   static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss xx", Locale.ENGLISH);
 
-  /** So that no line is longer than one may be (RFC 5322 2.1.1). */
+  /** Longer words are encoded, so that no line exceeds the limit of RFC 5322 2.1.1. */
   private static final int MAX_WORD_LENGTH = 900;
 
   private static final String FOLD = "\r\n ";
 
   /** Characters of an atom that are neither letters nor digits (RFC 5322 3.2.3). */
-  private static final String ATOM = "!#$%&'*+-/=?^_`{|}~";
+  private static final String ATOM_SPECIALS = "!#$%&'*+-/=?^_`{|}~";
 
-  /** What would end a field, here or at another server. */
+  /** Matches anything that could end a field, here or at another server. */
   private static final Pattern UNFOLDED_BREAK = Pattern.compile("\\n(?![ \\t])|\\r(?!\\n)|\\x00");
 
   private HeaderComposer() {}
 
-  /** One field, or all of a name, with their line ends; nothing for {@code null}. */
+  /**
+   * Composes one field, or all fields of a name, with line ends; an empty string for {@code null}.
+   */
   static String compose(String property, HeaderProperty field, JsonNode value) {
     if (value.isNull()) {
       return "";
@@ -41,7 +43,7 @@ final class HeaderComposer {
       if (!value.isArray()) {
         throw SetErrorException.invalid("must be a list", property);
       }
-      value.forEach(one -> fields.append(field(property, field, one)));
+      value.forEach(element -> fields.append(field(property, field, element)));
     } else {
       fields.append(field(property, field, value));
     }
@@ -70,7 +72,7 @@ final class HeaderComposer {
     return value.textValue();
   }
 
-  /** Whoever writes a field himself may fold it, and leave out the space behind the colon. */
+  /** Validates a raw value, which may be folded and may omit the space after the colon. */
   private static String raw(String property, String value) {
     if (UNFOLDED_BREAK.matcher(value).find()) {
       throw SetErrorException.invalid(
@@ -86,22 +88,22 @@ final class HeaderComposer {
     return text.replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
   }
 
-  /** Text that stands alone. */
+  /** Formats unstructured text, as encoded words if necessary. */
   private static String words(String text) {
-    boolean isWords =
+    boolean isPlain =
         isAscii(text)
             && !text.contains("=?")
             && Splitter.on(' ')
                 .splitToStream(text)
                 .allMatch(word -> word.length() < MAX_WORD_LENGTH);
-    return isWords ? folded(text) : EncodedWords.encode(text).replace(" ", FOLD);
+    return isPlain ? folded(text) : EncodedWords.encode(text).replace(" ", FOLD);
   }
 
   private static boolean isAscii(String text) {
     return text.chars().allMatch(c -> c < 0x7F);
   }
 
-  /** Lines of some 78 characters, where there are spaces (RFC 5322 2.1.1). */
+  /** Folds at spaces into lines of about 78 characters (RFC 5322 2.1.1). */
   private static String folded(String text) {
     StringBuilder lines = new StringBuilder();
     int column = 10;
@@ -122,10 +124,10 @@ final class HeaderComposer {
       throw SetErrorException.invalid("must be a list of addresses", property);
     }
     List<String> addresses = new ArrayList<>();
-    for (JsonNode one : list) {
-      String email = oneLine(one.path("email").asText(""));
-      String name = oneLine(one.path("name").asText(""));
-      if (!one.isObject() || email.indexOf('<') >= 0 || email.indexOf('>') >= 0) {
+    for (JsonNode element : list) {
+      String email = oneLine(element.path("email").asText(""));
+      String name = oneLine(element.path("name").asText(""));
+      if (!element.isObject() || email.indexOf('<') >= 0 || email.indexOf('>') >= 0) {
         throw SetErrorException.invalid("must be a list of addresses", property);
       }
       if (!name.isEmpty() || !email.isEmpty()) {
@@ -135,13 +137,13 @@ final class HeaderComposer {
     return addresses;
   }
 
-  /** A name before an address (RFC 5322 3.2.5). */
+  /** Formats a display name (RFC 5322 3.2.5). */
   private static String phrase(String name) {
     if (!isAscii(name)) {
       return EncodedWords.encode(name).replace(" ", FOLD);
     }
     boolean isAtom =
-        name.chars().allMatch(c -> Character.isLetterOrDigit(c) || ATOM.indexOf(c) >= 0);
+        name.chars().allMatch(c -> Character.isLetterOrDigit(c) || ATOM_SPECIALS.indexOf(c) >= 0);
     return isAtom && !name.contains("=?")
         ? name
         : "\"" + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
@@ -166,8 +168,8 @@ final class HeaderComposer {
       throw SetErrorException.invalid("must be a list of strings", property);
     }
     List<String> all = new ArrayList<>();
-    for (JsonNode one : list) {
-      String text = text(property, one);
+    for (JsonNode element : list) {
+      String text = text(property, element);
       if (text.chars().anyMatch(c -> c <= ' ' || c == '<' || c == '>' || c == 0x7F)) {
         throw SetErrorException.invalid("contains an invalid character", property);
       }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The form in which a client wants the value of a header field (RFC 8621 4.1.2). */
+/** The parsed form in which a client requests the value of a header field (RFC 8621 4.1.2). */
 enum HeaderParsedForm {
   RAW("asRaw", ImmutableSet.of()),
   TEXT("asText", ImmutableSet.of("subject", "comments", "keywords", "list-id")),
@@ -46,7 +46,7 @@ enum HeaderParsedForm {
   private static final Pattern URL = Pattern.compile("<([^<>]*)>");
 
   private final String suffix;
-  private final ImmutableSet<String> fields;
+  private final ImmutableSet<String> fieldNames;
 
   /** Names of fields that standards define. */
   private static final class StandardFields {
@@ -65,37 +65,41 @@ enum HeaderParsedForm {
             "resent-cc",
             "resent-bcc");
 
-    /** Text, and of another standard (RFC 2919), so that it may have any form. */
+    /**
+     * List-Id is text, but is defined by a separate standard (RFC 2919), so any form is allowed.
+     */
     private static final String LIST_ID = "list-id";
 
-    /** Of RFC 5322 and RFC 2369, beside those that have a form. */
-    private static final ImmutableSet<String> OTHERS = ImmutableSet.of("return-path", "received");
+    /** The fields of RFC 5322 and RFC 2369 that have no parsed form. */
+    private static final ImmutableSet<String> RAW_ONLY_FIELDS =
+        ImmutableSet.of("return-path", "received");
   }
 
-  HeaderParsedForm(String suffix, ImmutableSet<String> fields) {
+  HeaderParsedForm(String suffix, ImmutableSet<String> fieldNames) {
     this.suffix = suffix;
-    this.fields = fields;
+    this.fieldNames = fieldNames;
   }
 
-  /** The form of a property's suffix; empty: there is none such. */
+  /** Looks up a form by its property suffix, such as {@code asText}. */
   static Optional<HeaderParsedForm> of(String suffix) {
     return Arrays.stream(values()).filter(form -> form.suffix.equals(suffix)).findFirst();
   }
 
-  /** Whether a field can have the form: each of the standards' fields has its own. */
+  /** Whether this form is allowed for a field; standard fields allow only their own forms. */
   boolean appliesTo(String field) {
     String name = field.toLowerCase(Locale.ROOT);
     boolean isDefined =
         !name.equals(StandardFields.LIST_ID)
-            && (StandardFields.OTHERS.contains(name)
-                || Arrays.stream(values()).anyMatch(form -> form.fields.contains(name)));
-    // RFC 8621 4.1.2.2 forbids this, but Twake Mail lists no mail without it.
+            && (StandardFields.RAW_ONLY_FIELDS.contains(name)
+                || Arrays.stream(values()).anyMatch(form -> form.fieldNames.contains(name)));
+    // RFC 8621 4.1.2.2 forbids this, but Twake Mail cannot list messages without it.
     boolean isTolerated =
-        this == TEXT && (URLS.fields.contains(name) || StandardFields.OTHERS.contains(name));
-    return this == RAW || fields.contains(name) || !isDefined || isTolerated;
+        this == TEXT
+            && (URLS.fieldNames.contains(name) || StandardFields.RAW_ONLY_FIELDS.contains(name));
+    return this == RAW || fieldNames.contains(name) || !isDefined || isTolerated;
   }
 
-  /** A field's value in this form. */
+  /** Parses a field's value into this form. */
   JsonNode of(RawHeaderFields.Field field) {
     String octets = field.octets();
     return switch (this) {
@@ -121,7 +125,7 @@ enum HeaderParsedForm {
     return octets.replaceAll("\r?\n(?=[ \t])", "").strip();
   }
 
-  /** Text that a reader may see. A line that was folded at a tab has it still (RFC 5322 2.2.3). */
+  /** Decodes a value for display. A tab at which a line was folded is kept (RFC 5322 2.2.3). */
   static String text(String octets) {
     String text = EncodedWords.decode(unfolded(octets));
     return Unicode.normalize(text.replaceAll("[\\p{Cntrl}&&[^\t]]", ""), Normalizer.Form.NFC);

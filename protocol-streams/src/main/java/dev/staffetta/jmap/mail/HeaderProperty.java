@@ -12,37 +12,37 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A property that stands for a header field (RFC 8621 4.1.3): {@code header:Subject:asText}, {@code
+ * A property that maps to a header field (RFC 8621 4.1.3): {@code header:Subject:asText}, {@code
  * subject}.
  *
- * @param isAll whether all fields of the name are wanted, not the last alone
- * @param isJoined whether all fields of the name are one list, as in IMAP (RFC 5322 4.5.3)
+ * @param isAll whether all instances of the field are requested rather than the last one
+ * @param isJoined whether all instances form one list, as in IMAP (RFC 5322 4.5.3)
  */
 record HeaderProperty(String field, HeaderParsedForm form, boolean isAll, boolean isJoined) {
   private static final String PREFIX = "header:";
 
-  /** A field name fits into a line (RFC 5322 2.1.1). */
+  /** The length limit for a property name; a field name must fit on a line (RFC 5322 2.1.1). */
   private static final int MAX_LENGTH = 1024;
 
-  /** Each is searched for in every header that a call reads. */
+  /** The maximum number of header properties per call; each is looked up in every header read. */
   private static final int MAX_PER_CALL = 100;
 
-  /** Those that have names of their own. */
+  /** The convenience properties, such as {@code subject}, by name. */
   static final Map<String, HeaderProperty> NAMED =
       Map.ofEntries(
-          Map.entry("messageId", one("Message-ID", HeaderParsedForm.MESSAGE_IDS)),
-          Map.entry("inReplyTo", one("In-Reply-To", HeaderParsedForm.MESSAGE_IDS)),
-          Map.entry("references", one("References", HeaderParsedForm.MESSAGE_IDS)),
-          Map.entry("sender", one("Sender", HeaderParsedForm.ADDRESSES)),
-          Map.entry("from", one("From", HeaderParsedForm.ADDRESSES)),
+          Map.entry("messageId", lastInstance("Message-ID", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("inReplyTo", lastInstance("In-Reply-To", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("references", lastInstance("References", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("sender", lastInstance("Sender", HeaderParsedForm.ADDRESSES)),
+          Map.entry("from", lastInstance("From", HeaderParsedForm.ADDRESSES)),
           Map.entry("to", recipients("To")),
           Map.entry("cc", recipients("Cc")),
           Map.entry("bcc", recipients("Bcc")),
-          Map.entry("replyTo", one("Reply-To", HeaderParsedForm.ADDRESSES)),
-          Map.entry("subject", one("Subject", HeaderParsedForm.TEXT)),
-          Map.entry("sentAt", one("Date", HeaderParsedForm.DATE)));
+          Map.entry("replyTo", lastInstance("Reply-To", HeaderParsedForm.ADDRESSES)),
+          Map.entry("subject", lastInstance("Subject", HeaderParsedForm.TEXT)),
+          Map.entry("sentAt", lastInstance("Date", HeaderParsedForm.DATE)));
 
-  private static HeaderProperty one(String field, HeaderParsedForm form) {
+  private static HeaderProperty lastInstance(String field, HeaderParsedForm form) {
     return new HeaderProperty(field, form, false, false);
   }
 
@@ -50,7 +50,7 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll, boolea
     return new HeaderProperty(field, HeaderParsedForm.ADDRESSES, false, true);
   }
 
-  /** The field that a property stands for; empty: it stands for none. */
+  /** Parses a property name; empty if it does not map to a header field. */
   static Optional<HeaderProperty> of(String property) {
     if (!property.startsWith(PREFIX)) {
       return Optional.ofNullable(NAMED.get(property));
@@ -59,16 +59,17 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll, boolea
       throw JmapMethodException.invalidArguments(
           "a property name may have at most " + MAX_LENGTH + " characters");
     }
-    String[] pieces = property.substring(PREFIX.length()).split(":", -1);
-    boolean isAll = pieces.length > 1 && pieces[pieces.length - 1].equals("all");
-    int count = isAll ? pieces.length - 1 : pieces.length;
+    String[] segments = property.substring(PREFIX.length()).split(":", -1);
+    boolean isAll = segments.length > 1 && segments[segments.length - 1].equals("all");
+    int count = isAll ? segments.length - 1 : segments.length;
     Optional<HeaderParsedForm> form =
-        count == 1 ? Optional.of(HeaderParsedForm.RAW) : HeaderParsedForm.of(pieces[1]);
-    boolean isName = !pieces[0].isEmpty() && pieces[0].chars().allMatch(c -> c > ' ' && c < 0x7F);
-    if (count > 2 || form.isEmpty() || !isName || !form.get().appliesTo(pieces[0])) {
+        count == 1 ? Optional.of(HeaderParsedForm.RAW) : HeaderParsedForm.of(segments[1]);
+    boolean isName =
+        !segments[0].isEmpty() && segments[0].chars().allMatch(c -> c > ' ' && c < 0x7F);
+    if (count > 2 || form.isEmpty() || !isName || !form.get().appliesTo(segments[0])) {
       throw JmapMethodException.invalidArguments("invalid header property " + property);
     }
-    return Optional.of(new HeaderProperty(pieces[0], form.get(), isAll, false));
+    return Optional.of(new HeaderProperty(segments[0], form.get(), isAll, false));
   }
 
   /** Refuses a list of properties that names too many header fields. */
@@ -80,7 +81,7 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll, boolea
     }
   }
 
-  /** Whether a property stands for a field in a form that it can have. */
+  /** Whether a property maps to a header field in an allowed form. */
   static boolean isHeaderProperty(String property) {
     try {
       return of(property).isPresent();
@@ -89,7 +90,7 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll, boolea
     }
   }
 
-  /** Its value in a header. */
+  /** The value of this property in a header. */
   JsonNode valueIn(RawHeaderFields header) {
     List<RawHeaderFields.Field> fields = header.named(field);
     if (isAll) {

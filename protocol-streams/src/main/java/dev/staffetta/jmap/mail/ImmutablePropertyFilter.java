@@ -22,57 +22,61 @@ import java.util.concurrent.CompletionStage;
  * if its value is unchanged (RFC 8620 5.3).
  */
 final class ImmutablePropertyFilter {
-  private static final Set<String> MUTABLE = Set.of("keywords", "mailboxIds");
-  private static final Set<String> BODIES =
+  private static final Set<String> MUTABLE_PROPERTIES = Set.of("keywords", "mailboxIds");
+  private static final Set<String> BODY_PART_PROPERTIES =
       Set.of("bodyStructure", "textBody", "htmlBody", "attachments");
 
   private ImmutablePropertyFilter() {}
 
-  /** The same call, whose patches say nothing that is so for ever. */
+  /** Returns the call with unchanged immutable properties removed from its patches. */
   static CompletionStage<SetArguments> removeUnchanged(
-      SetArguments call, EmailList there, JmapCallContext context) {
+      SetArguments call, EmailList emails, JmapCallContext context) {
     Map<String, ObjectNode> update = new LinkedHashMap<>(call.update());
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (Email mail : there.mails()) {
+    for (Email mail : emails.mails()) {
       String id = JmapMailIds.of(mail.id());
       ObjectNode patch = update.getOrDefault(id, JmapJson.object());
-      List<String> fixed =
+      List<String> immutable =
           patch.properties().stream()
               .map(Map.Entry::getKey)
-              .filter(ImmutablePropertyFilter::isFixed)
+              .filter(ImmutablePropertyFilter::isImmutable)
               .toList();
-      if (!fixed.isEmpty()) {
+      if (!immutable.isEmpty()) {
         all =
             all.thenCompose(
                     before ->
                         EmailGet.write(
-                            new EmailList(there.state(), List.of(mail)),
-                            request(patch, fixed),
+                            new EmailList(emails.state(), List.of(mail)),
+                            request(patch, immutable),
                             context))
                 .thenAccept(
-                    written -> written.forEach(is -> update.put(id, without(patch, fixed, is))));
+                    written ->
+                        written.forEach(
+                            current -> update.put(id, without(patch, immutable, current))));
       }
     }
     return all.thenApply(
         done -> new SetArguments(call.ifInState(), call.create(), update, call.destroy()));
   }
 
-  private static boolean isFixed(String property) {
-    return !MUTABLE.contains(property)
+  private static boolean isImmutable(String property) {
+    return !MUTABLE_PROPERTIES.contains(property)
         && (EmailPropertySelection.NON_HEADER_PROPERTIES.contains(property)
             || HeaderProperty.isHeaderProperty(property));
   }
 
-  /** Asks for them as the client has them, which may have asked for little of each part. */
-  private static EmailPropertySelection request(ObjectNode patch, List<String> fixed) {
-    Set<String> ofParts = new TreeSet<>();
-    BODIES.forEach(body -> addNames(patch.path(body), ofParts));
+  /**
+   * Selects the same properties as the client sent, including its subset of body part properties.
+   */
+  private static EmailPropertySelection request(ObjectNode patch, List<String> immutable) {
+    Set<String> bodyProperties = new TreeSet<>();
+    BODY_PART_PROPERTIES.forEach(body -> addNames(patch.path(body), bodyProperties));
     ObjectNode arguments = JmapJson.object().put("fetchAllBodyValues", true);
-    arguments.set("properties", JmapJson.strings(fixed));
+    arguments.set("properties", JmapJson.strings(immutable));
     arguments.set(
         "bodyProperties",
-        JmapJson.strings(ofParts.stream().filter(BodyPartJsonWriter::isProperty).toList()));
-    return EmailPropertySelection.of(new MethodArguments(arguments), fixed);
+        JmapJson.strings(bodyProperties.stream().filter(BodyPartJsonWriter::isProperty).toList()));
+    return EmailPropertySelection.of(new MethodArguments(arguments), immutable);
   }
 
   private static void addNames(JsonNode parts, Set<String> names) {
@@ -80,30 +84,33 @@ final class ImmutablePropertyFilter {
       parts.forEach(part -> addNames(part, names));
     } else if (parts.isObject()) {
       parts.properties().stream()
-          // A multipart has them in any case, another part only when it is asked.
+          // A multipart always has subParts; a leaf has it, as null, only if it was requested.
           .filter(each -> !each.getValue().isArray() || !each.getKey().equals("subParts"))
           .forEach(each -> names.add(each.getKey()));
       addNames(parts.path("subParts"), names);
     }
   }
 
-  private static ObjectNode without(ObjectNode patch, List<String> fixed, ObjectNode is) {
+  private static ObjectNode without(ObjectNode patch, List<String> immutable, ObjectNode current) {
     return patch
         .deepCopy()
         .remove(
-            fixed.stream()
+            immutable.stream()
                 .filter(
                     name ->
                         name.equals("bodyValues")
-                            ? areTexts(patch.get(name), is.path(name))
-                            : JmapJson.isSame(patch.get(name), is.path(name)))
+                            ? bodyValuesMatch(patch.get(name), current.path(name))
+                            : JmapJson.isSame(patch.get(name), current.path(name)))
                 .toList());
   }
 
-  /** Of the texts a client has some, and of each perhaps the start (RFC 8621 4.1.4). */
-  private static boolean areTexts(JsonNode given, JsonNode all) {
-    return given.isObject()
-        && given.properties().stream()
+  /**
+   * Whether the client's body values match the stored ones; it may have only some, and those
+   * truncated (RFC 8621 4.1.4).
+   */
+  private static boolean bodyValuesMatch(JsonNode clientValues, JsonNode all) {
+    return clientValues.isObject()
+        && clientValues.properties().stream()
             .allMatch(
                 text -> {
                   String part = text.getValue().path("value").asText();

@@ -10,10 +10,10 @@ import dev.staffetta.jmap.JmapJson;
 public enum MailCapability implements JmapCapability {
   MAIL;
 
-  /** Octets of a folder's own name. */
+  /** The maximum length in octets of a folder's name, excluding its parents. */
   static final int MAX_NAME_LENGTH = 490;
 
-  /** A mail in more is no mail that somebody filed. */
+  /** The maximum number of mailboxes per email; more than any user would file by hand. */
   static final int MAX_MAILBOXES = 100;
 
   @Override

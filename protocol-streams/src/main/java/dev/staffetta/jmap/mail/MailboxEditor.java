@@ -33,17 +33,18 @@ import java.util.concurrent.CompletionStage;
  * Creates, updates and destroys one mailbox at a time (RFC 8621 2.5). An invalid change is rejected
  * with {@link SetErrorException} before anything is done.
  *
- * @param call that all these changes are part of
+ * @param call the {@code Mailbox/set} call that the changes belong to
  */
 record MailboxEditor(JmapCallContext context, SetArguments call) {
   private static final String INBOX = "INBOX";
 
   /**
-   * RFC 8621 2; what was made by IMAP has a place of its own ({@link MailboxJsonWriter#sortOrder}).
+   * The default of RFC 8621 2. Folders created by IMAP use {@link MailboxJsonWriter#sortOrder}
+   * instead.
    */
   private static final OptionalInt DEFAULT_SORT_ORDER = OptionalInt.of(0);
 
-  private static final Set<String> SETTABLE =
+  private static final Set<String> SETTABLE_PROPERTIES =
       Set.of("name", "parentId", "role", "sortOrder", "isSubscribed");
 
   static Optional<Folder> find(String id, FolderList folders) {
@@ -57,36 +58,37 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     return context.ports().folders();
   }
 
-  private static CompletionStage<Void> nothing() {
+  private static CompletionStage<Void> completed() {
     return CompletableFuture.completedStage(null);
   }
 
-  /** What the client does not know of a new mailbox. */
-  CompletionStage<ObjectNode> create(ObjectNode properties, FolderList now) {
+  /** Creates a mailbox and returns the properties that the client does not know yet. */
+  CompletionStage<ObjectNode> create(ObjectNode properties, FolderList folderList) {
     long parent =
         context
             .created()
             .resolve(properties.path("parentId").asText())
-            .flatMap(id -> find(id, now))
+            .flatMap(id -> find(id, folderList))
             .map(Folder::id)
             .orElse(0L);
     return MailboxShares.load(context)
         .thenCompose(
             shares -> {
-              checkServers(properties, MailboxJsonWriter.newMailbox(shares.myRights(0)));
+              checkServerSetProperties(
+                  properties, MailboxJsonWriter.newMailbox(shares.myRights(0)));
               return ShareWithUpdate.read(properties, parent, true, shares, context);
             })
-        .thenCompose(shareWith -> create(properties, shareWith, now));
+        .thenCompose(shareWith -> create(properties, shareWith, folderList));
   }
 
   private CompletionStage<ObjectNode> create(
-      ObjectNode properties, ShareWithUpdate shareWith, FolderList now) {
+      ObjectNode properties, ShareWithUpdate shareWith, FolderList folderList) {
     if (!properties.has("name")) {
       throw SetErrorException.invalid("a mailbox must have a name", "name");
     }
-    MailboxJsonWriter writer = new MailboxJsonWriter(now);
-    String name = name(properties, Optional.empty(), now, writer);
-    writer.named(name).ifPresent(MailboxEditor::nameIsTaken);
+    MailboxJsonWriter writer = new MailboxJsonWriter(folderList);
+    String name = name(properties, Optional.empty(), folderList, writer);
+    writer.named(name).ifPresent(MailboxEditor::rejectDuplicateName);
     Optional<SpecialUse> use = use(properties, Optional.empty(), writer);
     OptionalInt sortOrder = sortOrder(properties, DEFAULT_SORT_ORDER);
     boolean isSubscribed = isSubscribed(properties, true);
@@ -94,8 +96,8 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
         .create(context.account(), name, use.filter(given -> writer.of(given).isEmpty()))
         .thenCompose(
             id ->
-                (isSubscribed ? folders().subscribe(context.account(), name) : nothing())
-                    .thenCompose(done -> arrangeNew(name, use, sortOrder))
+                (isSubscribed ? folders().subscribe(context.account(), name) : completed())
+                    .thenCompose(done -> setRoleAndSortOrder(name, use, sortOrder))
                     .thenCompose(
                         done ->
                             shareWith
@@ -114,8 +116,11 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
                                             properties))));
   }
 
-  /** The mailbox exists by now, so if this is refused the client is just told what it has. */
-  private CompletionStage<Void> arrangeNew(
+  /**
+   * Sets role and sort order. The mailbox already exists, so after a temporary or permission
+   * failure the client just gets its actual properties.
+   */
+  private CompletionStage<Void> setRoleAndSortOrder(
       String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     return folders()
         .setUseAndSortOrder(context.account(), name, use, sortOrder)
@@ -147,33 +152,34 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     return json;
   }
 
-  /** Changes a mailbox as a patch says. */
-  CompletionStage<ObjectNode> update(String id, ObjectNode patch, FolderList now) {
-    Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
+  /** Applies a patch to a mailbox. */
+  CompletionStage<ObjectNode> update(String id, ObjectNode patch, FolderList folderList) {
+    Folder folder = find(id, folderList).orElseThrow(SetErrorException::notFound);
     return MailboxShares.load(context)
         .thenCompose(
             shares -> {
-              checkServers(
+              checkServerSetProperties(
                   patch,
-                  new MailboxJsonWriter(now).write(folder, MailboxJsonWriter.PROPERTIES, shares));
+                  new MailboxJsonWriter(folderList)
+                      .write(folder, MailboxJsonWriter.PROPERTIES, shares));
               return ShareWithUpdate.read(patch, folder.id(), false, shares, context);
             })
         .thenCompose(
             shareWith ->
-                update(folder, patch, now)
+                update(folder, patch, folderList)
                     .thenCompose(done -> shareWith.apply(folder.id(), context)));
   }
 
-  private CompletionStage<Void> update(Folder folder, ObjectNode patch, FolderList now) {
-    MailboxJsonWriter writer = new MailboxJsonWriter(now);
+  private CompletionStage<Void> update(Folder folder, ObjectNode patch, FolderList folderList) {
+    MailboxJsonWriter writer = new MailboxJsonWriter(folderList);
     boolean isInbox = folder.name().equals(INBOX);
     String before = isInbox ? MailboxJsonWriter.leafName(folder) : folder.name();
-    String wanted = name(patch, Optional.of(folder), now, writer);
+    String wanted = name(patch, Optional.of(folder), folderList, writer);
     boolean isRenamed = !wanted.equals(before);
     Optional<Folder> holder = writer.named(wanted).filter(there -> !there.equals(folder));
-    boolean isExchanged = holder.filter(there -> wants(there, folder, writer)).isPresent();
-    if (!isExchanged) {
-      holder.ifPresent(MailboxEditor::nameIsTaken);
+    boolean isSwap = holder.filter(there -> takesSiblingName(there, folder, writer)).isPresent();
+    if (!isSwap) {
+      holder.ifPresent(MailboxEditor::rejectDuplicateName);
     }
     if (isRenamed && isInbox) {
       throw new SetErrorException("forbidden", "the inbox cannot be renamed or moved");
@@ -182,30 +188,30 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       throw SetErrorException.invalid("a mailbox cannot be its own ancestor", "parentId");
     }
     Optional<SpecialUse> use = use(patch, Optional.of(folder), writer);
-    // With another role it stays where it is, though nobody put it there.
+    // A role change must not move the mailbox, so pin its current default sort order.
     OptionalInt there =
         use.equals(folder.use()) ? folder.sortOrder() : OptionalInt.of(writer.sortOrder(folder));
     OptionalInt sortOrder =
         patch.path("sortOrder").equals(IntNode.valueOf(writer.sortOrder(folder)))
             ? there
             : sortOrder(patch, there);
-    boolean isArranged = !use.equals(folder.use()) || !sortOrder.equals(folder.sortOrder());
+    boolean changesRoleOrOrder = !use.equals(folder.use()) || !sortOrder.equals(folder.sortOrder());
     boolean isSubscribed = isSubscribed(patch, folder.isSubscribed());
     String after = isInbox ? INBOX : wanted;
-    return (isArranged
+    return (changesRoleOrOrder
             ? folders().setUseAndSortOrder(context.account(), folder.name(), use, sortOrder)
-            : nothing())
+            : completed())
         .thenCompose(
             done -> {
-              if (isExchanged) {
+              if (isSwap) {
                 return folders().swapNames(context.account(), before, wanted);
               }
-              return isRenamed ? folders().rename(context.account(), before, wanted) : nothing();
+              return isRenamed ? folders().rename(context.account(), before, wanted) : completed();
             })
         .thenCompose(
             done -> {
               if (isSubscribed == folder.isSubscribed()) {
-                return nothing();
+                return completed();
               }
               return isSubscribed
                   ? folders().subscribe(context.account(), after)
@@ -213,21 +219,22 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
             });
   }
 
-  /** Destroys a mailbox in which no other is. */
-  CompletionStage<ObjectNode> destroy(String id, boolean removesMails, FolderList now) {
-    Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
+  /** Destroys a mailbox that has no children. */
+  CompletionStage<ObjectNode> destroy(String id, boolean removesMails, FolderList folderList) {
+    Folder folder = find(id, folderList).orElseThrow(SetErrorException::notFound);
     if (folder.name().equals(INBOX)) {
       throw new SetErrorException("forbidden", "the inbox cannot be deleted");
     }
-    String below = folder.name() + Folders.DELIMITER;
-    if (now.folders().stream().anyMatch(other -> other.name().startsWith(below))) {
+    String childPrefix = folder.name() + Folders.DELIMITER;
+    if (folderList.folders().stream().anyMatch(other -> other.name().startsWith(childPrefix))) {
       throw new SetErrorException("mailboxHasChild", "the mailbox has child mailboxes");
     }
     Optional<MailboxId> mailbox =
         Optional.of(folder.id())
             .filter(number -> number > 0)
             .map(number -> new MailboxId(context.account(), number));
-    // Whether it is empty only itself can say: a mail may come at any moment.
+    // Only the mailbox itself can check that it is empty, because a message may arrive at any
+    // moment.
     return folders()
         .destroy(context.account(), folder.name(), mailbox, removesMails)
         .thenApply(
@@ -239,17 +246,23 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
             });
   }
 
-  /** The whole name that properties give a mailbox, where they say nothing of it the old one. */
+  /**
+   * The full name that results from {@code name} and {@code parentId}; missing properties keep
+   * their old values.
+   */
   private String name(
-      ObjectNode properties, Optional<Folder> old, FolderList now, MailboxJsonWriter writer) {
-    String own = old.map(MailboxJsonWriter::leafName).orElse("");
+      ObjectNode properties,
+      Optional<Folder> old,
+      FolderList folderList,
+      MailboxJsonWriter writer) {
+    String leafName = old.map(MailboxJsonWriter::leafName).orElse("");
     if (properties.has("name")) {
       JsonNode given = properties.get("name");
-      own = given.asText();
+      leafName = given.asText();
       if (!given.isTextual()
-          || own.isBlank()
-          || own.indexOf(Folders.DELIMITER) >= 0
-          || own.getBytes(StandardCharsets.UTF_8).length > MailCapability.MAX_NAME_LENGTH) {
+          || leafName.isBlank()
+          || leafName.indexOf(Folders.DELIMITER) >= 0
+          || leafName.getBytes(StandardCharsets.UTF_8).length > MailCapability.MAX_NAME_LENGTH) {
         throw SetErrorException.invalid("invalid mailbox name", "name");
       }
     }
@@ -263,34 +276,36 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
                   context
                       .created()
                       .resolve(given.asText())
-                      .flatMap(id -> find(id, now))
+                      .flatMap(id -> find(id, folderList))
                       .orElseThrow(
                           () ->
                               SetErrorException.invalid(
                                   "the parent mailbox does not exist", "parentId")));
     }
-    return parent.map(folder -> folder.name() + Folders.DELIMITER).orElse("") + own;
+    return parent.map(folder -> folder.name() + Folders.DELIMITER).orElse("") + leafName;
   }
 
-  private static void nameIsTaken(Folder by) {
-    ObjectNode details = JmapJson.object().put("existingId", JmapMailIds.ofFolder(by.id()));
+  private static void rejectDuplicateName(Folder existing) {
+    ObjectNode details = JmapJson.object().put("existingId", JmapMailIds.ofFolder(existing.id()));
     throw new SetErrorException(
         new SetError("alreadyExists", "a mailbox with this name already exists", details));
   }
 
-  /** Clients may send a whole object back, but not change what is the server's (RFC 8620 5.3). */
-  private static void checkServers(ObjectNode given, ObjectNode is) {
+  /**
+   * Clients may send a whole object back, but must not change server-set properties (RFC 8620 5.3).
+   */
+  private static void checkServerSetProperties(ObjectNode given, ObjectNode current) {
     List<String> changed = new ArrayList<>();
     for (Map.Entry<String, JsonNode> entry : given.properties()) {
       String name = entry.getKey();
-      if (SETTABLE.contains(name)
+      if (SETTABLE_PROPERTIES.contains(name)
           || ShareWithUpdate.isPath(name)
-          || entry.getValue().equals(is.at("/" + name))) {
+          || entry.getValue().equals(current.at("/" + name))) {
         continue;
       }
       if (name.equals("myRights") && entry.getValue() instanceof ObjectNode rights) {
         rights.properties().stream()
-            .filter(right -> !right.getValue().equals(is.path(name).get(right.getKey())))
+            .filter(right -> !right.getValue().equals(current.path(name).get(right.getKey())))
             .forEach(right -> changed.add(name + "/" + right.getKey()));
       } else {
         changed.add(name);
@@ -302,8 +317,8 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     }
   }
 
-  /** Whether the same call gives a mailbox the name that its sibling has. */
-  private boolean wants(Folder folder, Folder sibling, MailboxJsonWriter writer) {
+  /** Whether the same call renames a mailbox to the current name of its sibling. */
+  private boolean takesSiblingName(Folder folder, Folder sibling, MailboxJsonWriter writer) {
     ObjectNode patch =
         call.update().getOrDefault(JmapMailIds.ofFolder(folder.id()), JmapJson.object());
     return !patch.has("parentId")
@@ -311,7 +326,10 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
         && patch.path("name").asText().equals(MailboxJsonWriter.leafName(sibling));
   }
 
-  /** What a mailbox is for: one role is one mailbox's, or the call takes it from the other. */
+  /**
+   * The special use that results from {@code role}. A role must be free, or be released by its
+   * holder in the same call.
+   */
   private Optional<SpecialUse> use(
       ObjectNode properties, Optional<Folder> old, MailboxJsonWriter writer) {
     if (!properties.has("role")) {
@@ -343,7 +361,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
             .filter(
                 holder ->
                     !old.equals(Optional.of(holder))
-                        && !leaves(holder, MailboxJsonWriter.role(use)))
+                        && !releasesRole(holder, MailboxJsonWriter.role(use)))
             .isPresent();
     if (isTaken) {
       throw SetErrorException.invalid("another mailbox has this role", "role");
@@ -352,7 +370,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
   }
 
   /** Whether the same call gives a mailbox another role, or destroys it. */
-  private boolean leaves(Folder holder, String role) {
+  private boolean releasesRole(Folder holder, String role) {
     String id = JmapMailIds.ofFolder(holder.id());
     return call.destroy().contains(id)
         || Optional.ofNullable(call.update().get(id))
@@ -360,7 +378,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
             .isPresent();
   }
 
-  /** RFC 8621 2: below 2^31. */
+  /** Parses {@code sortOrder}, which must be below 2^31 (RFC 8621 2). */
   private static OptionalInt sortOrder(ObjectNode properties, OptionalInt old) {
     if (!properties.has("sortOrder")) {
       return old;
@@ -375,9 +393,9 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     return OptionalInt.of(given.intValue());
   }
 
-  private static boolean isSubscribed(ObjectNode properties, boolean otherwise) {
+  private static boolean isSubscribed(ObjectNode properties, boolean defaultValue) {
     if (!properties.has("isSubscribed")) {
-      return otherwise;
+      return defaultValue;
     }
     if (!properties.get("isSubscribed").isBoolean()) {
       throw SetErrorException.invalid("must be true or false", "isSubscribed");

@@ -35,7 +35,8 @@ final class MailboxGet implements JmapMethod {
         .ports()
         .mails()
         .folders(context.account())
-        // The rights come second: what changes in between is reported again as a change.
+        // Load the rights after the folders, so that a change in between is reported again by
+        // Mailbox/changes.
         .thenCompose(
             all ->
                 MailboxShares.load(context)

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes folders as JMAP Mailbox objects (RFC 8621 2): each with its own name, below its parent. A
+ * Writes folders as JMAP Mailbox objects (RFC 8621 2), each with its leaf name and parent id. A
  * name that holds only other folders and no mail becomes a mailbox to which nothing can be added.
  */
 final class MailboxJsonWriter {
@@ -42,19 +42,24 @@ final class MailboxJsonWriter {
 
   private static final String INBOX = "INBOX";
 
-  private final Map<String, Folder> byName = new HashMap<>();
+  private final Map<String, Folder> foldersByName = new HashMap<>();
 
-  /** Which is for what: the oldest, where a client of IMAP made several (RFC 8621 2, role). */
-  private final Map<SpecialUse, Folder> byUse = new EnumMap<>(SpecialUse.class);
+  /**
+   * The folder for each special use; the oldest, if an IMAP client created several (RFC 8621 2,
+   * role).
+   */
+  private final Map<SpecialUse, Folder> foldersByUse = new EnumMap<>(SpecialUse.class);
 
   MailboxJsonWriter(FolderList folders) {
     for (Folder folder : folders.folders()) {
-      byName.put(folder.name(), folder);
-      folder.use().ifPresent(use -> byUse.merge(use, folder, (a, b) -> a.id() < b.id() ? a : b));
+      foldersByName.put(folder.name(), folder);
+      folder
+          .use()
+          .ifPresent(use -> foldersByUse.merge(use, folder, (a, b) -> a.id() < b.id() ? a : b));
     }
   }
 
-  /** What the server sets of a mailbox that is new. */
+  /** The server-set properties of a new mailbox. */
   static ObjectNode newMailbox(ObjectNode myRights) {
     ObjectNode json = JmapJson.object();
     COUNTS.forEach(count -> json.put(count, 0));
@@ -62,7 +67,7 @@ final class MailboxJsonWriter {
     return json;
   }
 
-  /** The last level of a name. */
+  /** The last level of a folder's name. */
   static String leafName(Folder folder) {
     return folder.name().equals(INBOX)
         ? "Inbox"
@@ -73,7 +78,7 @@ final class MailboxJsonWriter {
     int end = folder.name().lastIndexOf(Folders.DELIMITER);
     return end < 0
         ? Optional.empty()
-        : Optional.ofNullable(byName.get(folder.name().substring(0, end)));
+        : Optional.ofNullable(foldersByName.get(folder.name().substring(0, end)));
   }
 
   Optional<String> role(Folder folder) {
@@ -87,20 +92,20 @@ final class MailboxJsonWriter {
   }
 
   private Optional<SpecialUse> specialUse(Folder folder) {
-    return folder.use().filter(use -> byUse.get(use).id() == folder.id());
+    return folder.use().filter(use -> foldersByUse.get(use).id() == folder.id());
   }
 
-  /** The folder of a role. */
+  /** The folder with this special use. */
   Optional<Folder> of(SpecialUse use) {
-    return Optional.ofNullable(byUse.get(use));
+    return Optional.ofNullable(foldersByUse.get(use));
   }
 
-  /** The folder of a whole name; the inbox has its own in any case (RFC 9051 5.1). */
+  /** Looks up a folder by its full name; INBOX is case-insensitive (RFC 9051 5.1). */
   Optional<Folder> named(String name) {
-    return Optional.ofNullable(byName.get(name.equalsIgnoreCase(INBOX) ? INBOX : name));
+    return Optional.ofNullable(foldersByName.get(name.equalsIgnoreCase(INBOX) ? INBOX : name));
   }
 
-  /** What a role is in the folder tree; empty: it is none that a folder can be given. */
+  /** Maps a role to its special use; empty if the role cannot be assigned to a folder. */
   static Optional<SpecialUse> specialUse(String role) {
     for (SpecialUse use : SpecialUse.values()) {
       if (role(use).equals(role)) {
@@ -110,7 +115,9 @@ final class MailboxJsonWriter {
     return Optional.empty();
   }
 
-  /** Unless its owner says otherwise, where people look first comes first. */
+  /**
+   * The sort order that the owner set; by default, the inbox and the special folders come first.
+   */
   int sortOrder(Folder folder) {
     if (folder.sortOrder().isPresent()) {
       return folder.sortOrder().getAsInt();
@@ -132,43 +139,45 @@ final class MailboxJsonWriter {
         .orElse(100);
   }
 
-  ObjectNode write(Folder folder, Set<String> wanted, MailboxShares shares) {
+  ObjectNode write(Folder folder, Set<String> properties, MailboxShares shares) {
     ObjectNode json = JmapJson.object().put("id", JmapMailIds.ofFolder(folder.id()));
-    if (wanted.contains("name")) {
+    if (properties.contains("name")) {
       json.put("name", leafName(folder));
     }
-    if (wanted.contains("parentId")) {
-      json.put("parentId", parent(folder).map(it -> JmapMailIds.ofFolder(it.id())).orElse(null));
+    if (properties.contains("parentId")) {
+      json.put(
+          "parentId",
+          parent(folder).map(parentFolder -> JmapMailIds.ofFolder(parentFolder.id())).orElse(null));
     }
-    if (wanted.contains("role")) {
+    if (properties.contains("role")) {
       json.put("role", role(folder).orElse(null));
     }
-    if (wanted.contains("sortOrder")) {
+    if (properties.contains("sortOrder")) {
       json.put("sortOrder", sortOrder(folder));
     }
-    put(json, wanted, "totalEmails", folder.counts().mails());
-    put(json, wanted, "unreadEmails", folder.counts().unreadMails());
-    put(json, wanted, "totalThreads", folder.counts().threads());
-    put(json, wanted, "unreadThreads", folder.counts().unreadThreads());
-    if (wanted.contains("myRights")) {
+    put(json, properties, "totalEmails", folder.counts().mails());
+    put(json, properties, "unreadEmails", folder.counts().unreadMails());
+    put(json, properties, "totalThreads", folder.counts().threads());
+    put(json, properties, "unreadThreads", folder.counts().unreadThreads());
+    if (properties.contains("myRights")) {
       json.set("myRights", shares.myRights(folder.id()));
     }
-    if (wanted.contains("shareWith")) {
+    if (properties.contains("shareWith")) {
       json.set("shareWith", shares.shareWith(folder.id()));
     }
-    if (wanted.contains("isSubscribed")) {
+    if (properties.contains("isSubscribed")) {
       json.put("isSubscribed", folder.isSubscribed());
     }
     return json;
   }
 
-  private static void put(ObjectNode json, Set<String> wanted, String name, int count) {
-    if (wanted.contains(name)) {
+  private static void put(ObjectNode json, Set<String> properties, String name, int count) {
+    if (properties.contains(name)) {
       json.put(name, count);
     }
   }
 
-  /** The properties that a client knows. */
+  /** The Mailbox properties available with the client's declared capabilities. */
   static Set<String> properties(JmapCallContext context) {
     return context.uses(SharingCapability.MAIL_SHARE)
         ? Sets.union(PROPERTIES, Set.of("shareWith"))

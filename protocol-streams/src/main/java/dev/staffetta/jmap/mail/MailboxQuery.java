@@ -54,7 +54,7 @@ final class MailboxQuery implements JmapMethod {
                         list(all, call.filter(), call.sort(), arguments))));
   }
 
-  /** The ids that a query finds. */
+  /** The sorted ids of the mailboxes that match a query. */
   static List<String> list(
       FolderList all,
       Optional<ObjectNode> wanted,
@@ -72,7 +72,10 @@ final class MailboxQuery implements JmapMethod {
     MailboxJsonWriter folders = new MailboxJsonWriter(all);
     Predicate<Folder> filter =
         wanted
-            .map(given -> QueryFilterParser.<Folder>read(given, some -> condition(some, folders)))
+            .map(
+                given ->
+                    QueryFilterParser.<Folder>read(
+                        given, filterCondition -> condition(filterCondition, folders)))
             .orElse(folder -> true);
     List<Folder> list = new ArrayList<>(all.folders().stream().filter(filter).toList());
     Comparator<Folder> order = Comparator.comparing(Folder::name);
@@ -85,9 +88,9 @@ final class MailboxQuery implements JmapMethod {
     }
     list.sort(order);
     if (arguments.bool("filterAsTree", false)) {
-      Set<String> there = new HashSet<>();
-      list.forEach(folder -> there.add(folder.name()));
-      list.removeIf(folder -> !isBelowAll(folder, there));
+      Set<String> names = new HashSet<>();
+      list.forEach(folder -> names.add(folder.name()));
+      list.removeIf(folder -> !hasAllAncestors(folder, names));
     }
     if (arguments.bool("sortAsTree", false)) {
       return asTree(list);
@@ -95,25 +98,25 @@ final class MailboxQuery implements JmapMethod {
     return list;
   }
 
-  private static boolean isBelowAll(Folder folder, Set<String> there) {
+  private static boolean hasAllAncestors(Folder folder, Set<String> names) {
     for (int end = folder.name().indexOf(Folders.DELIMITER);
         end > 0;
         end = folder.name().indexOf(Folders.DELIMITER, end + 1)) {
-      if (!there.contains(folder.name().substring(0, end))) {
+      if (!names.contains(folder.name().substring(0, end))) {
         return false;
       }
     }
     return true;
   }
 
-  /** Each behind its parent, siblings in their order (RFC 8621 2.3). */
+  /** Orders each mailbox after its parent, keeping the order of siblings (RFC 8621 2.3). */
   private static List<Folder> asTree(List<Folder> sorted) {
     List<Folder> tree = new ArrayList<>();
-    Set<String> there = new HashSet<>();
-    sorted.forEach(folder -> there.add(folder.name()));
+    Set<String> names = new HashSet<>();
+    sorted.forEach(folder -> names.add(folder.name()));
     for (Folder folder : sorted) {
       int end = folder.name().lastIndexOf(Folders.DELIMITER);
-      if (end < 0 || !there.contains(folder.name().substring(0, end))) {
+      if (end < 0 || !names.contains(folder.name().substring(0, end))) {
         addWithChildren(folder, sorted, tree);
       }
     }
@@ -135,7 +138,7 @@ final class MailboxQuery implements JmapMethod {
     return switch (property) {
       case "sortOrder" -> Comparator.comparingInt(folders::sortOrder);
       case "name" -> Comparator.comparing(f -> CaseFolder.fold(MailboxJsonWriter.leafName(f)));
-      // A name is before all others that begin with it, whatever follows there.
+      // Sort the delimiter lowest, so that a mailbox's children directly follow it.
       case "parent/name" ->
           Comparator.comparing(f -> CaseFolder.fold(f.name()).replace(Folders.DELIMITER, '\0'));
       default ->

@@ -35,33 +35,36 @@ final class MailboxQueryChanges implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
-    EmailIndex mails = context.ports().mails();
-    // The list comes first: what changes after it is told here, and once more the next time.
-    return mails
+    EmailIndex emailIndex = context.ports().mails();
+    // Read the list first: a later change is then reported now and again in the next call.
+    return emailIndex
         .folders(context.account())
         .thenCompose(
-            now ->
+            current ->
                 ChangesArguments.orCannotCalculate(
-                        mails.folderChanges(
+                        emailIndex.folderChanges(
                             context.account(), call.sinceQueryState(), EmailIndex.MAX_BATCH_SIZE))
                     .thenApply(
                         changes ->
                             JmapMethodResult.of(
                                 call.response(
                                     context,
-                                    now.state(),
+                                    current.state(),
                                     ids(changes.created().stream()),
-                                    touched(changes, now),
+                                    touched(changes, current),
                                     MailboxQuery.list(
-                                        now, call.filter(), call.sort(), arguments)))));
+                                        current, call.filter(), call.sort(), arguments)))));
   }
 
   private static Set<String> ids(Stream<Long> folders) {
     return folders.map(JmapMailIds::ofFolder).collect(Collectors.toSet());
   }
 
-  /** Older mailboxes whose place may be another one; no query asks for what is in them. */
-  private static Set<String> touched(FolderChanges changes, FolderList now) {
+  /**
+   * Existing mailboxes whose position may have changed. Count changes are ignored, since no query
+   * depends on them.
+   */
+  private static Set<String> touched(FolderChanges changes, FolderList current) {
     if (changes.hasMore()) {
       throw ChangesArguments.cannotCalculate();
     }
@@ -69,18 +72,18 @@ final class MailboxQueryChanges implements JmapMethod {
     if (!changes.isOnlyCounts()) {
       touched.addAll(changes.updated());
     }
-    // In a tree, what is below a mailbox goes with it.
+    // In tree order, descendants move with their mailbox.
     List<String> prefixes =
-        now.folders().stream()
+        current.folders().stream()
             .filter(folder -> touched.contains(folder.id()))
             .map(folder -> folder.name() + Folders.DELIMITER)
             .toList();
-    Stream<Long> below =
-        now.folders().stream()
+    Stream<Long> descendants =
+        current.folders().stream()
             .filter(folder -> prefixes.stream().anyMatch(folder.name()::startsWith))
             .map(Folder::id);
     return ids(
-        Stream.of(touched.stream(), below, changes.destroyed().stream())
+        Stream.of(touched.stream(), descendants, changes.destroyed().stream())
             .flatMap(ids -> ids)
             .filter(id -> !changes.created().contains(id)));
   }

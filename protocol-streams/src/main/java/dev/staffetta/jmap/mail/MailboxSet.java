@@ -31,13 +31,13 @@ final class MailboxSet implements JmapMethod {
   /**
    * A change to one mailbox.
    *
-   * @param change gives what the client does not know; fails with {@link SetErrorException} before
-   *     it has done anything
+   * @param change returns the properties that the client does not know; a {@link SetErrorException}
+   *     means that nothing was changed
    */
   private record Step(
       Function<FolderList, CompletionStage<ObjectNode>> change,
-      Consumer<ObjectNode> done,
-      Consumer<SetError> refused) {}
+      Consumer<ObjectNode> onSuccess,
+      Consumer<SetError> onFailure) {}
 
   private record RefusedStep(Step step, SetError error) {}
 
@@ -61,7 +61,7 @@ final class MailboxSet implements JmapMethod {
             before -> {
               call.checkState(before.state());
               SetResponse response = new SetResponse(context);
-              // A tree may be given from its innermost mailbox on.
+              // Allow one round per level, because a client may list a tree innermost first.
               int rounds = context.settings().maxMailboxDepth() + 1;
               return run(steps(call, removesMails, before, response, context), rounds, context)
                   .thenCompose(done -> folders(context))
@@ -114,7 +114,7 @@ final class MailboxSet implements JmapMethod {
     return steps;
   }
 
-  /** So that a client may destroy a whole tree in one call. */
+  /** Orders children before parents, so that a client can destroy a whole tree in one call. */
   private static List<String> innermostFirst(Set<String> ids, FolderList folders) {
     List<String> order = new ArrayList<>(ids);
     order.sort(
@@ -125,40 +125,41 @@ final class MailboxSet implements JmapMethod {
     return order;
   }
 
-  /** Takes all steps, and those that were refused again as long as others made a difference. */
+  /** Runs all steps, and retries the refused ones as long as some other step succeeds. */
   private static CompletionStage<Void> run(List<Step> steps, int rounds, JmapCallContext context) {
     List<RefusedStep> refused = new ArrayList<>();
     CompletionStage<FolderList> now = folders(context);
     for (Step step : steps) {
-      now = now.thenCompose(there -> take(step, there, refused, context));
+      now = now.thenCompose(folderList -> runStep(step, folderList, refused, context));
     }
     return now.thenCompose(
-        there -> {
+        folderList -> {
           if (refused.size() == steps.size() || refused.isEmpty() || rounds == 1) {
-            refused.forEach(one -> one.step().refused().accept(one.error()));
+            refused.forEach(
+                refusedStep -> refusedStep.step().onFailure().accept(refusedStep.error()));
             return CompletableFuture.completedStage(null);
           }
           return run(refused.stream().map(RefusedStep::step).toList(), rounds - 1, context);
         });
   }
 
-  /** The folders after it. */
-  private static CompletionStage<FolderList> take(
-      Step step, FolderList there, List<RefusedStep> refused, JmapCallContext context) {
-    return EmailSet.each(() -> step.change().apply(there))
+  /** Runs one step and returns the resulting folder list. */
+  private static CompletionStage<FolderList> runStep(
+      Step step, FolderList folderList, List<RefusedStep> refused, JmapCallContext context) {
+    return EmailSet.each(() -> step.change().apply(folderList))
         .handle(
-            (answer, failure) -> {
+            (result, failure) -> {
               if (failure == null) {
-                step.done().accept(answer);
+                step.onSuccess().accept(result);
                 return folders(context);
               }
               if (failure instanceof CompletionException wrapped
-                  && wrapped.getCause() instanceof SetErrorException early) {
-                refused.add(new RefusedStep(step, early.error()));
+                  && wrapped.getCause() instanceof SetErrorException rejected) {
+                refused.add(new RefusedStep(step, rejected.error()));
               } else {
-                step.refused().accept(errorOf(failure));
+                step.onFailure().accept(errorOf(failure));
               }
-              return CompletableFuture.completedStage(there);
+              return CompletableFuture.completedStage(folderList);
             })
         .thenCompose(next -> next);
   }

@@ -12,16 +12,16 @@ import org.apache.pekko.util.ByteString;
 /** Access to the bytes of one message, wherever they are stored. */
 interface MessageByteSource {
   /**
-   * A stretch, whole in memory.
+   * Reads a byte range into memory.
    *
-   * @param length what lies beyond the end is left out
+   * @param length bytes beyond the end of the message are omitted
    */
   CompletionStage<ByteString> read(long offset, long length);
 
-  /** What the blob that is a part of it is called; empty: it cannot be had alone. */
+  /** The blob id of a part; empty if the part cannot be fetched separately. */
   Optional<String> blobId(String partId);
 
-  /** Those of a mail. */
+  /** The byte source of a stored email. */
   static MessageByteSource of(ContentStore contents, AccountId account, ContentId mail) {
     return new MessageByteSource() {
       @Override
@@ -30,18 +30,18 @@ interface MessageByteSource {
       }
 
       private CompletionStage<ByteString> read(long offset, long length, ByteString before) {
-        int now = (int) Math.min(length, ContentStore.MAX_SMALL_BYTES);
-        if (now <= 0) {
+        int chunkSize = (int) Math.min(length, ContentStore.MAX_SMALL_BYTES);
+        if (chunkSize <= 0) {
           return CompletableFuture.completedStage(before);
         }
         return contents
-            .readSmall(account, mail, offset, now)
+            .readSmall(account, mail, offset, chunkSize)
             .thenCompose(
                 bytes -> {
                   ByteString all = before.concat(bytes);
-                  return bytes.size() < now
+                  return bytes.size() < chunkSize
                       ? CompletableFuture.completedStage(all)
-                      : read(offset + now, length - now, all);
+                      : read(offset + chunkSize, length - chunkSize, all);
                 });
       }
 
@@ -52,7 +52,7 @@ interface MessageByteSource {
     };
   }
 
-  /** The header of a part, and no more of it than is ever looked at. */
+  /** Reads the header of a part, up to the header size limit. */
   default CompletionStage<RawHeaderFields> header(BodyPart part) {
     return read(part.headerOffset(), Math.min(part.headerSize(), RawHeaderFields.MAX_HEADER_BYTES))
         .thenApply(bytes -> RawHeaderFields.of(bytes.toArrayUnsafe()));

@@ -15,14 +15,14 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What the beginning of a byte stream reveals about it as a message: whether it has a header, and
- * when it was last received.
+ * What the start of a byte stream reveals about it as a message: whether it has a header, and when
+ * it was last received.
  *
- * @param hasFields whether there is a header at all, and so a message (RFC 5322 2.1)
- * @param lastReceived when the last server on its way took it: the first Received field says so
+ * @param hasFields whether there is any header field, which a message requires (RFC 5322 2.1)
+ * @param lastReceived the date of the topmost Received field
  */
 record MessageHeaderProbe(boolean hasFields, Optional<Instant> lastReceived) {
-  /** Reads no further than needed. */
+  /** Probes a stream, reading no further than needed. */
   static CompletionStage<MessageHeaderProbe> of(
       Source<ByteString, NotUsed> message, Materializer materializer) {
     AtomicBoolean hasFields = new AtomicBoolean();
@@ -50,7 +50,7 @@ record MessageHeaderProbe(boolean hasFields, Optional<Instant> lastReceived) {
             });
   }
 
-  /** Behind the last semicolon (RFC 5321 4.4). */
+  /** The date of a Received field follows its last semicolon (RFC 5321 4.4). */
   private static Optional<Instant> date(String field) {
     return DateFieldParser.instant(field.substring(field.lastIndexOf(';') + 1).strip());
   }

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
  */
 record PartContentType(String name, List<MimeParameter> parameters) {
   /**
-   * What the {@code type} property says. RFC 8621 has no parameters there, but clients send them.
+   * Parses the {@code type} property. RFC 8621 allows no parameters there, but clients send them.
    */
   static PartContentType named(String type) {
     int semicolon = type.indexOf(';');
@@ -28,9 +28,10 @@ record PartContentType(String name, List<MimeParameter> parameters) {
         of("Content-Type: text/plain" + type.substring(semicolon)).parameters());
   }
 
-  /** What a field says, with its name and line end. */
+  /** Parses a complete Content-Type field, including its name and line end. */
   static PartContentType of(String field) {
-    // A multipart is none without a boundary (RFC 2046 5.1.1), which the client need not know.
+    // Add a dummy boundary: a multipart type is invalid without one (RFC 2046 5.1.1), and the
+    // client need not supply it.
     String header = field.stripTrailing() + "; boundary=none\r\n\r\n";
     ContentType type =
         MessageParser.parse(ByteString.fromString(header, StandardCharsets.UTF_8)).body().type();
@@ -49,12 +50,12 @@ record PartContentType(String name, List<MimeParameter> parameters) {
     return Unicode.toLowerCase(name).startsWith(type + "/");
   }
 
-  /** As a field has it, without a parameter that the server sets, and without a boundary. */
-  String without(String own) {
+  /** Formats the field value, omitting the boundary and the given server-set parameter. */
+  String without(String omitted) {
     StringBuilder field = new StringBuilder(name);
     for (MimeParameter parameter : parameters) {
-      if (!parameter.name().equals(own) && !parameter.name().equals("boundary")) {
-        // What is encoded already is no quoted string (RFC 2231 7).
+      if (!parameter.name().equals(omitted) && !parameter.name().equals("boundary")) {
+        // An already encoded value must not be quoted (RFC 2231 7).
         field.append(
             parameter.name().indexOf('*') >= 0
                 ? ";\r\n " + parameter.name() + "=" + parameter.value()

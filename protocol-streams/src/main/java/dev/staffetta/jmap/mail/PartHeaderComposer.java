@@ -16,7 +16,7 @@ final class PartHeaderComposer {
 
   private PartHeaderComposer() {}
 
-  /** Adds what the part's properties say, but for its type. */
+  /** Appends the header fields for the part's properties, except its type. */
   static void describe(JsonNode part, String path, StringBuilder to) {
     String disposition = part.path("disposition").asText("");
     String name = part.path("name").asText("");
@@ -55,7 +55,7 @@ final class PartHeaderComposer {
     return text;
   }
 
-  /** A parameter in any script (RFC 2231 4). */
+  /** Formats a parameter, encoding a non-ASCII value as in RFC 2231 4. */
   static String parameter(String name, String value) {
     String text = value.replaceAll("[\\p{Cntrl}]+", " ");
     if (text.chars().allMatch(c -> c < 0x7F)) {

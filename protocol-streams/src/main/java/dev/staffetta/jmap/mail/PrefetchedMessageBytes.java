@@ -20,35 +20,37 @@ import org.apache.pekko.util.ByteString;
  * same call: its beginning, and the ranges needed for the sizes of its parts. The rest is read on
  * demand.
  *
- * @param size of the message
- * @param rest reads what is not here
+ * @param size the message size in bytes
+ * @param rest reads the ranges that were not prefetched
  */
 record PrefetchedMessageBytes(long size, List<CachedRange> pieces, MessageByteSource rest)
     implements MessageByteSource {
-  /** Mails that are read in one go. */
+  /** The number of emails prefetched in one request. */
   static final int BATCH_SIZE = 32;
 
-  /** Who sends a mail may give it any number of parts. */
+  /** The maximum number of ranges per email, because a sender can create any number of parts. */
   private static final int MAX_RANGES = 20;
 
-  /** A stretch that is in memory. */
+  /** A prefetched byte range. */
   private record CachedRange(long offset, ByteString bytes) {
     boolean covers(long from, long end) {
       return from >= offset && end <= offset + bytes.size();
     }
   }
 
-  /** The bytes of these mails, of which there are {@link #BATCH_SIZE} at most, in their order. */
+  /**
+   * Prefetches at most {@link #BATCH_SIZE} emails and returns their byte sources in the same order.
+   */
   static CompletionStage<List<MessageByteSource>> of(
       List<ContentId> mails,
       List<MessageSummary> summaries,
       EmailPropertySelection request,
       JmapCallContext context) {
-    List<List<SmallRange>> wanted = new ArrayList<>();
+    List<List<SmallRange>> ranges = new ArrayList<>();
     for (int i = 0; i < mails.size(); i++) {
-      wanted.add(wanted(mails.get(i), summaries.get(i), request));
+      ranges.add(rangesToPrefetch(mails.get(i), summaries.get(i), request));
     }
-    List<SmallRange> all = wanted.stream().flatMap(List::stream).toList();
+    List<SmallRange> all = ranges.stream().flatMap(List::stream).toList();
     CompletionStage<List<Optional<ByteString>>> reading =
         all.isEmpty()
             ? CompletableFuture.completedStage(List.of())
@@ -59,8 +61,8 @@ record PrefetchedMessageBytes(long size, List<CachedRange> pieces, MessageByteSo
           List<MessageByteSource> messages = new ArrayList<>(mails.size());
           for (int i = 0; i < mails.size(); i++) {
             List<CachedRange> pieces = new ArrayList<>();
-            for (SmallRange stretch : wanted.get(i)) {
-              next.next().ifPresent(bytes -> pieces.add(new CachedRange(stretch.offset(), bytes)));
+            for (SmallRange range : ranges.get(i)) {
+              next.next().ifPresent(bytes -> pieces.add(new CachedRange(range.offset(), bytes)));
             }
             messages.add(
                 new PrefetchedMessageBytes(
@@ -73,59 +75,59 @@ record PrefetchedMessageBytes(long size, List<CachedRange> pieces, MessageByteSo
         });
   }
 
-  private static List<SmallRange> wanted(
+  private static List<SmallRange> rangesToPrefetch(
       ContentId mail, MessageSummary summary, EmailPropertySelection request) {
-    List<SmallRange> wanted = new ArrayList<>();
+    List<SmallRange> ranges = new ArrayList<>();
     BodyPart body = summary.body();
     long header =
         request.readsHeader() ? Math.min(body.headerSize(), RawHeaderFields.MAX_HEADER_BYTES) : 0;
-    Optional<BodyPart> words =
+    Optional<BodyPart> previewPart =
         request.wants("preview") ? PreviewExtractor.textOf(body) : Optional.<BodyPart>empty();
     long end =
-        words
+        previewPart
             .map(part -> Math.max(header, part.bodyOffset() + PreviewExtractor.bytesNeeded(part)))
             .orElse(header);
-    // What is not had whole would be read once more.
+    // A range that cannot be prefetched whole would be read again, so skip it.
     int beginning =
         (int)
             (end <= ContentStore.MAX_SMALL_BYTES
                 ? end
                 : header <= ContentStore.MAX_SMALL_BYTES ? header : 0);
     if (beginning > 0) {
-      wanted.add(SmallRange.of(mail, summary, 0, beginning));
+      ranges.add(SmallRange.of(mail, summary, 0, beginning));
     }
     if (end > ContentStore.MAX_SMALL_BYTES) {
-      words.ifPresent(
+      previewPart.ifPresent(
           part ->
-              wanted.add(
+              ranges.add(
                   new SmallRange(
                       mail, part.bodyOffset(), (int) PreviewExtractor.bytesNeeded(part))));
     }
     if (request.readsPartSizes()) {
-      addSizes(mail, summary.body(), beginning, wanted);
+      addSizes(mail, summary.body(), beginning, ranges);
     }
-    return wanted;
+    return ranges;
   }
 
   private static void addSizes(
-      ContentId mail, BodyPart part, int beginning, List<SmallRange> wanted) {
-    if (wanted.size() < MAX_RANGES) {
+      ContentId mail, BodyPart part, int beginning, List<SmallRange> ranges) {
+    if (ranges.size() < MAX_RANGES) {
       DecodedSizeCalculator.rangeToRead(part)
-          .map(told -> new SmallRange(mail, told.offset(), told.length()))
-          .filter(told -> told.offset() + told.length() > beginning)
-          .ifPresent(wanted::add);
-      part.parts().forEach(inner -> addSizes(mail, inner, beginning, wanted));
+          .map(range -> new SmallRange(mail, range.offset(), range.length()))
+          .filter(range -> range.offset() + range.length() > beginning)
+          .ifPresent(ranges::add);
+      part.parts().forEach(inner -> addSizes(mail, inner, beginning, ranges));
     }
   }
 
   @Override
   public CompletionStage<ByteString> read(long offset, long length) {
     long end = Math.min(size, offset + length);
-    for (CachedRange piece : pieces) {
-      if (piece.covers(offset, end)) {
-        int from = (int) (offset - piece.offset());
+    for (CachedRange cached : pieces) {
+      if (cached.covers(offset, end)) {
+        int from = (int) (offset - cached.offset());
         return CompletableFuture.completedStage(
-            piece.bytes().slice(from, from + (int) (end - offset)));
+            cached.bytes().slice(from, from + (int) (end - offset)));
       }
     }
     return rest.read(offset, length);

@@ -8,17 +8,17 @@ import java.util.List;
 /**
  * The fields of a header in their original order and raw form (RFC 8621 4.1.3).
  *
- * @param isWhole whether the header was not too long to be read to its end
+ * @param isWhole whether the header was short enough to be read completely
  */
 record RawHeaderFields(List<Field> fields, boolean isWhole) {
-  /** What is read of a header; no program writes so much. */
+  /** The maximum number of header bytes read; far more than any mail client writes. */
   static final int MAX_HEADER_BYTES = 1024 * 1024;
 
   /**
-   * One field.
+   * One header field.
    *
-   * @param name as it is written
-   * @param octets behind the colon, a char each, without the last line end
+   * @param name in its original case
+   * @param octets the raw value after the colon, one char per octet, without the last line end
    */
   record Field(String name, String octets) {}
 
@@ -26,7 +26,7 @@ record RawHeaderFields(List<Field> fields, boolean isWhole) {
     fields = List.copyOf(fields);
   }
 
-  /** Reads a header with the empty line that ends it, if there is one. */
+  /** Parses a header, including the empty line that ends it, if any. */
   static RawHeaderFields of(byte[] header) {
     String text = new String(header, StandardCharsets.ISO_8859_1);
     List<Field> fields = new ArrayList<>();
@@ -48,7 +48,7 @@ record RawHeaderFields(List<Field> fields, boolean isWhole) {
     return new RawHeaderFields(fields, header.length < MAX_HEADER_BYTES);
   }
 
-  /** Behind the last line that belongs to the field which begins here. */
+  /** The offset after the last line of the field that starts at {@code from}. */
   private static int endOfField(String text, int from) {
     int end = from;
     do {
@@ -69,7 +69,7 @@ record RawHeaderFields(List<Field> fields, boolean isWhole) {
     return octets.substring(0, end);
   }
 
-  /** All fields of a name, in any case. */
+  /** All fields with this name, ignoring case. */
   List<Field> named(String name) {
     return fields.stream().filter(field -> field.name().equalsIgnoreCase(name)).toList();
   }

@@ -11,24 +11,24 @@ import dev.staffetta.jmap.JsonSizeEstimator;
  * before the limit is detected. Used by one step at a time, possibly on different threads.
  */
 final class ResponseSizeLimiter {
-  private long left;
+  private long remainingBytes;
 
   ResponseSizeLimiter(JmapCallContext context) {
-    this.left = context.settings().maxResponseSizeInBytes();
+    this.remainingBytes = context.settings().maxResponseSizeInBytes();
   }
 
-  /** The same piece; fails when there is no room for it. */
-  synchronized <T extends JsonNode> T charge(T piece) {
-    left -= JsonSizeEstimator.of(piece, left);
-    if (left < 0) {
+  /** Counts a value against the limit and returns it; throws if the limit is exceeded. */
+  synchronized <T extends JsonNode> T charge(T value) {
+    remainingBytes -= JsonSizeEstimator.of(value, remainingBytes);
+    if (remainingBytes < 0) {
       throw tooLong();
     }
-    return piece;
+    return value;
   }
 
-  /** Fails when there is no room for a piece that has as many characters already. */
+  /** Throws if a value of this many characters would exceed the limit. */
   synchronized void require(long characters) {
-    if (characters > left) {
+    if (characters > remainingBytes) {
       throw tooLong();
     }
   }

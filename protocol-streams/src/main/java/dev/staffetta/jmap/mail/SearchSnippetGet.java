@@ -30,7 +30,10 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code SearchSnippet/get} (RFC 8621 5.1). */
 final class SearchSnippetGet implements JmapMethod {
-  /** Of a text, from its start: as much as is read for a preview. */
+  /**
+   * The maximum number of body characters searched for a snippet; covers all the text that is read
+   * for a preview.
+   */
   private static final int MAX_CHARACTERS = 100_000;
 
   @Override
@@ -53,9 +56,9 @@ final class SearchSnippetGet implements JmapMethod {
             .orElseThrow(() -> JmapMethodException.invalidArgument("emailIds", "is missing"));
     GetArguments.checkCount(ids.size(), context);
     EmailQueryFilter filter = EmailQueryParser.query(arguments).filter();
-    Optional<SnippetHighlighter> inSubject =
+    Optional<SnippetHighlighter> subjectHighlighter =
         snippet(filter, EnumSet.of(TextLocation.ANYWHERE, TextLocation.SUBJECT));
-    Optional<SnippetHighlighter> inBody =
+    Optional<SnippetHighlighter> bodyHighlighter =
         snippet(filter, EnumSet.of(TextLocation.ANYWHERE, TextLocation.BODY));
     return context
         .ports()
@@ -68,16 +71,18 @@ final class SearchSnippetGet implements JmapMethod {
                 new EmailSummaryReader(context.ports().contents(), context.account())
                     .read(
                         found.mails().stream().map(Email::id).toList(),
-                        (some, summaries) -> snippets(some, summaries, inSubject, inBody, context)))
+                        (batch, summaries) ->
+                            snippets(
+                                batch, summaries, subjectHighlighter, bodyHighlighter, context)))
         .thenApply(list -> JmapMethodResult.of(response(list, ids, arguments, context)));
   }
 
   private static Optional<SnippetHighlighter> snippet(
-      EmailQueryFilter filter, Set<TextLocation> places) {
+      EmailQueryFilter filter, Set<TextLocation> locations) {
     List<String> words =
         SnippetHighlighter.highlightableWords(
             EmailQueryParser.texts(filter).stream()
-                .filter(text -> places.contains(text.where()))
+                .filter(text -> locations.contains(text.where()))
                 .map(HasText::text)
                 .toList());
     return words.isEmpty() ? Optional.empty() : Optional.of(new SnippetHighlighter(words));
@@ -86,8 +91,8 @@ final class SearchSnippetGet implements JmapMethod {
   private static CompletionStage<List<ObjectNode>> snippets(
       List<ContentId> mails,
       List<Optional<MessageSummary>> summaries,
-      Optional<SnippetHighlighter> inSubject,
-      Optional<SnippetHighlighter> inBody,
+      Optional<SnippetHighlighter> subjectHighlighter,
+      Optional<SnippetHighlighter> bodyHighlighter,
       JmapCallContext context) {
     CompletionStage<List<ObjectNode>> all = CompletableFuture.completedStage(new ArrayList<>());
     for (int i = 0; i < mails.size(); i++) {
@@ -98,9 +103,11 @@ final class SearchSnippetGet implements JmapMethod {
       MessageSummary summary = summaries.get(i).get();
       String subject = summary.envelope().subject().map(EncodedWords::decode).orElse("");
       ObjectNode json = JmapJson.object().put("emailId", JmapMailIds.of(mail));
-      json.put("subject", inSubject.flatMap(snippet -> snippet.highlightAll(subject)).orElse(null));
+      json.put(
+          "subject",
+          subjectHighlighter.flatMap(snippet -> snippet.highlightAll(subject)).orElse(null));
       CompletionStage<String> text =
-          inBody.isEmpty()
+          bodyHighlighter.isEmpty()
               ? CompletableFuture.completedStage("")
               : text(
                   summary.body(),
@@ -111,7 +118,9 @@ final class SearchSnippetGet implements JmapMethod {
               (list, body) -> {
                 json.put(
                     "preview",
-                    inBody.flatMap(snippet -> snippet.highlightExcerpt(body)).orElse(null));
+                    bodyHighlighter
+                        .flatMap(snippet -> snippet.highlightExcerpt(body))
+                        .orElse(null));
                 list.add(json);
                 return list;
               });

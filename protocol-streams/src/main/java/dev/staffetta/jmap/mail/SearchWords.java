@@ -45,7 +45,7 @@ final class SearchWords {
     return (c == '"' || c == '\'') && text.indexOf(c, at + 1) > 0;
   }
 
-  /** Such a client ignores quotes: it sends {@code "late* invoice"} for the phrase. */
+  /** Clients that append stars ignore quotes, and send {@code "late* invoice"} for a phrase. */
   private static String phrase(String quoted) {
     List<String> words = Splitter.on(' ').splitToList(quoted);
     boolean isStarred =

@@ -15,22 +15,27 @@ import java.util.stream.Collectors;
  * escaped.
  */
 final class SnippetHighlighter {
-  private static final int MAX_OCTETS = 255;
+  private static final int MAX_EXCERPT_OCTETS = 255;
 
-  /** Of the text around the first word. */
-  private static final int CONTEXT_BEFORE = 40;
+  /** The number of characters shown before the first match. */
+  private static final int CONTEXT_CHARS_BEFORE = 40;
 
   private static final int EXCERPT_LENGTH = 160;
 
-  /** Of all words that are marked: each is tried at every position of the text. */
+  /**
+   * The limit on the total length of highlighted words, since each is tried at every position of
+   * the text.
+   */
   private static final int MAX_LENGTH_OF_WORDS = 1024;
 
   private final Pattern words;
 
-  /** Where a word is in a text, in chars. */
+  /** The position of a match in a text, in chars. */
   private record Span(int start, int end) {}
 
   /**
+   * Creates a highlighter.
+   *
    * @param words at least one, from {@link #highlightableWords}
    */
   SnippetHighlighter(List<String> words) {
@@ -38,19 +43,19 @@ final class SnippetHighlighter {
         Pattern.compile(words.stream().map(Pattern::quote).collect(Collectors.joining("|")));
   }
 
-  /** The whole text with its words marked; empty: it has none of them. */
+  /** The whole text with its matches marked; empty if there is no match. */
   Optional<String> highlightAll(String text) {
     return find(text, 1).isEmpty() ? Optional.empty() : Optional.of(marked(text));
   }
 
-  /** The part of a text around the first word; empty: it has none of them. */
+  /** An excerpt around the first match; empty if there is no match. */
   Optional<String> highlightExcerpt(String text) {
     List<Span> found = find(text, 1);
     if (found.isEmpty()) {
       return Optional.empty();
     }
     Span first = found.get(0);
-    int from = Math.max(0, first.start() - CONTEXT_BEFORE);
+    int from = Math.max(0, first.start() - CONTEXT_CHARS_BEFORE);
     while (from > 0 && from < first.start() && !Character.isWhitespace(text.charAt(from - 1))) {
       from++;
     }
@@ -60,12 +65,12 @@ final class SnippetHighlighter {
       if (until < text.length() && Character.isLowSurrogate(text.charAt(until))) {
         until--;
       }
-      String shown =
+      String excerpt =
           (from > 0 ? "…" : "")
               + marked(text.substring(from, until))
               + (until < text.length() ? "…" : "");
-      if (shown.getBytes(java.nio.charset.StandardCharsets.UTF_8).length <= MAX_OCTETS) {
-        return Optional.of(shown);
+      if (excerpt.getBytes(java.nio.charset.StandardCharsets.UTF_8).length <= MAX_EXCERPT_OCTETS) {
+        return Optional.of(excerpt);
       }
     }
   }
@@ -118,7 +123,9 @@ final class SnippetHighlighter {
         .replace("\"", "&quot;");
   }
 
-  /** Whether there are words that can be shown at all. */
+  /**
+   * Folds the search words and keeps the distinct, non-blank ones that fit the total length limit.
+   */
   static List<String> highlightableWords(List<String> words) {
     AtomicInteger length = new AtomicInteger();
     return words.stream()

@@ -26,7 +26,7 @@ import org.apache.pekko.util.ByteString;
  * part, like the parts of an attached message, and are streamed from the stored message.
  */
 final class TnefAttachments {
-  /** Outlook sends one. */
+  /** The maximum number of TNEF parts examined per message; Outlook sends one. */
   private static final int MAX_PARTS = 10;
 
   private TnefAttachments() {}
@@ -119,7 +119,7 @@ final class TnefAttachments {
             });
   }
 
-  /** Without directories and control characters. */
+  /** Strips directories and control characters from a file name. */
   private static String baseName(String name) {
     return CharMatcher.javaIsoControl()
         .removeFrom(name.substring(CharMatcher.anyOf("/\\").lastIndexIn(name) + 1));

@@ -16,7 +16,7 @@ public final class UnsubscribeUrlReader {
   private UnsubscribeUrlReader() {}
 
   /**
-   * Empty if the email does not offer it; fails with {@link Refusal.Code#NONEXISTENT} if the
+   * Reads the URL; empty if the email has none. Fails with {@link Refusal.Code#NONEXISTENT} if the
    * account has no such email.
    */
   public static CompletionStage<Optional<URI>> read(
