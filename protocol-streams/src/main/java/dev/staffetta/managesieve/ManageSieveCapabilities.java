@@ -11,22 +11,22 @@ import org.apache.pekko.util.ByteString;
 final class ManageSieveCapabilities {
   private ManageSieveCapabilities() {}
 
-  /** Says them as the session stands, and {@code OK}. */
-  static void send(ManageSieveStepBuilder turn, String text) {
+  /** Sends the capabilities for the session's current state, followed by {@code OK}. */
+  static void send(ManageSieveStepBuilder step, String text) {
     StringBuilder lines = new StringBuilder();
-    of(turn)
+    of(step)
         .forEach(
             (name, value) ->
                 lines
                     .append(ManageSieveReplies.string(name))
                     .append(value.isEmpty() ? "" : " " + value)
                     .append("\r\n"));
-    turn.sendBytes(ByteString.fromString(lines.toString()).concat(ManageSieveReplies.ok(text)));
+    step.sendBytes(ByteString.fromString(lines.toString()).concat(ManageSieveReplies.ok(text)));
   }
 
-  /** Values as they are written; an empty one: there is none. */
-  private static Map<String, String> of(ManageSieveStepBuilder turn) {
-    ManageSieveState state = turn.state();
+  /** Returns the capabilities with their formatted values; an empty string means no value. */
+  private static Map<String, String> of(ManageSieveStepBuilder step) {
+    ManageSieveState state = step.state();
     Map<String, String> capabilities = new LinkedHashMap<>();
     capabilities.put("IMPLEMENTATION", ManageSieveReplies.string("Staffetta"));
     capabilities.put(
@@ -48,7 +48,7 @@ final class ManageSieveCapabilities {
         .ifPresent(
             login ->
                 capabilities.put("OWNER", ManageSieveReplies.string(login.account().address())));
-    if (turn.settings().offersUnauthenticate()) {
+    if (step.settings().offersUnauthenticate()) {
       capabilities.put("UNAUTHENTICATE", "");
     }
     capabilities.put("VERSION", ManageSieveReplies.string("1.0"));

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** A client command (RFC 5804 2), grouped by the session state in which it is valid. */
 sealed interface ManageSieveCommand {
-  /** What the command is; a new one cannot be forgotten. */
+  /** Calls the visitor's method for this command. */
   void accept(Visitor visitor);
 
   /** Valid before the client has logged in. */
@@ -26,7 +26,7 @@ sealed interface ManageSieveCommand {
       visitor.authenticate(this);
     }
 
-    /** Without the response, in which the password is. */
+    /** Omits the initial response, which contains the password. */
     @Override
     public String toString() {
       return "Authenticate[" + mechanism + "]";
@@ -84,7 +84,7 @@ sealed interface ManageSieveCommand {
   /**
    * SETACTIVE (RFC 5804 2.8).
    *
-   * @param name empty text: none is to be active
+   * @param name empty to deactivate the active script
    */
   record SetActive(String name) implements Authenticated {
     @Override
@@ -142,9 +142,9 @@ sealed interface ManageSieveCommand {
   }
 
   /**
-   * No command at all, or one with arguments that it cannot have.
+   * An unknown command, or one with invalid arguments.
    *
-   * @param text what is wrong, for the client
+   * @param text the error text for the client
    */
   record Malformed(String text) implements ManageSieveCommand {
     @Override
@@ -153,7 +153,7 @@ sealed interface ManageSieveCommand {
     }
   }
 
-  /** One method a command. */
+  /** A visitor with one method for each command. */
   interface Visitor {
     void authenticate(Authenticate command);
 

@@ -15,52 +15,52 @@ import org.apache.pekko.util.ByteString;
 
 /** Executes ManageSieve commands (RFC 5804 2). */
 final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
-  private final ManageSieveStepBuilder turn;
+  private final ManageSieveStepBuilder step;
 
-  private ManageSieveCommandHandler(ManageSieveStepBuilder turn) {
-    this.turn = turn;
+  private ManageSieveCommandHandler(ManageSieveStepBuilder step) {
+    this.step = step;
   }
 
-  /** A command came. */
-  static void begin(ManageSieveStepBuilder turn, ByteString bytes) {
+  /** Parses a command and executes it, if it is valid in the session's state. */
+  static void begin(ManageSieveStepBuilder step, ByteString bytes) {
     ManageSieveCommand command = ManageSieveCommandParser.parse(bytes);
-    boolean isLoggedIn = turn.state().login().isPresent();
+    boolean isLoggedIn = step.state().login().isPresent();
     if (command instanceof ManageSieveCommand.NotAuthenticated && isLoggedIn) {
-      turn.bad("already logged in");
+      step.bad("already logged in");
     } else if (command instanceof ManageSieveCommand.Authenticated && !isLoggedIn) {
-      turn.bad("log in first");
+      step.bad("log in first");
     } else {
-      command.accept(new ManageSieveCommandHandler(turn));
+      command.accept(new ManageSieveCommandHandler(step));
     }
   }
 
   @Override
   public void authenticate(ManageSieveCommand.Authenticate command) {
-    ManageSieveLoginHandler.authenticate(turn, command);
+    ManageSieveLoginHandler.authenticate(step, command);
   }
 
-  /** RFC 5804 2.2: under TLS the client is told anew what the server can do. */
+  /** RFC 5804 2.2: the capabilities are sent again once TLS is active. */
   @Override
   public void startTls(ManageSieveCommand.StartTls command) {
-    if (!turn.state().canStartTls()) {
-      turn.bad(turn.state().tls() ? "TLS is already active" : "TLS is not available");
+    if (!step.state().canStartTls()) {
+      step.bad(step.state().tls() ? "TLS is already active" : "TLS is not available");
       return;
     }
-    turn.ok("begin TLS");
-    turn.emit(new SessionOutput.StartTls());
-    turn.state(turn.state().withTls());
-    ManageSieveCapabilities.send(turn, "TLS is active");
+    step.ok("begin TLS");
+    step.emit(new SessionOutput.StartTls());
+    step.state(step.state().withTls());
+    ManageSieveCapabilities.send(step, "TLS is active");
   }
 
   @Override
   public void logout(ManageSieveCommand.Logout command) {
-    turn.ok("goodbye");
-    turn.close();
+    step.ok("goodbye");
+    step.close();
   }
 
   @Override
   public void capability(ManageSieveCommand.Capability command) {
-    ManageSieveCapabilities.send(turn, "completed");
+    ManageSieveCapabilities.send(step, "completed");
   }
 
   @Override
@@ -76,30 +76,31 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   @Override
   public void putScript(ManageSieveCommand.PutScript command) {
     boolean maySend = maySend();
-    read(command.text())
+    compile(command.text())
         .ifPresent(
             script ->
-                turn.ask(
+                step.ask(
                     new ManageSieveEffect.ChangeScripts(
-                        turn.account(),
+                        step.account(),
                         scripts ->
-                            permitted(
+                            checkSendPermission(
                                 scripts.put(command.name(), command.text()),
                                 command.name(),
                                 maySend)),
-                    (t, scripts) -> t.sendBytes(kept(script, "script stored")),
+                    (t, scripts) -> t.sendBytes(acceptedReply(script, "script stored")),
                     ManageSieveStepBuilder::no));
   }
 
   private boolean maySend() {
-    return turn.state().login().orElseThrow().maySend();
+    return step.state().login().orElseThrow().maySend();
   }
 
   /**
    * A login that may not send mail may not store or activate a script that does, or one that is
    * included by an active script that does.
    */
-  private static SieveScripts permitted(SieveScripts scripts, String name, boolean maySend) {
+  private static SieveScripts checkSendPermission(
+      SieveScripts scripts, String name, boolean maySend) {
     if (maySend) {
       return scripts;
     }
@@ -117,7 +118,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
     return scripts;
   }
 
-  /** A script with the personal scripts that it includes. */
+  /** Builds the program of a script and the personal scripts that it includes. */
   private static SieveProgram program(SieveScripts scripts, String name) {
     SieveProgram.Library library =
         wanted -> {
@@ -136,7 +137,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
               .toList(),
           library);
     } catch (InvalidScriptException e) {
-      // It is never run.
+      // An invalid script never runs, so it sends no mail.
       return new SieveProgram(List.of(), library);
     }
   }
@@ -147,8 +148,8 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
 
   @Override
   public void listScripts(ManageSieveCommand.ListScripts command) {
-    turn.ask(
-        new ManageSieveEffect.ReadScripts(turn.account()),
+    step.ask(
+        new ManageSieveEffect.ReadScripts(step.account()),
         (t, scripts) -> {
           StringBuilder lines = new StringBuilder();
           for (SieveScript script : scripts.all()) {
@@ -169,15 +170,15 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
     } else {
       boolean maySend = maySend();
       change(
-          scripts -> permitted(scripts.activate(command.name()), command.name(), maySend),
+          scripts -> checkSendPermission(scripts.activate(command.name()), command.name(), maySend),
           "the script is active");
     }
   }
 
   @Override
   public void getScript(ManageSieveCommand.GetScript command) {
-    turn.ask(
-        new ManageSieveEffect.ReadScripts(turn.account()),
+    step.ask(
+        new ManageSieveEffect.ReadScripts(step.account()),
         (t, scripts) ->
             scripts
                 .find(command.name())
@@ -201,7 +202,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   @Override
   public void renameScript(ManageSieveCommand.RenameScript command) {
     boolean maySend = maySend();
-    // Under its new name, the active script may include it.
+    // The active script may include the script under its new name.
     change(
         scripts -> {
           SieveScripts renamed = scripts.rename(command.name(), command.newName());
@@ -214,47 +215,48 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
                           active ->
                               program(renamed, active.name()).contains(personal(command.newName())))
                       .isPresent();
-          return isIncluded ? permitted(renamed, command.newName(), maySend) : renamed;
+          return isIncluded ? checkSendPermission(renamed, command.newName(), maySend) : renamed;
         },
         "script renamed");
   }
 
   @Override
   public void checkScript(ManageSieveCommand.CheckScript command) {
-    read(command.text()).ifPresent(script -> turn.sendBytes(kept(script, "the script is valid")));
+    compile(command.text())
+        .ifPresent(script -> step.sendBytes(acceptedReply(script, "the script is valid")));
   }
 
-  /** Says what is odd about a script, if something is. */
-  private static ByteString kept(CompiledSieveScript script, String text) {
+  /** Builds the OK reply for an accepted script, with its warnings if it has any. */
+  private static ByteString acceptedReply(CompiledSieveScript script, String text) {
     return script.warnings().isEmpty()
         ? ManageSieveReplies.ok(text)
         : ManageSieveReplies.warnings(String.join("\r\n", script.warnings()));
   }
 
-  /** A script as it would run; if it cannot, says what is wrong with it, and where. */
-  private Optional<CompiledSieveScript> read(String text) {
+  /** Compiles a script; if it is invalid, sends NO with the error and its position. */
+  private Optional<CompiledSieveScript> compile(String text) {
     if (text.isEmpty()) {
-      turn.no(Optional.empty(), "a script cannot be empty");
+      step.no(Optional.empty(), "a script cannot be empty");
       return Optional.empty();
     }
     try {
       return Optional.of(CompiledSieveScript.compile(text));
     } catch (InvalidScriptException e) {
-      turn.no(Optional.empty(), e.messageWithPosition());
+      step.no(Optional.empty(), e.messageWithPosition());
       return Optional.empty();
     }
   }
 
-  private void change(UnaryOperator<SieveScripts> change, String done) {
-    turn.ask(
-        new ManageSieveEffect.ChangeScripts(turn.account(), change),
-        (t, scripts) -> t.ok(done),
+  private void change(UnaryOperator<SieveScripts> change, String successText) {
+    step.ask(
+        new ManageSieveEffect.ChangeScripts(step.account(), change),
+        (t, scripts) -> t.ok(successText),
         ManageSieveStepBuilder::no);
   }
 
   @Override
   public void noop(ManageSieveCommand.Noop command) {
-    turn.sendBytes(
+    step.sendBytes(
         command
             .tag()
             .map(ManageSieveReplies::tagged)
@@ -263,18 +265,18 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
 
   @Override
   public void unauthenticate(ManageSieveCommand.Unauthenticate command) {
-    if (!turn.settings().offersUnauthenticate()) {
-      turn.bad("UNAUTHENTICATE is not available");
+    if (!step.settings().offersUnauthenticate()) {
+      step.bad("UNAUTHENTICATE is not available");
       return;
     }
-    turn.state().login().ifPresent(login -> turn.start(login.endEffect()));
-    turn.state(turn.state().loggedOut(turn.now()));
-    turn.limitCommands();
-    turn.ok("logged out");
+    step.state().login().ifPresent(login -> step.start(login.endEffect()));
+    step.state(step.state().loggedOut(step.now()));
+    step.limitCommands();
+    step.ok("logged out");
   }
 
   @Override
   public void malformed(ManageSieveCommand.Malformed command) {
-    turn.bad(command.text());
+    step.bad(command.text());
   }
 }

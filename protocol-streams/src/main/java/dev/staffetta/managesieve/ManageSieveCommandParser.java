@@ -18,12 +18,12 @@ import org.apache.pekko.util.ByteString;
 final class ManageSieveCommandParser {
   private static final Pattern LITERAL_SIZE = Pattern.compile("\\{0*([0-9]{1,9})\\+?\\}\r?");
 
-  /** Ends the reading of a command. */
+  /** Aborts the parsing of a command. */
   private static final class MalformedCommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    MalformedCommandException(String why) {
-      super(why, null, false, false);
+    MalformedCommandException(String reason) {
+      super(reason, null, false, false);
     }
   }
 
@@ -34,12 +34,12 @@ final class ManageSieveCommandParser {
     this.bytes = bytes.toArrayUnsafe();
   }
 
-  /** The command that the bytes of a frame are. */
+  /** Parses the bytes of a frame as a command. */
   static ManageSieveCommand parse(ByteString bytes) {
-    ManageSieveCommandParser grammar = new ManageSieveCommandParser(bytes);
+    ManageSieveCommandParser parser = new ManageSieveCommandParser(bytes);
     try {
-      ManageSieveCommand command = grammar.command();
-      grammar.end();
+      ManageSieveCommand command = parser.command();
+      parser.expectEnd();
       return command;
     } catch (MalformedCommandException e) {
       return new ManageSieveCommand.Malformed(e.getMessage());
@@ -47,13 +47,14 @@ final class ManageSieveCommandParser {
   }
 
   /**
-   * The one string that the bytes of a frame are, which answers a challenge; empty: they are not.
+   * Parses a frame as a single string, the response to a SASL challenge; empty if it is anything
+   * else.
    */
   static Optional<String> string(ByteString bytes) {
-    ManageSieveCommandParser grammar = new ManageSieveCommandParser(bytes);
+    ManageSieveCommandParser parser = new ManageSieveCommandParser(bytes);
     try {
-      String text = grammar.string();
-      grammar.end();
+      String text = parser.string();
+      parser.expectEnd();
       return Optional.of(text);
     } catch (MalformedCommandException e) {
       return Optional.empty();
@@ -64,7 +65,7 @@ final class ManageSieveCommandParser {
     String name = Unicode.toUpperCase(word());
     return switch (name) {
       case "AUTHENTICATE" ->
-          new ManageSieveCommand.Authenticate(Unicode.toUpperCase(string()), perhapsString());
+          new ManageSieveCommand.Authenticate(Unicode.toUpperCase(string()), optionalString());
       case "STARTTLS" -> new ManageSieveCommand.StartTls();
       case "LOGOUT" -> new ManageSieveCommand.Logout();
       case "CAPABILITY" -> new ManageSieveCommand.Capability();
@@ -76,7 +77,7 @@ final class ManageSieveCommandParser {
       case "DELETESCRIPT" -> new ManageSieveCommand.DeleteScript(string());
       case "RENAMESCRIPT" -> new ManageSieveCommand.RenameScript(string(), string());
       case "CHECKSCRIPT" -> new ManageSieveCommand.CheckScript(string());
-      case "NOOP" -> new ManageSieveCommand.Noop(perhapsString());
+      case "NOOP" -> new ManageSieveCommand.Noop(optionalString());
       case "UNAUTHENTICATE" -> new ManageSieveCommand.Unauthenticate();
       default -> throw new MalformedCommandException("unknown command");
     };
@@ -89,7 +90,7 @@ final class ManageSieveCommandParser {
     return position == bytes.length;
   }
 
-  private void end() throws MalformedCommandException {
+  private void expectEnd() throws MalformedCommandException {
     if (!atEnd()) {
       throw new MalformedCommandException("too many arguments");
     }
@@ -111,7 +112,7 @@ final class ManageSieveCommandParser {
     return Long.parseLong(digits);
   }
 
-  private Optional<String> perhapsString() throws MalformedCommandException {
+  private Optional<String> optionalString() throws MalformedCommandException {
     return atEnd() ? Optional.empty() : Optional.of(string());
   }
 
@@ -148,7 +149,10 @@ final class ManageSieveCommandParser {
     return text.flip();
   }
 
-  /** Its announcement ends a line, and it is whole: the framer saw to both. */
+  /**
+   * Reads a literal. The framer has ensured that its announcement ends a line and that it is
+   * complete.
+   */
   private ByteBuffer literal() throws MalformedCommandException {
     int end = position;
     while (end < bytes.length && bytes[end] != '\n') {

@@ -12,36 +12,37 @@ import java.util.function.UnaryOperator;
 /**
  * An operation that a ManageSieve session requests from the ports.
  *
- * @param <A> the answer
+ * @param <A> the type of the result
  */
 sealed interface ManageSieveEffect<A> extends SessionEffect<ManageSieveEnvironment, A> {
   /**
-   * Are these credentials valid?
+   * Authenticates the client's credentials.
    *
-   * @param client whose failures are counted
+   * @param client the address against which failed logins are counted
    */
   record LogIn(ClientCredentials credentials, InetAddress client)
       implements ManageSieveEffect<ConnectionLogin> {
     @Override
-    public CompletionStage<ConnectionLogin> run(ManageSieveEnvironment with) {
-      return ConnectionLogin.authenticate(with.accounts(), credentials, client, with.session());
+    public CompletionStage<ConnectionLogin> run(ManageSieveEnvironment environment) {
+      return ConnectionLogin.authenticate(
+          environment.accounts(), credentials, client, environment.session());
     }
   }
 
-  /** Which scripts has the account? */
+  /** Reads the account's scripts. */
   record ReadScripts(AccountId account) implements ManageSieveEffect<SieveScripts> {
     @Override
-    public CompletionStage<SieveScripts> run(ManageSieveEnvironment with) {
-      return with.scripts().all(account);
+    public CompletionStage<SieveScripts> run(ManageSieveEnvironment environment) {
+      return environment.scripts().all(account);
     }
   }
 
-  /** Changes them. */
+  /** Applies a change to the account's scripts. */
   record ChangeScripts(AccountId account, UnaryOperator<SieveScripts> change)
       implements ManageSieveEffect<SieveScripts> {
     @Override
-    public CompletionStage<SieveScripts> run(ManageSieveEnvironment with) {
-      return with.scripts().change(account, change);
+    public CompletionStage<SieveScripts> run(ManageSieveEnvironment environment) {
+      return environment.scripts().change(account, change);
     }
   }
 }

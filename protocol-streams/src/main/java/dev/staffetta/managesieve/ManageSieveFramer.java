@@ -12,42 +12,45 @@ import org.apache.pekko.util.ByteString;
  * limit, and the last segment. Not thread-safe.
  */
 final class ManageSieveFramer implements Framer<ManageSieveFrame> {
-  /** A literal beyond this is not waited for. */
+  /** A larger literal is not skipped, but reported at once. */
   private static final long MAX_DISCARDED_BYTES = 16L << 20;
 
-  /** How much of the end of a line can be the announcement of a literal, line end included. */
+  /**
+   * How much of the end of an overlong line is kept: enough for a literal announcement and the line
+   * end.
+   */
   private static final int LINE_TAIL_LENGTH = 32;
 
   private static final ByteString LINE_END = ByteString.fromString("\r\n");
 
   /**
-   * How long commands may be from here on.
+   * Sets the maximum length of the following commands.
    *
-   * @param octets literals included
+   * @param octets including literals
    */
   record Limit(int octets) implements Mode {}
 
-  private int limit;
+  private int maxCommandBytes;
 
-  /** What came and is not looked at yet; no LF stands before {@link #scanned}. */
+  /** Input that is not framed yet; it has no LF before the scan offset. */
   private ByteString buffer = ByteString.emptyByteString();
 
-  private int scanned;
+  private int scanOffset;
 
-  /** What came of the command before. */
-  private ByteString command = ByteString.emptyByteString();
+  /** The part of the current command received so far. */
+  private ByteString partialCommand = ByteString.emptyByteString();
 
   /** Octets of a literal that are still to come. */
-  private long literal;
+  private long remainingLiteralBytes;
 
-  /** Whether the command is too long, and only its end is looked for. */
+  /** Whether the command is too long, and is being discarded up to its end. */
   private boolean isDropping;
 
   /**
-   * @param limit of a command in octets, until a mode says otherwise
+   * @param maxCommandBytes the maximum command length in octets, until a mode sets another
    */
-  ManageSieveFramer(int limit) {
-    this.limit = limit;
+  ManageSieveFramer(int maxCommandBytes) {
+    this.maxCommandBytes = maxCommandBytes;
   }
 
   @Override
@@ -59,7 +62,7 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
   public Optional<ManageSieveFrame> poll() {
     while (true) {
       takeLiteral();
-      int lineFeed = literal > 0 ? -1 : buffer.indexOf((byte) '\n', scanned);
+      int lineFeed = remainingLiteralBytes > 0 ? -1 : buffer.indexOf((byte) '\n', scanOffset);
       if (lineFeed < 0) {
         awaitMore();
         return Optional.empty();
@@ -67,22 +70,22 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
       boolean endsWithCr = lineFeed > 0 && buffer.apply(lineFeed - 1) == '\r';
       ByteString line = buffer.take(endsWithCr ? lineFeed - 1 : lineFeed);
       drop(lineFeed + 1);
-      literal = announced(line);
-      if (literal > MAX_DISCARDED_BYTES) {
+      remainingLiteralBytes = announcedLiteralSize(line);
+      if (remainingLiteralBytes > MAX_DISCARDED_BYTES) {
         return Optional.of(new ManageSieveFrame.OversizedLiteral());
-      } else if (literal < 0) {
-        literal = 0;
+      } else if (remainingLiteralBytes < 0) {
+        remainingLiteralBytes = 0;
         add(line);
-        return Optional.of(finished());
+        return Optional.of(finishCommand());
       }
       add(line.concat(LINE_END));
     }
   }
 
   private void takeLiteral() {
-    if (literal > 0) {
-      ByteString part = buffer.take((int) Math.min(literal, buffer.size()));
-      literal -= part.size();
+    if (remainingLiteralBytes > 0) {
+      ByteString part = buffer.take((int) Math.min(remainingLiteralBytes, buffer.size()));
+      remainingLiteralBytes -= part.size();
       drop(part.size());
       add(part.compact());
     }
@@ -90,38 +93,40 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
 
   /** Adds to the command, unless that makes it too long. */
   private void add(ByteString part) {
-    isDropping |= command.size() + part.size() + literal > limit;
-    command = isDropping ? ByteString.emptyByteString() : command.concat(part);
+    isDropping |= partialCommand.size() + part.size() + remainingLiteralBytes > maxCommandBytes;
+    partialCommand = isDropping ? ByteString.emptyByteString() : partialCommand.concat(part);
   }
 
-  private ManageSieveFrame finished() {
+  private ManageSieveFrame finishCommand() {
     ManageSieveFrame frame =
         isDropping
             ? new ManageSieveFrame.TooLong()
-            : new ManageSieveFrame.Complete(command.compact());
-    command = ByteString.emptyByteString();
+            : new ManageSieveFrame.Complete(partialCommand.compact());
+    partialCommand = ByteString.emptyByteString();
     isDropping = false;
     return frame;
   }
 
-  /** The line has not ended yet: keeps of it what is needed, and not the segment it came with. */
+  /**
+   * Keeps only what is needed of an incomplete line, so as not to retain the segment it came in.
+   */
   private void awaitMore() {
-    isDropping |= command.size() + buffer.size() > limit;
+    isDropping |= partialCommand.size() + buffer.size() > maxCommandBytes;
     if (isDropping) {
-      command = ByteString.emptyByteString();
+      partialCommand = ByteString.emptyByteString();
       buffer = buffer.takeRight(LINE_TAIL_LENGTH);
     }
     buffer = buffer.compact();
-    scanned = buffer.size();
+    scanOffset = buffer.size();
   }
 
   private void drop(int octets) {
     buffer = buffer.drop(octets);
-    scanned = 0;
+    scanOffset = 0;
   }
 
-  /** How large the literal is that a line announces at its end; -1: it announces none. */
-  private static long announced(ByteString line) {
+  /** Returns the size of the literal that a line announces at its end, or -1 if there is none. */
+  private static long announcedLiteralSize(ByteString line) {
     int at = line.size() - 1;
     if (at < 0 || line.apply(at) != '}') {
       return -1;
@@ -143,15 +148,15 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
     if (!(mode instanceof Limit changed)) {
       throw new IllegalArgumentException("not a ManageSieve framing mode: " + mode);
     }
-    limit = changed.octets();
+    maxCommandBytes = changed.octets();
   }
 
   @Override
   public void reset() {
     buffer = ByteString.emptyByteString();
-    scanned = 0;
-    command = ByteString.emptyByteString();
-    literal = 0;
+    scanOffset = 0;
+    partialCommand = ByteString.emptyByteString();
+    remainingLiteralBytes = 0;
     isDropping = false;
   }
 }

@@ -5,12 +5,11 @@ import org.apache.pekko.util.ByteString;
 /** Handles the next input that the session expects from the client. */
 @FunctionalInterface
 interface ManageSieveInputHandler {
-  /** A command. */
+  /** Expects a command. */
   ManageSieveInputHandler COMMAND = ManageSieveCommandHandler::begin;
 
-  /** Whatever it is, nobody listens any more. */
-  ManageSieveInputHandler OVER = (turn, bytes) -> {};
+  /** Ignores all input, because the session is closed. */
+  ManageSieveInputHandler OVER = (step, bytes) -> {};
 
-  /** Takes the bytes of a frame. */
-  void on(ManageSieveStepBuilder turn, ByteString bytes);
+  void on(ManageSieveStepBuilder step, ByteString bytes);
 }

@@ -13,86 +13,87 @@ import org.apache.pekko.util.ByteString;
 final class ManageSieveLoginHandler {
   private ManageSieveLoginHandler() {}
 
-  static void authenticate(ManageSieveStepBuilder turn, ManageSieveCommand.Authenticate command) {
-    boolean offersOAuth = turn.state().connection().offersOAuth();
+  static void authenticate(ManageSieveStepBuilder step, ManageSieveCommand.Authenticate command) {
+    boolean offersOAuth = step.state().connection().offersOAuth();
     Optional<BearerMechanism> bearer = BearerMechanism.named(command.mechanism(), offersOAuth);
     BiConsumer<ManageSieveStepBuilder, String> exchange =
         bearer.isPresent()
             ? (t, response) -> bearer(t, bearer.get(), response)
             : ManageSieveLoginHandler::plain;
     if (bearer.isEmpty() && !command.mechanism().equals("PLAIN")) {
-      turn.bad(offersOAuth ? "unsupported mechanism" : "only the PLAIN mechanism is supported");
-    } else if (!turn.state().maySendPassword()) {
-      turn.no(
+      step.bad(offersOAuth ? "unsupported mechanism" : "only the PLAIN mechanism is supported");
+    } else if (!step.state().maySendPassword()) {
+      step.no(
           Optional.of(ManageSieveReplies.Code.ENCRYPT_NEEDED),
           "plaintext authentication is disabled; use STARTTLS first");
     } else if (command.initialResponse().isPresent()) {
-      exchange.accept(turn, command.initialResponse().get());
+      exchange.accept(step, command.initialResponse().get());
     } else {
-      challenge(turn, "", exchange);
+      challenge(step, "", exchange);
     }
   }
 
   private static void challenge(
-      ManageSieveStepBuilder turn,
+      ManageSieveStepBuilder step,
       String base64,
       BiConsumer<ManageSieveStepBuilder, String> exchange) {
-    turn.sendBytes(ManageSieveReplies.line(ManageSieveReplies.string(base64)));
-    turn.expect((t, bytes) -> response(t, bytes, exchange));
+    step.sendBytes(ManageSieveReplies.line(ManageSieveReplies.string(base64)));
+    step.expect((t, bytes) -> onSaslResponse(t, bytes, exchange));
   }
 
-  private static void response(
-      ManageSieveStepBuilder turn,
+  private static void onSaslResponse(
+      ManageSieveStepBuilder step,
       ByteString bytes,
       BiConsumer<ManageSieveStepBuilder, String> exchange) {
-    turn.expect(ManageSieveInputHandler.COMMAND);
+    step.expect(ManageSieveInputHandler.COMMAND);
     String response = ManageSieveCommandParser.string(bytes).orElse("");
     if (response.equals("*")) {
-      turn.no(Optional.empty(), "authentication cancelled");
+      step.no(Optional.empty(), "authentication cancelled");
     } else {
-      exchange.accept(turn, response);
+      exchange.accept(step, response);
     }
   }
 
-  private static void plain(ManageSieveStepBuilder turn, String response) {
+  private static void plain(ManageSieveStepBuilder step, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("invalid PLAIN response");
+      step.bad("invalid PLAIN response");
     } else if (credentials.get().isImpersonation()) {
-      failed(turn, "logging in as another user (authzid) is not permitted");
+      failLogin(step, "logging in as another user (authzid) is not permitted");
     } else {
       logIn(
-          turn,
+          step,
           new ClientCredentials.Password(credentials.get().user(), credentials.get().password()),
-          ManageSieveLoginHandler::refused);
+          ManageSieveLoginHandler::onRefused);
     }
   }
 
   private static void bearer(
-      ManageSieveStepBuilder turn, BearerMechanism mechanism, String response) {
+      ManageSieveStepBuilder step, BearerMechanism mechanism, String response) {
     mechanism
         .parse(response)
         .ifPresentOrElse(
             credentials ->
-                logIn(turn, credentials, (t, refusal) -> tokenRefused(t, mechanism, refusal)),
-            () -> turn.bad("invalid " + mechanism + " response"));
+                logIn(step, credentials, (t, refusal) -> onTokenRefused(t, mechanism, refusal)),
+            () -> step.bad("invalid " + mechanism + " response"));
   }
 
-  private static void tokenRefused(
-      ManageSieveStepBuilder turn, BearerMechanism mechanism, Refusal refusal) {
+  private static void onTokenRefused(
+      ManageSieveStepBuilder step, BearerMechanism mechanism, Refusal refusal) {
     if (Accounts.isWrongCredentials(refusal)) {
-      challenge(turn, mechanism.errorChallenge(), (t, any) -> failed(t, BearerMechanism.REFUSED));
+      challenge(
+          step, mechanism.errorChallenge(), (t, any) -> failLogin(t, BearerMechanism.REFUSED));
     } else {
-      refused(turn, refusal);
+      onRefused(step, refusal);
     }
   }
 
   private static void logIn(
-      ManageSieveStepBuilder turn,
+      ManageSieveStepBuilder step,
       ClientCredentials credentials,
       BiConsumer<ManageSieveStepBuilder, Refusal> onRefusal) {
-    turn.ask(
-        new ManageSieveEffect.LogIn(credentials, turn.state().connection().remote().getAddress()),
+    step.ask(
+        new ManageSieveEffect.LogIn(credentials, step.state().connection().remote().getAddress()),
         (t, login) -> {
           t.state(t.state().loggedIn(login));
           t.limitCommands();
@@ -101,22 +102,22 @@ final class ManageSieveLoginHandler {
         onRefusal::accept);
   }
 
-  private static void refused(ManageSieveStepBuilder turn, Refusal refusal) {
+  private static void onRefused(ManageSieveStepBuilder step, Refusal refusal) {
     if (refusal.code() == Refusal.Code.NOPERM) {
-      failed(
-          turn,
+      failLogin(
+          step,
           Accounts.isSuspension(refusal) ? Accounts.SUSPENDED : "invalid user name or password");
     } else {
-      turn.no(refusal);
+      step.no(refusal);
     }
   }
 
-  private static void failed(ManageSieveStepBuilder turn, String text) {
-    turn.state(turn.state().withFailedLogin());
-    if (turn.state().failedLogins() >= turn.settings().maxFailedLogins()) {
-      turn.bye(text + "; too many failed logins");
+  private static void failLogin(ManageSieveStepBuilder step, String text) {
+    step.state(step.state().withFailedLogin());
+    if (step.state().failedLogins() >= step.settings().maxFailedLogins()) {
+      step.bye(text + "; too many failed logins");
     } else {
-      turn.no(Optional.empty(), text);
+      step.no(Optional.empty(), text);
     }
   }
 }

@@ -27,7 +27,7 @@ public final class ManageSieveProtocol
   /**
    * Binds a new connection.
    *
-   * @param settings whose errors, failed logins and times are the same here
+   * @param settings the IMAP settings, whose error limits and timeouts also apply to ManageSieve
    */
   public ManageSieveProtocol(ImapSettings settings, Accounts accounts, SieveScriptStore scripts) {
     this.settings = settings;
@@ -70,7 +70,7 @@ public final class ManageSieveProtocol
     return ManageSieveSession.loggedOut(reason);
   }
 
-  /** RFC 5804 1.2 has no less than 30 minutes for who has logged in, as IMAP does. */
+  /** RFC 5804 1.2 requires at least 30 minutes after login, as IMAP does. */
   @Override
   public Duration timeout(ManageSieveState state) {
     return state.login().isPresent() ? settings.autologout() : settings.loginTimeout();
@@ -94,6 +94,6 @@ public final class ManageSieveProtocol
 
   @Override
   public void closed(ManageSieveState state) {
-    // What it holds is let go by itself.
+    // Nothing to do: the session's held resources are released automatically.
   }
 }

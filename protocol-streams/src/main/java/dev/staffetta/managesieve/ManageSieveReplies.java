@@ -7,10 +7,10 @@ import org.apache.pekko.util.ByteString;
 
 /** Encodes replies in wire format (RFC 5804 4). */
 final class ManageSieveReplies {
-  /** RFC 5804 4, quoted; a longer text is a literal. */
+  /** The maximum length of a quoted string (RFC 5804 4); a longer text is sent as a literal. */
   private static final int MAX_QUOTED_LENGTH = 1024;
 
-  /** Why a {@code NO}, for a program to read (RFC 5804 1.3). */
+  /** The machine-readable reason for a {@code NO} (RFC 5804 1.3). */
   enum Code {
     ACTIVE("ACTIVE"),
     ALREADYEXISTS("ALREADYEXISTS"),
@@ -27,7 +27,7 @@ final class ManageSieveReplies {
       this.text = text;
     }
 
-    /** The one that says what a refusal says; empty: none does. */
+    /** Maps a port's refusal to a response code; empty if none fits. */
     static Optional<Code> of(Refusal refusal) {
       return switch (refusal.code()) {
         case UNAVAILABLE -> Optional.of(TRYLATER);
@@ -49,7 +49,7 @@ final class ManageSieveReplies {
     return line("OK " + string(text));
   }
 
-  /** What is done, but hardly what was wanted (RFC 5804 1.3). */
+  /** {@code OK (WARNINGS) "text"}: success with warnings (RFC 5804 1.3). */
   static ByteString warnings(String text) {
     return line("OK (WARNINGS) " + string(text));
   }
@@ -64,17 +64,16 @@ final class ManageSieveReplies {
     return line("BYE " + string(text));
   }
 
-  /** What a client wants to see again (RFC 5804 2.13). */
+  /** The reply to a NOOP, which echoes the client's tag (RFC 5804 2.13). */
   static ByteString tagged(String tag) {
     return line("OK (TAG " + string(tag) + ") " + string("done"));
   }
 
-  /** Text and a line end. */
   static ByteString line(String text) {
     return ByteString.fromString(text + "\r\n");
   }
 
-  /** A text in quotation marks, or as a literal where those cannot hold it. */
+  /** Formats a text as a quoted string, or as a literal if it cannot be quoted. */
   static String string(String text) {
     int octets = text.getBytes(StandardCharsets.UTF_8).length;
     boolean canBeQuoted =
@@ -84,7 +83,9 @@ final class ManageSieveReplies {
         : "{" + octets + "}\r\n" + text;
   }
 
-  /** A script, which not every client can read in quotation marks, and a line end. */
+  /**
+   * Formats a script as a literal with a line end, since not every client accepts a quoted script.
+   */
   static ByteString literal(String text) {
     return line("{" + text.getBytes(StandardCharsets.UTF_8).length + "}\r\n" + text);
   }

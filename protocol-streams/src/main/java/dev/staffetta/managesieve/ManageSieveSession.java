@@ -19,7 +19,7 @@ import java.util.Optional;
 final class ManageSieveSession
     implements StepMachine<
         ManageSieveStepBuilder, ManageSieveState, SessionOutput, ManageSieveEnvironment> {
-  /** With the largest script and its name, however that is written. */
+  /** Room for the largest script and its name in any encoding, in octets. */
   static final int MAX_COMMAND_LENGTH = SieveScripts.MAX_OCTETS + 4096;
 
   private final ImapSettings settings;
@@ -28,12 +28,12 @@ final class ManageSieveSession
     this.settings = settings;
   }
 
-  /** RFC 5804 1.7: a client learns first what the server can do. */
+  /** RFC 5804 1.7: the greeting lists the server's capabilities. */
   @Override
   public ManageSieveStepBuilder greeting(ConnectionInfo connection, Instant now) {
-    ManageSieveStepBuilder turn = newStep(ManageSieveState.of(connection, now), now);
-    ManageSieveCapabilities.send(turn, "Staffetta is ready");
-    return turn;
+    ManageSieveStepBuilder step = newStep(ManageSieveState.of(connection, now), now);
+    ManageSieveCapabilities.send(step, "Staffetta is ready");
+    return step;
   }
 
   @Override
@@ -46,38 +46,38 @@ final class ManageSieveSession
     return state.reading() == ManageSieveInputHandler.OVER;
   }
 
-  /** The client sent something. */
+  /** The input for a frame from the client. */
   static SessionInput<ManageSieveStepBuilder> received(ManageSieveFrame frame) {
-    return turn -> {
-      ManageSieveState state = turn.state();
+    return step -> {
+      ManageSieveState state = step.state();
       if (state.login().isEmpty()
-          && turn.now().isAfter(state.since().plus(turn.settings().loginTimeout()))) {
-        turn.bye("login timed out");
-      } else if (frame instanceof ManageSieveFrame.Complete whole) {
-        state.reading().on(turn, whole.bytes());
+          && step.now().isAfter(state.since().plus(step.settings().loginTimeout()))) {
+        step.bye("login timed out");
+      } else if (frame instanceof ManageSieveFrame.Complete complete) {
+        state.reading().on(step, complete.bytes());
       } else if (frame instanceof ManageSieveFrame.TooLong) {
-        turn.expect(ManageSieveInputHandler.COMMAND);
-        turn.no(
+        step.expect(ManageSieveInputHandler.COMMAND);
+        step.no(
             Optional.of(ManageSieveReplies.Code.QUOTA_MAXSIZE),
             "a script may be at most " + SieveScripts.MAX_OCTETS + " octets");
       } else {
-        turn.bye("the command is too large");
+        step.bye("the command is too large");
       }
     };
   }
 
-  /** The client said nothing for too long. */
+  /** The input for an inactivity timeout. */
   static SessionInput<ManageSieveStepBuilder> timedOut() {
-    return turn -> turn.bye("disconnected for inactivity");
+    return step -> step.bye("disconnected for inactivity");
   }
 
-  /** The server stops. */
+  /** The input for a server shutdown. */
   static SessionInput<ManageSieveStepBuilder> shutdown() {
-    return turn -> turn.bye("server shutting down");
+    return step -> step.bye("server shutting down");
   }
 
   /** The login is no longer valid. RFC 5804 1.2. */
   static SessionInput<ManageSieveStepBuilder> loggedOut(LogoutReason reason) {
-    return turn -> turn.bye(reason.text());
+    return step -> step.bye(reason.text());
   }
 }

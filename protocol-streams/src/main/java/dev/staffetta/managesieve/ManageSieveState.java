@@ -9,10 +9,9 @@ import java.util.Optional;
  * The complete state of a ManageSieve session.
  *
  * @param tls whether TLS is on
- * @param errors commands that were none, so far
- * @param failedLogins so far
- * @param since the connection, or the last UNAUTHENTICATE
- * @param login empty: the client has not logged in
+ * @param errors the number of invalid commands so far
+ * @param since when the client connected or last sent UNAUTHENTICATE
+ * @param login empty if the client has not logged in
  */
 record ManageSieveState(
     ConnectionInfo connection,
@@ -27,7 +26,7 @@ record ManageSieveState(
         connection, connection.tls(), 0, 0, now, ManageSieveInputHandler.COMMAND, Optional.empty());
   }
 
-  /** Whether a password may come: never in plain text over a network, but to this very machine. */
+  /** Whether a password may be sent: only over TLS, or on a loopback connection. */
   boolean maySendPassword() {
     return tls || connection.isLoopback();
   }
@@ -53,9 +52,9 @@ record ManageSieveState(
     return new ManageSieveState(connection, tls, errors, failedLogins + 1, since, reading, login);
   }
 
-  ManageSieveState loggedIn(ConnectionLogin by) {
+  ManageSieveState loggedIn(ConnectionLogin newLogin) {
     return new ManageSieveState(
-        connection, tls, errors, failedLogins, since, reading, Optional.of(by));
+        connection, tls, errors, failedLogins, since, reading, Optional.of(newLogin));
   }
 
   ManageSieveState loggedOut(Instant now) {

@@ -47,7 +47,7 @@ final class ManageSieveStepBuilder
     no(ManageSieveReplies.Code.of(refusal), refusal.getMessage());
   }
 
-  /** Answers what is no command here; whoever sends too many of them is sent away. */
+  /** Rejects an invalid command, and disconnects the client after too many. */
   void bad(String text) {
     state(state().withError());
     if (state().errors() >= settings.maxBadCommands()) {
@@ -57,29 +57,29 @@ final class ManageSieveStepBuilder
     }
   }
 
-  /** What the client sends next. */
+  /** Sets the handler of the client's next input. */
   void expect(ManageSieveInputHandler next) {
     state(state().with(next));
   }
 
-  /** Says farewell and closes. */
+  /** Sends BYE and closes the connection. */
   void bye(String text) {
     sendBytes(ManageSieveReplies.bye(text));
     close();
   }
 
-  /** Nothing more is said or heard. */
+  /** Closes the connection and ignores further input. */
   void close() {
     emit(new SessionOutput.Close());
     expect(ManageSieveInputHandler.OVER);
   }
 
-  /** Commands may be as long as whoever is there may send them. */
+  /** Sets the framer's command length limit for the current authentication state. */
   void limitCommands() {
-    emit(new SessionOutput.SetMode(new ManageSieveFramer.Limit(longestCommand())));
+    emit(new SessionOutput.SetMode(new ManageSieveFramer.Limit(maxCommandBytes())));
   }
 
-  private int longestCommand() {
+  private int maxCommandBytes() {
     return state().login().isPresent()
         ? ManageSieveSession.MAX_COMMAND_LENGTH
         : settings.maxCommandBeforeLoginInBytes();
