@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that one account has granted to another. An account has all rights on itself.
+ * All rights that one account has granted to another. An account has all rights on itself.
  *
- * @param folders the grants of single folders by {@link MailboxId#number}, none of them empty. They
- *     add to the team grant. A number may be that of a deleted folder
+ * @param folders the non-empty per-folder grants by {@link MailboxId#number}, which add to the team
+ *     grant. A number may belong to a deleted folder
  */
 public record Access(
     AccountId owner, AccountId user, Optional<TeamGrant> team, Map<Long, Rights> folders) {
@@ -20,7 +20,7 @@ public record Access(
     return none(user, user);
   }
 
-  /** Nothing is granted. */
+  /** Access with no grants. */
   public static Access none(AccountId owner, AccountId user) {
     return new Access(owner, user, Optional.empty(), Map.of());
   }
@@ -29,7 +29,7 @@ public record Access(
     return owner.equals(user);
   }
 
-  /** Whether the user may do nothing with the owner's account. */
+  /** Whether the user has no rights on the owner's account. */
   public boolean isEmpty() {
     return !isOwn() && team.isEmpty() && folders.isEmpty();
   }
@@ -49,14 +49,15 @@ public record Access(
     return isOwn() ? Rights.ALL : team.map(TeamGrant::rights).orElse(Rights.NONE);
   }
 
-  /** What is granted on this very folder, without the team grant. */
+  /** The rights granted on this folder itself, excluding the team grant. */
   public Rights folderGrant(long number) {
     return folders.getOrDefault(number, Rights.NONE);
   }
 
   /**
-   * What stays in force while the owner is suspended: the team grant, which an administrator made,
-   * without send-as. Single folders may have been shared by whoever stole the owner's password.
+   * The access that remains while the owner is suspended: the team grant, which an administrator
+   * made, without send-as. Folder grants are dropped because an attacker with the owner's password
+   * may have made them.
    */
   public Access whileOwnerIsSuspended() {
     return new Access(

@@ -8,24 +8,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An account: its permanent key, and its address when it was looked up. Ids with the same key are
- * equal, whatever their addresses.
+ * Identifies an account by its permanent key, and carries its address at the time of lookup. Ids
+ * with the same key are equal, whatever their addresses.
  *
- * <p>All spellings of an address are the same, whether its letters are composed or decomposed and
- * whether or not its domain is in ASCII. RFC 5321 2.4 makes local parts case-sensitive, but no host
- * in common use distinguishes them by case, and neither does this one.
+ * <p>Addresses are normalized: composed and decomposed letters are the same, as are the ASCII and
+ * Unicode forms of a domain. RFC 5321 2.4 makes local parts case-sensitive, but like all hosts in
+ * common use this server ignores case.
  *
- * @param address lower-case, for people and for mail; a rename changes it
- * @param key names everything that is stored of the account, and decides its partition. It is the
- *     account's first address, with a tag if another account had that key: {@code
- *     alice:3f9a1c2b5d7e8f60@example.com}. Empty, as from an earlier release: the address
+ * @param address lower-case, used for display and in mail; a rename changes it
+ * @param key identifies the account's stored data and determines its partition. It is the account's
+ *     first address, with a tag if another account had that key: {@code
+ *     alice:3f9a1c2b5d7e8f60@example.com}. An empty key, as an earlier release sends, defaults to
+ *     the address
  */
 public record AccountId(String address, String key) {
 
-  /** A letter that is followed by its marks. */
+  /** A base character followed by combining marks. */
   private static final Pattern DECOMPOSED = Pattern.compile("\\P{M}\\p{M}+");
 
-  /** No account's address has a colon, so a key with a tag is never one. */
+  /** Account addresses cannot contain a colon, so a tagged key never equals an address. */
   private static final Pattern KEY_TAG = Pattern.compile(":[0-9a-f]{16}(?=@)");
 
   public AccountId {
@@ -48,8 +49,8 @@ public record AccountId(String address, String key) {
   }
 
   /**
-   * The account of a stored key, with its first address. {@link
-   * dev.staffetta.ports.Directory#withCurrentAddress} gives the address that it has now.
+   * Returns the id for a stored key, with the account's first address. {@link
+   * dev.staffetta.ports.Directory#withCurrentAddress} gives the current address.
    */
   public static AccountId ofKey(String key) {
     return key.indexOf(':') < 0
@@ -57,7 +58,7 @@ public record AccountId(String address, String key) {
         : new AccountId(KEY_TAG.matcher(key).replaceFirst(""), key);
   }
 
-  /** Another account with this address, under a key that no account has had. */
+  /** Returns a new id with this address and a key that has never been used. */
   public AccountId withFreshKey() {
     String tag = HexFormat.of().toHexDigits(ContentId.random().low());
     return new AccountId(address, localPart() + ":" + tag + "@" + domain());
@@ -69,9 +70,9 @@ public record AccountId(String address, String key) {
   }
 
   /**
-   * A local part as accounts and aliases have it: lower-case, and each letter one with its marks
-   * (RFC 6532 3.1 wants NFC). Letters without marks stay what they are, so that what was stored is
-   * found.
+   * Normalizes the local part of an account or alias: lower-case, with combining marks composed
+   * (RFC 6532 3.1 asks for NFC). Characters without marks are not normalized, so that stored names
+   * still match.
    */
   public static String fold(String localPart) {
     String lower = Unicode.toLowerCase(localPart);
@@ -107,7 +108,7 @@ public record AccountId(String address, String key) {
     return key.hashCode();
   }
 
-  /** The address: for messages and logs, never for storage. */
+  /** The address, for error messages and logs; never for storage. */
   @Override
   public String toString() {
     return address;

@@ -2,9 +2,9 @@ package dev.staffetta.model;
 
 /** Whether SPF or DKIM passed for a domain that is aligned with an inbound message's From. */
 public enum AuthorAuthentication {
-  /** Neither did, or the message was not checked. */
+  /** Neither SPF nor DKIM passed for an aligned domain, or the message was not checked. */
   NONE,
   PASS,
-  /** A DNS lookup failed, so it may pass later. */
+  /** A DNS lookup failed, so the check may pass later. */
   TEMPORARY_ERROR
 }

@@ -19,40 +19,43 @@ import java.util.concurrent.atomic.AtomicLong;
  * content to the same mailbox twice is a retry of one delivery.
  */
 public record ContentId(long high, long low) implements Comparable<ContentId> {
-  /** How far ids may run ahead of the clock, before a clock that was set back is followed. */
+  /**
+   * How far ids may run ahead of the clock (one second) before they follow a clock that was set
+   * back.
+   */
   private static final long MAX_CLOCK_LEAD = 1000L << Short.SIZE;
 
-  private static final AtomicLong LAST = new AtomicLong();
+  private static final AtomicLong LAST_TIME_AND_COUNT = new AtomicLong();
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** A new id that nobody else has, and that cannot be guessed from earlier ones. */
+  /** Returns a new unique id that cannot be guessed from earlier ones. */
   public static ContentId random() {
     long time = System.currentTimeMillis() << Short.SIZE;
-    long high = LAST.updateAndGet(last -> nextTimeAndCount(last, time));
+    long high = LAST_TIME_AND_COUNT.updateAndGet(last -> nextTimeAndCount(last, time));
     return new ContentId(high, RANDOM.nextLong());
   }
 
-  /** What comes after an id's time and count, at a time. */
+  /** Returns the timestamp and counter that follow {@code last}, given the current time. */
   static long nextTimeAndCount(long last, long time) {
     return last < time || last - time > MAX_CLOCK_LEAD ? time : last + 1;
   }
 
-  /** The lowest that {@link #random} makes at a time. */
+  /** The lowest id that {@link #random} can generate at the given time. */
   public static ContentId firstOf(Instant time) {
     return new ContentId(time.toEpochMilli() << Short.SIZE, 0);
   }
 
   /**
-   * The id of something that is made of the content, the same whenever it is made: a report on it,
-   * the copy that goes on to another address.
+   * Deterministically derives the id of something made from this content, such as a delivery report
+   * or a forwarded copy.
    *
-   * @param what it is
+   * @param labels labels that distinguish the derived id
    */
-  public ContentId derived(String... what) {
+  public ContentId derived(String... labels) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(toString().getBytes(StandardCharsets.US_ASCII));
-      for (String part : what) {
+      for (String part : labels) {
         digest.update((byte) 0);
         digest.update(part.getBytes(StandardCharsets.UTF_8));
       }
@@ -69,7 +72,7 @@ public record ContentId(long high, long low) implements Comparable<ContentId> {
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
   }
 
-  // Written out, with a record's results: the generated ones are slow until they are compiled.
+  // Equivalent to the record's generated method, which is slow until the JIT has compiled it.
   @Override
   public boolean equals(Object other) {
     return other instanceof ContentId id && high == id.high && low == id.low;

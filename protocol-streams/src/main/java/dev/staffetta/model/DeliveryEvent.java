@@ -6,15 +6,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What happened to a message for one recipient. Much of it is a sender's text, so each part is cut
- * to a maximum length and has no control characters. A part that is unknown is empty.
+ * What happened to a message for one recipient. Much of the text comes from the sender, so each
+ * field is truncated and has no control characters. An unknown field is empty.
  *
- * @param submitter the address of the account that sent it; empty for inbound mail
- * @param sender of the envelope; empty: the null sender
- * @param recipient as the sender named it; empty: the message was refused before RCPT
- * @param account the address of the account that the recipient led to
+ * @param submitter the address of the sending account; empty for inbound mail
+ * @param sender the envelope sender; empty for the null sender
+ * @param recipient as the sender gave it; empty if the message was refused before RCPT
+ * @param account the address of the account that the recipient resolved to
  * @param id the id in the server's 250 reply
- * @param detail the reply to a refused message, a forwarding target, or why it is in Junk
+ * @param detail the reply to a refused message, a forwarding target, or the reason for filing into
+ *     Junk
  */
 public record DeliveryEvent(
     Outcome outcome,
@@ -38,11 +39,11 @@ public record DeliveryEvent(
     DISCARDED,
     /** Redirected by a Sieve script. */
     REDIRECTED,
-    /** Queued for an address that an alias, a forward or a redirect leads to. */
+    /** Queued for the target of an alias, a forward or a redirect. */
     FORWARDED,
     /** Queued for the remote recipient that the sender named. */
     QUEUED,
-    /** Stands for any of the above, for a reader who may not see which. */
+    /** Replaces the actual outcome for a viewer who may not see it. */
     ACCEPTED,
     /** Accepted for other recipients, and failed permanently for this one. */
     FAILED,
@@ -55,26 +56,26 @@ public record DeliveryEvent(
       return this == REJECTED || this == DEFERRED || this == FAILED;
     }
 
-    /** As it is shown. */
+    /** The lower-case name for display. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
   public DeliveryEvent {
-    client = clean(client);
-    session = clean(session);
-    submitter = clean(submitter);
-    sender = clean(sender);
-    recipient = clean(recipient);
-    account = clean(account);
-    messageId = clean(messageId);
-    id = clean(id);
-    folder = clean(folder);
-    detail = clean(detail);
+    client = sanitize(client);
+    session = sanitize(session);
+    submitter = sanitize(submitter);
+    sender = sanitize(sender);
+    recipient = sanitize(recipient);
+    account = sanitize(account);
+    messageId = sanitize(messageId);
+    id = sanitize(id);
+    folder = sanitize(folder);
+    detail = sanitize(detail);
   }
 
-  /** A refusal of the whole envelope for one of its recipients. */
+  /** The event for one recipient of a message that was refused as a whole. */
   public static DeliveryEvent refusal(
       boolean isTemporary,
       MailClient client,
@@ -109,10 +110,10 @@ public record DeliveryEvent(
   }
 
   /**
-   * The event as the administrator of some domains may see it. What another domain did with a
-   * message is hidden. The sender's address grants nothing, since anybody can forge it.
+   * The event as the administrator of some domains may see it. What another domain did with the
+   * message is hidden. The sender address grants no access, since anybody can forge it.
    *
-   * @return empty: it is not their mail
+   * @return empty if the event concerns none of those domains
    */
   public Optional<DeliveryEvent> visibleTo(Predicate<String> isOwnDomain) {
     boolean ownsSubmitter = isOwnDomain.test(domainOf(submitter));
@@ -121,37 +122,41 @@ public record DeliveryEvent(
     if (!ownsSubmitter && !ownsRecipient && !ownsOutcome) {
       return Optional.empty();
     }
-    boolean isWhole =
+    boolean showsOutcome =
         ownsOutcome || (ownsSubmitter && (outcome.isRefusal() || outcome == Outcome.QUEUED));
     boolean showsClient = ownsSubmitter || submitter.isEmpty();
     return Optional.of(
         new DeliveryEvent(
-            isWhole ? outcome : Outcome.ACCEPTED,
+            showsOutcome ? outcome : Outcome.ACCEPTED,
             showsClient ? client : "",
             session,
             showsClient ? submitter : "",
             sender,
             recipient,
-            isWhole ? account : "",
+            showsOutcome ? account : "",
             messageId,
             id,
-            isWhole ? folder : "",
-            isWhole ? detail : ""));
+            showsOutcome ? folder : "",
+            showsOutcome ? detail : ""));
   }
 
-  /** Cuts out the middle, so that an address keeps its domain. */
-  private static String clean(String text) {
-    String cut =
+  /**
+   * Replaces control characters and shortens long text in the middle, so that an address keeps its
+   * domain.
+   */
+  private static String sanitize(String text) {
+    String shortened =
         text.length() <= MAX_LENGTH
             ? text
             : text.substring(0, MAX_LENGTH / 4 - 3)
                 + "..."
                 + text.substring(text.length() - 3 * MAX_LENGTH / 4);
-    for (int i = 0; i < cut.length(); i++) {
-      if (Character.isISOControl(cut.charAt(i)) || Character.isSurrogate(cut.charAt(i))) {
-        return cut.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
+    for (int i = 0; i < shortened.length(); i++) {
+      if (Character.isISOControl(shortened.charAt(i))
+          || Character.isSurrogate(shortened.charAt(i))) {
+        return shortened.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
       }
     }
-    return cut;
+    return shortened;
   }
 }

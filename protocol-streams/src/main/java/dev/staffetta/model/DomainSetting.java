@@ -13,7 +13,7 @@ public record DomainSetting<T>(
   public enum Access {
     /** Only the cluster's operator. */
     OPERATOR,
-    /** The domain's administrator too. */
+    /** The operator and the domain's administrator. */
     DOMAIN_ADMIN,
     /** The server itself: state that is neither listed nor changed by the admin API. */
     INTERNAL
@@ -37,7 +37,7 @@ public record DomainSetting<T>(
                             name, type.syntax(), type.isSecret() ? "" : ", not " + quoted(text))));
   }
 
-  /** A user's text for an error message: short, and on one line. */
+  /** Quotes user input for an error message, shortened and on one line. */
   static String quoted(String text) {
     return "'" + text.substring(0, Math.min(text.length(), 80)).replaceAll("\\p{Cc}", "?") + "'";
   }

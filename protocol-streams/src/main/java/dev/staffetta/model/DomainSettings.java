@@ -24,7 +24,7 @@ public record DomainSettings(Map<String, String> values) {
   /** Filled only while the class is initialized. */
   private static final List<DomainSetting<?>> TABLE = new ArrayList<>();
 
-  /** Nothing is set. */
+  /** A domain with no settings. */
   public static final DomainSettings NONE = new DomainSettings(Map.of());
 
   /** Shown in place of a secret. */
@@ -215,7 +215,7 @@ public record DomainSettings(Map<String, String> values) {
           OPERATOR,
           "Time after which the provider is asked again whether a user is enabled. Default: 5m.");
 
-  /** Once set, it keeps its value until the domain is removed. */
+  /** Once set, the key keeps its value until the domain is removed. */
   public static final DomainSetting<String> OIDC_KEY =
       define(
           "oidc-key", SettingType.SECRET, INTERNAL, "Encrypts refresh tokens and pending logins.");
@@ -247,7 +247,7 @@ public record DomainSettings(Map<String, String> values) {
           INTERNAL,
           "The alias domains of this domain.");
 
-  /** Once set, it keeps its value until the domain is removed. */
+  /** Once set, the tenancy id keeps its value until the domain is removed. */
   public static final DomainSetting<String> TENANCY =
       define(
           "tenancy",
@@ -264,21 +264,21 @@ public record DomainSettings(Map<String, String> values) {
     return get(ALIAS_DOMAINS).orElse(List.of());
   }
 
-  /** The settings that people can see and change, in the order in which they are shown. */
+  /** The settings that operators and administrators see, in display order. */
   public static List<DomainSetting<?>> table() {
     return TABLE.stream().filter(setting -> setting.access() != INTERNAL).toList();
   }
 
   /**
-   * A setting of {@link #table}.
+   * Looks up a setting of {@link #table} by name.
    *
-   * @throws Refusal with {@link Refusal.Code#CANNOT} if there is none of this name
+   * @throws Refusal with {@link Refusal.Code#CANNOT} if there is no such setting
    */
   public static DomainSetting<?> named(String name) {
     return find(name).filter(s -> s.access() != INTERNAL).orElseThrow(() -> unknown(name));
   }
 
-  /** Empty: it is not set. */
+  /** The value of a setting; empty if it is not set. */
   public <T> Optional<T> get(DomainSetting<T> setting) {
     return Optional.ofNullable(values.get(setting.name())).flatMap(setting.type().parser());
   }
@@ -295,7 +295,7 @@ public record DomainSettings(Map<String, String> values) {
   }
 
   /**
-   * These settings after changes.
+   * Returns these settings with changes applied.
    *
    * @param changes text by name; empty text unsets, and {@link #HIDDEN} keeps a secret
    * @throws Refusal with {@link Refusal.Code#CANNOT} for an unknown name, an invalid value, or
@@ -319,7 +319,7 @@ public record DomainSettings(Map<String, String> values) {
     return result;
   }
 
-  /** Without secrets. */
+  /** Hides secrets. */
   @Override
   public String toString() {
     return "DomainSettings" + shown();
@@ -346,9 +346,9 @@ public record DomainSettings(Map<String, String> values) {
         "oidc-recheck must be from 1s to 12h");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new Refusal(Refusal.Code.CANNOT, otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new Refusal(Refusal.Code.CANNOT, message);
     }
   }
 

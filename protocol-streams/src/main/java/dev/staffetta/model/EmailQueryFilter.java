@@ -12,61 +12,67 @@ import java.util.Set;
  * <p>Terms are in postfix order, so a filter is flat however deeply it was nested: {@code a b
  * All(2)} is "a and b".
  *
- * @param terms at the end there is one answer
+ * @param terms evaluating them leaves exactly one result
  */
 @JsonTypeName("MailFilter")
 public record EmailQueryFilter(List<Term> terms) {
-  /** Every mail. */
+  /** Matches every email. */
   public static final EmailQueryFilter MATCH_ALL = new EmailQueryFilter(List.of(new All(0)));
 
   public EmailQueryFilter {
     terms = List.copyOf(terms);
   }
 
-  /** One condition, or what combines the answers before it. */
+  /** A condition, or an operator that combines the preceding results. */
   public sealed interface Term {}
 
-  /** Whether the last {@code count} answers are all yes. */
+  /** True if all of the last {@code count} results are true. */
   public record All(int count) implements Term {}
 
-  /** Whether any of the last {@code count} answers is yes. */
+  /** True if any of the last {@code count} results is true. */
   public record Any(int count) implements Term {}
 
-  /** Whether none of the last {@code count} answers is yes. */
+  /** True if none of the last {@code count} results is true. */
   public record None(int count) implements Term {}
 
-  /** Is in a mailbox, by its number. */
+  /** Matches emails in the mailbox with this number. */
   public record InMailbox(long mailbox) implements Term {}
 
-  /** Is in a mailbox that is none of these. */
+  /** Matches emails that are in some mailbox other than these. */
   public record InMailboxOtherThan(Set<Long> mailboxes) implements Term {
     public InMailboxOtherThan {
       mailboxes = Set.copyOf(mailboxes);
     }
   }
 
-  /** Was received before a time; at that time or later is its contrary. */
+  /** Matches emails received before this time; its negation is "at or after". */
   public record ReceivedBefore(Instant time) implements Term {}
 
-  /** Has fewer octets. */
+  /** Matches emails smaller than this many octets. */
   public record Smaller(long size) implements Term {}
 
-  /** Has a keyword, as {@link dev.staffetta.ports.EmailIndex.Email#keywords} names it. */
+  /**
+   * Matches emails with this keyword, spelled as in {@link
+   * dev.staffetta.ports.EmailIndex.Email#keywords}.
+   */
   public record HasKeyword(String keyword) implements Term {}
 
-  /** Some mail in its thread, perhaps itself, has a keyword, or lacks it. */
+  /**
+   * Matches if some email in the thread, possibly this one, has the keyword or, unless {@code
+   * isThere}, lacks it.
+   */
   public record SomeInThread(String keyword, boolean isThere) implements Term {}
 
-  /** Has something to be downloaded. */
+  /** Matches emails with an attachment. */
   public record HasAttachment() implements Term {}
 
-  /** Has a text somewhere, ignoring case and accents. */
+  /** Matches emails that contain the text at the given location, ignoring case and accents. */
   public record HasText(TextLocation where, String text) implements Term {}
 
-  /** Has a header field, with a text in it if one is given. */
+  /** Matches emails that have the header field, containing the text if one is given. */
   public record HasHeader(String name, Optional<String> text) implements Term {}
 
-  /** Where a text may be. */
+  /** The part of an email in which to search for text. */
   @JsonTypeName("MailFilter.Where")
   public enum TextLocation {
     FROM,
@@ -77,7 +83,7 @@ public record EmailQueryFilter(List<Term> terms) {
     /** In the visible text of the body, or in a file name. */
     BODY,
     FILE_NAME,
-    /** In any of these. */
+    /** In any of the other locations. */
     ANYWHERE
   }
 }

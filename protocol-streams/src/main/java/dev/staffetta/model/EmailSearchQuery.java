@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * A client's query for a list of emails (RFC 8621 4.4).
  *
- * @param orders by the first, then by the next; those that are the same in all, newest first
- * @param isCollapsed whether of each thread only the first is in the list
+ * @param orders sort criteria, most significant first; ties are broken newest first
+ * @param isCollapsed whether only the first email of each thread is listed
  */
 @JsonTypeName("MailQuery")
 public record EmailSearchQuery(EmailQueryFilter filter, List<Order> orders, boolean isCollapsed) {
@@ -16,7 +16,7 @@ public record EmailSearchQuery(EmailQueryFilter filter, List<Order> orders, bool
     orders = List.copyOf(orders);
   }
 
-  /** What mails are ordered by (RFC 8621 4.4.2). */
+  /** The property that emails are sorted by (RFC 8621 4.4.2). */
   @JsonTypeName("MailQuery.By")
   public enum SortProperty {
     RECEIVED_AT,
@@ -25,25 +25,26 @@ public record EmailSearchQuery(EmailQueryFilter filter, List<Order> orders, bool
     FROM,
     TO,
     SUBJECT,
-    /** Those without the keyword first. */
+    /** Emails without the keyword sort first. */
     KEYWORD,
     ALL_IN_THREAD_HAVE_KEYWORD,
     SOME_IN_THREAD_HAVE_KEYWORD
   }
 
   /**
-   * One order.
+   * One sort criterion.
    *
-   * @param keyword empty where it is by none
+   * @param keyword empty unless sorting by a keyword
    */
   public record Order(SortProperty by, boolean isAscending, String keyword) {}
 
   /**
-   * The part of the list that is wanted (RFC 8620 5.5).
+   * The requested slice of the result list (RFC 8620 5.5).
    *
-   * @param position of the first, from 0; negative: from the end
-   * @param anchor a mail of the list, from which {@code offset} counts instead
-   * @param most mails
+   * @param position the 0-based index of the first email; negative counts from the end
+   * @param anchor an email in the list; if present, the slice starts at {@code offset} from it
+   *     instead
+   * @param most the maximum number of emails
    */
   public record Window(long position, Optional<ContentId> anchor, long offset, int most) {}
 }

@@ -8,11 +8,11 @@ import java.util.Set;
  * The sender and recipients of a message (RFC 5321 2.3.1), with the options that the sender
  * requested.
  *
- * @param reversePath empty: the null sender {@code <>}
- * @param recipients at least one, each once
- * @param isJunk whether it goes to Junk where it is delivered here
- * @param wantedBy recipients for whom it does not all the same
- * @param dmarcFailure empty: it passed, or DMARC does not apply to it
+ * @param reversePath empty for the null sender {@code <>}
+ * @param recipients at least one, without duplicates
+ * @param isJunk whether local delivery files the message into Junk
+ * @param wantedBy the recipients who are exempt from {@code isJunk}
+ * @param dmarcFailure empty if the message passed DMARC, or DMARC does not apply
  */
 public record Envelope(
     Optional<MailAddress> reversePath,
@@ -27,7 +27,7 @@ public record Envelope(
     wantedBy = Set.copyOf(wantedBy);
   }
 
-  /** Of a message that nobody takes for junk. */
+  /** Creates the envelope of a message that is not classified as spam. */
   public Envelope(
       Optional<MailAddress> reversePath, List<MailAddress> recipients, EnvelopeOptions options) {
     this(
@@ -40,32 +40,33 @@ public record Envelope(
         AuthorAuthentication.NONE);
   }
 
-  /** Of a sender who asked for nothing. */
+  /** Creates an envelope without MAIL or RCPT parameters. */
   public Envelope(Optional<MailAddress> reversePath, List<MailAddress> recipients) {
     this(reversePath, recipients, EnvelopeOptions.NONE);
   }
 
-  /** The same, to go to Junk. */
+  /** Returns a copy marked for delivery to Junk. */
   public Envelope asJunk() {
     return asJunkExcept(Set.of());
   }
 
-  /** The same, to go to Junk for all but these recipients. */
-  public Envelope asJunkExcept(Set<MailAddress> wanting) {
-    return new Envelope(reversePath, recipients, options, true, wanting, dmarcFailure, author);
+  /** Returns a copy marked for delivery to Junk, except for the given recipients. */
+  public Envelope asJunkExcept(Set<MailAddress> exemptRecipients) {
+    return new Envelope(
+        reversePath, recipients, options, true, exemptRecipients, dmarcFailure, author);
   }
 
-  /** The same, with what DMARC found. */
+  /** Returns a copy with the DMARC result. */
   public Envelope with(Optional<DmarcFailure> failure) {
     return new Envelope(reversePath, recipients, options, isJunk, wantedBy, failure, author);
   }
 
-  /** The same, with what SPF and DKIM say of its From. */
-  public Envelope with(AuthorAuthentication found) {
-    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, dmarcFailure, found);
+  /** Returns a copy with the SPF and DKIM result for the From domain. */
+  public Envelope with(AuthorAuthentication result) {
+    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, dmarcFailure, result);
   }
 
-  /** Whether it goes to Junk for one of its recipients. */
+  /** Whether the message is filed into Junk for this recipient. */
   public boolean isJunkFor(MailAddress recipient) {
     return isJunk && !wantedBy.contains(recipient);
   }

@@ -7,13 +7,13 @@ import java.util.Set;
 /**
  * All flags of a message.
  *
- * @param system bits: {@link SystemFlags}
+ * @param system the {@link SystemFlags} bits
  */
 public record FlagSet(long system, Keywords keywords) {
   /** No flags. */
   public static final FlagSet NONE = new FlagSet(0, Keywords.NONE);
 
-  /** The flags with these names; what is a {@code \name} and no system flag is left out. */
+  /** Parses flag names; a {@code \name} that is not a system flag is ignored. */
   public static FlagSet of(Collection<String> names) {
     long system =
         names.stream()
@@ -23,7 +23,7 @@ public record FlagSet(long system, Keywords keywords) {
         system, Keywords.of(names.stream().filter(name -> !name.startsWith("\\")).toList()));
   }
 
-  /** What becomes of these flags when a STORE names others. */
+  /** Returns the flags that result from applying a STORE to these. */
   public FlagSet after(StoreMode mode, FlagSet named) {
     return switch (mode) {
       case REPLACE -> named;

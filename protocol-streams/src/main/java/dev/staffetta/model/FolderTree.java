@@ -12,20 +12,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The names of an account's mailboxes at one moment.
+ * A snapshot of the names of an account's mailboxes.
  *
- * @param folders by name; INBOX is always there, under exactly that name
- * @param subscriptions names, whether they exist or not
+ * @param folders by name; INBOX is always present, under exactly that name
+ * @param subscriptions the subscribed names, which need not exist
  */
 public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> subscriptions) {
   /** Separates the levels of a folder's name. */
   public static final char DELIMITER = '/';
 
   /**
-   * One name.
+   * One name in the tree.
    *
-   * @param mailbox empty: the name exists only as a parent ({@code \Noselect})
-   * @param sortOrder its place among its siblings, as its owner wants it (RFC 8621 2)
+   * @param mailbox empty if the name exists only as a parent ({@code \Noselect})
+   * @param sortOrder the position among its siblings that the owner chose (RFC 8621 2)
    */
   public record Folder(
       Optional<MailboxId> mailbox, Optional<SpecialUse> use, OptionalInt sortOrder) {}
@@ -36,8 +36,8 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
   }
 
   /**
-   * The name as the tree has it: {@code inbox} in any case is INBOX (RFC 9051 5.1), all others are
-   * exact.
+   * Normalizes a name: {@code inbox} in any case becomes INBOX (RFC 9051 5.1); all other names are
+   * case-sensitive.
    */
   public static String canonical(String name) {
     if (name.equalsIgnoreCase("INBOX")) {
@@ -50,9 +50,9 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
   }
 
   /**
-   * The name under which a folder stands, or would stand, among those there are. What looks the
-   * same is one folder, whether a client writes ü as one character or as two (RFC 5198 3); where
-   * there are both, each is itself. A new name is composed, as RFC 9051 5.1 asks.
+   * Resolves a name against the existing folder names. Composed and decomposed spellings, such as ü
+   * in one character or two, denote the same folder (RFC 5198 3); if both exist, an exact match
+   * wins. A new name is composed, as RFC 9051 5.1 asks.
    */
   public static String nameAmong(Set<String> names, String name) {
     String canonical = canonical(name);
@@ -60,41 +60,45 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
       return canonical;
     }
     String found = "";
-    String above = "";
+    String parentPrefix = "";
     for (String level : canonical.split(String.valueOf(DELIMITER), -1)) {
-      found = levelAmong(names, above, level);
-      above = found + DELIMITER;
+      found = levelAmong(names, parentPrefix, level);
+      parentPrefix = found + DELIMITER;
     }
     return found;
   }
 
-  private static String levelAmong(Set<String> names, String above, String level) {
-    String composed = above + toNfc(level);
-    return names.contains(above + level)
-        ? above + level
+  private static String levelAmong(Set<String> names, String parentPrefix, String level) {
+    String composed = parentPrefix + toNfc(level);
+    return names.contains(parentPrefix + level)
+        ? parentPrefix + level
         : names.stream()
-            .filter(name -> name.startsWith(above) && name.indexOf(DELIMITER, above.length()) < 0)
-            .filter(name -> composed.equals(above + toNfc(name.substring(above.length()))))
+            .filter(
+                name ->
+                    name.startsWith(parentPrefix)
+                        && name.indexOf(DELIMITER, parentPrefix.length()) < 0)
+            .filter(
+                name ->
+                    composed.equals(parentPrefix + toNfc(name.substring(parentPrefix.length()))))
             .findFirst()
             .orElse(composed);
   }
 
-  /** A text in normalization form C. */
   public static String toNfc(String text) {
     return Unicode.normalize(text, Normalizer.Form.NFC);
   }
 
-  /** The name under which this tree has a folder. */
+  /** Resolves a name to the spelling that this tree uses. */
   public String nameOf(String name) {
     return nameAmong(folders.keySet(), name);
   }
 
-  /** The mailbox of a name. */
+  /** The mailbox with this name, if any. */
   public Optional<MailboxId> mailbox(String name) {
     return Optional.ofNullable(folders.get(nameOf(name))).flatMap(Folder::mailbox);
   }
 
-  /** The nearest mailbox above a name, which need not exist itself. */
+  /** The nearest ancestor of a name that is a mailbox. The name itself need not exist. */
   public Optional<MailboxId> nearestParent(String name) {
     for (int end = name.lastIndexOf(DELIMITER);
         end > 0;

@@ -6,43 +6,43 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * The keywords of a segment's messages, in which those with the same keywords share them.
- * Immutable.
+ * The keywords of a segment's messages; messages with equal keywords share one instance. Immutable.
  */
 final class KeywordColumn {
-  /** No message has any. */
+  /** The column of a segment in which no message has keywords. */
   static final KeywordColumn NONE = new KeywordColumn(new Keywords[0], 0);
 
-  private final Keywords[] ofEach;
-  private final int bytes;
+  private final Keywords[] keywordsByMessage;
+  private final int weightInBytes;
 
-  private KeywordColumn(Keywords[] ofEach, int bytes) {
-    this.ofEach = ofEach;
-    this.bytes = bytes;
+  private KeywordColumn(Keywords[] keywordsByMessage, int weightInBytes) {
+    this.keywordsByMessage = keywordsByMessage;
+    this.weightInBytes = weightInBytes;
   }
 
-  /** The column of so many messages. */
+  /** Builds the column for {@code size} messages. */
   static KeywordColumn of(int size, IntFunction<Keywords> column) {
-    Map<Keywords, Keywords> met = new HashMap<>();
+    Map<Keywords, Keywords> distinct = new HashMap<>();
     Keywords[] result = new Keywords[size];
     for (int i = 0; i < size; i++) {
-      result[i] = met.computeIfAbsent(column.apply(i), one -> one);
+      result[i] = distinct.computeIfAbsent(column.apply(i), keywords -> keywords);
     }
-    return met.keySet().equals(Set.of(Keywords.NONE))
+    return distinct.keySet().equals(Set.of(Keywords.NONE))
         ? NONE
-        : new KeywordColumn(result, met.keySet().stream().mapToInt(Keywords::weightInBytes).sum());
+        : new KeywordColumn(
+            result, distinct.keySet().stream().mapToInt(Keywords::weightInBytes).sum());
   }
 
   boolean isEmpty() {
-    return ofEach.length == 0;
+    return keywordsByMessage.length == 0;
   }
 
   Keywords get(int index) {
-    return isEmpty() ? Keywords.NONE : ofEach[index];
+    return isEmpty() ? Keywords.NONE : keywordsByMessage[index];
   }
 
-  /** About how much memory the different sets of keywords take. */
+  /** The approximate memory used by the distinct keyword sets. */
   int weightInBytes() {
-    return bytes;
+    return weightInBytes;
   }
 }

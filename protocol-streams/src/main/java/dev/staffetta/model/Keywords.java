@@ -14,14 +14,18 @@ public final class Keywords {
   /** No keywords. */
   public static final Keywords NONE = new Keywords(new String[0]);
 
-  /** How many of them the messages of one mailbox can have at a time. */
+  /** The maximum number of distinct keywords in one mailbox at a time. */
   public static final int MAX_IN_MAILBOX = 1000;
 
-  /** How long one that a client names can be, in octets: they stand in every mailbox's state. */
+  /**
+   * The maximum length in octets of a keyword set by a client, limited because keywords are part of
+   * the mailbox state.
+   */
   public static final int MAX_LENGTH = 128;
 
   /**
-   * How much memory the different sets of them may take in a mailbox, as {@link #weightInBytes}.
+   * The memory limit for the distinct keyword sets of a mailbox, measured by {@link
+   * #weightInBytes}.
    */
   public static final long MAX_BYTES_IN_MAILBOX = 64L * 1024 * 1024;
 
@@ -33,7 +37,7 @@ public final class Keywords {
     this.hash = hash(names);
   }
 
-  /** These keywords, each once. */
+  /** Builds a keyword set, dropping duplicates. */
   public static Keywords of(Collection<String> names) {
     if (names.isEmpty()) {
       return NONE;
@@ -43,7 +47,6 @@ public final class Keywords {
     return new Keywords(sorted.toArray(String[]::new));
   }
 
-  /** Their names. */
   public List<String> names() {
     return Collections.unmodifiableList(Arrays.asList(names));
   }
@@ -52,17 +55,17 @@ public final class Keywords {
     return names.length == 0;
   }
 
-  /** Whether a keyword is among them. */
+  /** Whether the set contains the keyword, ignoring case. */
   public boolean contains(String name) {
     return Arrays.binarySearch(names, name, String.CASE_INSENSITIVE_ORDER) >= 0;
   }
 
-  /** About how much memory it takes; the names are the mailbox's. */
+  /** The approximate memory used, excluding the name strings, which the mailbox shares. */
   int weightInBytes() {
     return 40 + 4 * names.length;
   }
 
-  /** These and the others. */
+  /** Returns the union with another keyword set. */
   public Keywords plus(Keywords others) {
     if (others.isEmpty()) {
       return this;
@@ -72,14 +75,14 @@ public final class Keywords {
     return all.addAll(others.names()) ? new Keywords(all.toArray(String[]::new)) : this;
   }
 
-  /** These without the others. */
+  /** Returns this set without the given keywords. */
   public Keywords minus(Keywords others) {
-    String[] left =
+    String[] remaining =
         Arrays.stream(names).filter(name -> !others.contains(name)).toArray(String[]::new);
-    if (left.length == names.length) {
+    if (remaining.length == names.length) {
       return this;
     }
-    return left.length == 0 ? NONE : new Keywords(left);
+    return remaining.length == 0 ? NONE : new Keywords(remaining);
   }
 
   @Override
@@ -95,7 +98,7 @@ public final class Keywords {
     return hash;
   }
 
-  /** The same for names that differ in case only. */
+  /** A case-insensitive hash of the names. */
   private static int hash(String[] names) {
     int hash = 0;
     for (String name : names) {

@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What makes an alias a distribution list.
+ * The settings that make an alias a distribution list.
  *
- * @param senders may post in addition to those whom {@code posting} names; an alias stands for its
- *     members, and the local part {@code *} for a whole domain
+ * @param senders addresses that may post in addition to those allowed by {@code posting}; an alias
+ *     stands for its members, and the local part {@code *} for a whole domain
  * @param addsListId whether members get List-Id (RFC 2919) and List-Post (RFC 2369)
- * @param name shown in List-Id and in a rewritten From; empty: the alias's local part
- * @param rewritesFrom whether outside members get the list as the author when the real author's
+ * @param name shown in List-Id and in a rewritten From; if empty, the alias's local part is used
+ * @param rewritesFrom whether From is rewritten to the list for external members when the author's
  *     DMARC policy is quarantine or reject
  */
 public record ListPolicy(
@@ -21,10 +21,12 @@ public record ListPolicy(
     boolean addsListId,
     String name,
     boolean rewritesFrom) {
-  /** That of a plain alias. */
+  /** The policy of a plain alias. */
   public static final ListPolicy NONE = new ListPolicy(Posting.ANYONE, List.of(), false, "", false);
 
-  /** The policy travels with every lookup of the alias. */
+  /**
+   * The limit on named senders; kept low because the policy is sent with every lookup of the alias.
+   */
   public static final int MAX_SENDERS = 100;
 
   private static final int MAX_NAME_LENGTH = 64;
@@ -41,7 +43,7 @@ public record ListPolicy(
     /** Only the named senders. */
     SENDERS;
 
-    /** Throws {@link IllegalArgumentException} for any other text than a {@link #word}. */
+    /** Parses a {@link #word}; throws {@link IllegalArgumentException} for any other text. */
     public static Posting parse(String text) {
       return Arrays.stream(values())
           .filter(posting -> posting.word().equalsIgnoreCase(text.strip()))
@@ -52,7 +54,7 @@ public record ListPolicy(
                       "'post' must be anyone, domain, members or senders, not '" + text + "'"));
     }
 
-    /** As commands and files spell it. */
+    /** The spelling used in commands and files. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -66,23 +68,28 @@ public record ListPolicy(
     return posting != Posting.ANYONE;
   }
 
-  /** Whether members get a changed copy. */
+  /** Whether members get a modified copy of each message. */
   public boolean changesMessages() {
     return addsListId || rewritesFrom;
   }
 
-  /** Empty if this is the policy of a plain alias. */
+  /** This policy, or empty if it is that of a plain alias. */
   public Optional<ListPolicy> unlessPlain() {
     return equals(NONE) ? Optional.empty() : Optional.of(this);
   }
 
-  /** This policy; throws {@link IllegalArgumentException} if the alias cannot have it. */
+  /**
+   * Returns this policy; throws {@link IllegalArgumentException} if it is invalid for the alias.
+   */
   public ListPolicy requireValidFor(MailAddress alias) {
     require(posting != Posting.SENDERS || !senders.isEmpty(), "name at least one sender");
     return requireRestorableFor(alias);
   }
 
-  /** As {@link #requireValidFor}, but the accounts of all its senders may have been removed. */
+  /**
+   * Like {@link #requireValidFor}, but allows an empty sender list, since the senders' accounts may
+   * have been removed.
+   */
   public ListPolicy requireRestorableFor(MailAddress alias) {
     String localPart = alias.localPart();
     require(senders.size() <= MAX_SENDERS, "a list has at most " + MAX_SENDERS + " named senders");
@@ -104,8 +111,8 @@ public record ListPolicy(
     return this;
   }
 
-  private static void require(boolean holds, String problem) {
-    if (!holds) {
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
       throw new IllegalArgumentException(problem);
     }
   }

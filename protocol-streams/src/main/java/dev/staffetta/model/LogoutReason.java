@@ -1,6 +1,6 @@
 package dev.staffetta.model;
 
-/** Why the server ends a session that has logged in. The names travel between nodes. */
+/** Why the server ends a logged-in session. The constant names are sent between nodes. */
 public enum LogoutReason {
   PASSWORD_CHANGED("the password was changed, log in with the new one"),
   APP_PASSWORD_REMOVED("the app password was removed"),
@@ -22,7 +22,7 @@ public enum LogoutReason {
     this.text = text;
   }
 
-  /** What the user is told, in ASCII. */
+  /** The message for the user, in ASCII. */
   public String text() {
     return text;
   }

@@ -3,11 +3,11 @@ package dev.staffetta.model;
 import dev.staffetta.config.DomainName;
 
 /**
- * An address of the envelope: {@code local-part@domain} (RFC 5321 4.1.2, Mailbox), unquoted.
+ * An envelope address: {@code local-part@domain} (RFC 5321 4.1.2, Mailbox), unquoted.
  *
  * @param localPart as sent, without quotes and backslashes
- * @param domain as {@link DomainName} keeps it, without a trailing dot; an address literal with its
- *     brackets
+ * @param domain normalized by {@link DomainName}, without a trailing dot; an address literal keeps
+ *     its brackets
  */
 public record MailAddress(String localPart, String domain) {
   public MailAddress {
@@ -22,7 +22,10 @@ public record MailAddress(String localPart, String domain) {
     return localPart.chars().anyMatch(c -> c == '%' || c == '!' || c == '@');
   }
 
-  /** As the grammar writes it, quoted where it must be: so it is one word in any text. */
+  /**
+   * The address in RFC 5321 syntax, with the local part quoted where necessary, so that it is
+   * always one token.
+   */
   @Override
   public String toString() {
     boolean isDotString =

@@ -3,11 +3,11 @@ package dev.staffetta.model;
 /**
  * The client that handed a message to this server.
  *
- * @param address its IP address; empty: unknown, or the server made the message itself
- * @param session names the session or its message in the log
+ * @param address its IP address; empty if unknown, or if the server generated the message
+ * @param session identifies the session or its message in the log
  */
 public record MailClient(String address, String session) {
-  /** For mail that the server makes itself, such as bounces. */
+  /** The client for mail that the server generates, such as bounces. */
   public static final MailClient NONE = new MailClient("", "");
 
   private static final String WEB_PREFIX = "web-";
@@ -17,7 +17,7 @@ public record MailClient(String address, String session) {
     return new MailClient("", WEB_PREFIX + messageId);
   }
 
-  /** Whether it submits without SMTP, so that a recipient cannot be deferred. */
+  /** Whether the client submits without SMTP, so that a single recipient cannot be deferred. */
   public boolean isWeb() {
     return session.startsWith(WEB_PREFIX);
   }

@@ -1,6 +1,6 @@
 package dev.staffetta.model;
 
-/** The protocol by which a user accesses an account. The web pages use JMAP. */
+/** The protocol by which a user accesses an account. Webmail uses JMAP. */
 public enum MailProtocol {
   IMAP,
   POP3,

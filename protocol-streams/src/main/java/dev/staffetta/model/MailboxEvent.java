@@ -11,14 +11,14 @@ public sealed interface MailboxEvent {
   /**
    * The mailbox changed.
    *
-   * @param sinceModseq the mailbox's highest modseq before: a listener whose view stands elsewhere
-   *     has missed something
-   * @param modseq its highest modseq now
-   * @param uidNext its UIDNEXT now
-   * @param keywords all its keywords now
+   * @param sinceModseq the highest modseq before the change; a listener whose view has a different
+   *     one has missed an event
+   * @param modseq the highest modseq now
+   * @param uidNext UIDNEXT now
+   * @param keywords all keywords of the mailbox now
    * @param added new messages, ascending by UID
-   * @param changed messages whose flags changed, whole rows
-   * @param expunged messages that are gone
+   * @param changed the complete rows of messages whose flags changed
+   * @param expunged the UIDs of removed messages
    */
   record Changed(
       long sinceModseq,
@@ -37,16 +37,16 @@ public sealed interface MailboxEvent {
   }
 
   /**
-   * Some changes were not told one by one (the mailbox moved, or an event was lost): this is what
-   * came of them.
+   * The net result of changes that were not reported individually, because the mailbox moved or an
+   * event was lost.
    *
-   * @param sinceModseq whoever stands there, or later, can go on with this
-   * @param sinceUidNext the UIDNEXT then: all messages from there on are in {@code changed}
-   * @param modseq the mailbox's highest modseq now
-   * @param uidNext its UIDNEXT now
-   * @param keywords all its keywords now
-   * @param changed whole rows of all messages that came or changed since, as they are now
-   * @param left which messages with lower UIDs are still there; empty: all are
+   * @param sinceModseq the event applies to a view at this modseq or later
+   * @param sinceUidNext UIDNEXT at that point; all messages from this UID on are in {@code changed}
+   * @param modseq the highest modseq now
+   * @param uidNext UIDNEXT now
+   * @param keywords all keywords of the mailbox now
+   * @param changed the current rows of all messages added or changed since then
+   * @param left the messages with lower UIDs that still exist; empty if all do
    */
   record Missed(
       long sinceModseq,
@@ -63,8 +63,8 @@ public sealed interface MailboxEvent {
   }
 
   /**
-   * Messages that the next event adds are \Recent to another session, which was told first (RFC
-   * 3501 2.3.2).
+   * The messages that the next event adds are \Recent to another session, which was notified first
+   * (RFC 3501 2.3.2).
    *
    * @param first their lowest UID
    * @param last their highest UID
@@ -72,11 +72,11 @@ public sealed interface MailboxEvent {
   record RecentElsewhere(long first, long last) implements MailboxEvent {}
 
   /**
-   * The listener cannot follow any more (it missed something, the mailbox moved): this is how
-   * things stand now.
+   * A fresh view for a listener that cannot catch up incrementally, because it missed events or the
+   * mailbox moved.
    */
   record Resynchronised(MailboxView view) implements MailboxEvent {}
 
-  /** The mailbox was deleted; nothing more will come. */
+  /** The mailbox was deleted; no further events follow. */
   record Deleted() implements MailboxEvent {}
 }

@@ -4,14 +4,13 @@ package dev.staffetta.model;
  * The permanent id of a mailbox: a rename keeps it, and a new mailbox with an old name gets a new
  * one.
  *
- * @param account who owns it
+ * @param account the owner
  * @param number unique within the account; {@link #INBOX} is the INBOX
  */
 public record MailboxId(AccountId account, long number) {
-  /** The number of every account's INBOX, so that a delivery need not ask for it. */
+  /** The number of every account's INBOX; fixed, so that a delivery need not look it up. */
   public static final long INBOX = 1;
 
-  /** The INBOX of an account. */
   public static MailboxId inboxOf(AccountId account) {
     return new MailboxId(account, INBOX);
   }

@@ -3,14 +3,15 @@ package dev.staffetta.model;
 /**
  * The counters of a mailbox (RFC 9051 6.3.11, STATUS).
  *
- * @param uidNext larger than every UID given so far
+ * @param uidNext larger than every UID assigned so far
  * @param highestModseq RFC 7162 3.1.2.1
- * @param messages how many
- * @param unseen of them without \\Seen
- * @param deleted of them with \\Deleted
- * @param recent of them \\Recent to who would open the mailbox now (RFC 3501 2.3.2)
- * @param sizeInBytes of all messages together
- * @param deletedInBytes of those with \\Deleted
+ * @param messages the number of messages
+ * @param unseen the number without \\Seen
+ * @param deleted the number with \\Deleted
+ * @param recent the number that would be \\Recent to a session opening the mailbox now (RFC 3501
+ *     2.3.2)
+ * @param sizeInBytes the total size of all messages
+ * @param deletedInBytes the total size of the messages with \\Deleted
  */
 public record MailboxStatus(
     long uidValidity,
@@ -22,7 +23,11 @@ public record MailboxStatus(
     int recent,
     long sizeInBytes,
     long deletedInBytes) {
-  /** The numbers of a view. */
+  /**
+   * Computes the counters of a view.
+   *
+   * @param recentFrom the lowest UID that counts as recent
+   */
   public static MailboxStatus of(MailboxView view, long recentFrom) {
     MessageTable messages = view.messages();
     return new MailboxStatus(

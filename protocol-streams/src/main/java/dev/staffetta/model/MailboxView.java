@@ -5,16 +5,16 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * A snapshot of all that a session needs to know about a mailbox.
+ * A snapshot of everything that a session needs to know about a mailbox.
  *
  * @param uidValidity RFC 9051 2.3.1.1
- * @param uidNext larger than every UID given so far
- * @param highestModseq RFC 7162 3.1.2.1; rises with every change, an expunge included
- * @param keywords names of all that its messages have, and perhaps of some that they had
+ * @param uidNext larger than every UID assigned so far
+ * @param highestModseq RFC 7162 3.1.2.1; rises with every change, including an expunge
+ * @param keywords all keywords in use, and possibly some that no longer are
  * @param messages ascending by UID
- * @param incarnation tells the mailbox from earlier ones of its id; the UIDVALIDITY, unless that
- *     was imported
- * @param hasImportedUidls whether messages may have POP3 unique-ids of another server
+ * @param incarnation distinguishes the mailbox from earlier ones with the same id; equals
+ *     UIDVALIDITY unless that was imported
+ * @param hasImportedUidls whether messages may have POP3 unique-ids from another server
  */
 public record MailboxView(
     MailboxId id,
@@ -27,11 +27,11 @@ public record MailboxView(
     boolean hasImportedUidls) {
   public MailboxView {
     keywords = List.copyOf(keywords);
-    // The previous release sends none.
+    // The previous release sends no incarnation.
     incarnation = incarnation == 0 ? uidValidity : incarnation;
   }
 
-  /** Of a mailbox without imports. */
+  /** Creates the view of a mailbox without imported state. */
   public MailboxView(
       MailboxId id,
       long uidValidity,
@@ -43,9 +43,9 @@ public record MailboxView(
   }
 
   /**
-   * How the mailbox stands after an event. What is known already changes nothing.
+   * Applies a change event. An event that this view already reflects has no effect.
    *
-   * @return empty: something happened in between that this view does not know of
+   * @return empty if the view has missed an earlier event
    */
   public Optional<MailboxView> after(MailboxEvent.Changed event) {
     if (event.modseq() <= highestModseq) {
@@ -67,10 +67,9 @@ public record MailboxView(
   }
 
   /**
-   * How the mailbox stands after changes that were told as one. What is known already changes
-   * nothing.
+   * Applies a batch of missed changes. Changes that this view already reflects have no effect.
    *
-   * @return empty: something happened before that this view does not know of
+   * @return empty if the view is older than the start of the batch
    */
   public Optional<MailboxView> after(MailboxEvent.Missed event) {
     if (event.modseq() <= highestModseq) {
@@ -82,10 +81,11 @@ public record MailboxView(
     MessageTable kept =
         event
             .left()
-            .map(left -> messages.without(gone(left, event.sinceUidNext())))
+            .map(left -> messages.without(expungedBefore(left, event.sinceUidNext())))
             .orElse(messages);
-    // Whoever stands later than the event begins may know messages that came and went since.
-    kept = kept.without(goneSince(kept, event));
+    // A view newer than the start of the event may contain messages that were added and expunged
+    // since.
+    kept = kept.without(expungedSince(kept, event));
     long last = kept.isEmpty() ? 0 : kept.uid(kept.size());
     int known = event.changed().countBelow(last + 1);
     List<Message> rows = event.changed().stream().toList();
@@ -101,18 +101,18 @@ public record MailboxView(
             hasImportedUidls));
   }
 
-  /** The messages with lower UIDs that are not left. */
-  private UidSet gone(UidSet left, long sinceUidNext) {
+  /** The UIDs below {@code sinceUidNext} that no longer exist. */
+  private UidSet expungedBefore(UidSet remaining, long sinceUidNext) {
     int count = messages.countBelow(sinceUidNext);
-    return messages.countIn(left) == count
+    return messages.countIn(remaining) == count
         ? UidSet.EMPTY
         : UidSet.ofAscending(
             LongStream.rangeClosed(1, count)
                 .map(n -> messages.uid((int) n))
-                .filter(uid -> !left.contains(uid)));
+                .filter(uid -> !remaining.contains(uid)));
   }
 
-  private static UidSet goneSince(MessageTable table, MailboxEvent.Missed event) {
+  private static UidSet expungedSince(MessageTable table, MailboxEvent.Missed event) {
     return UidSet.ofAscending(
         LongStream.rangeClosed(table.countBelow(event.sinceUidNext()) + 1L, table.size())
             .map(n -> table.uid((int) n))

@@ -6,14 +6,14 @@ import java.time.temporal.ChronoUnit;
 /**
  * The minimal metadata of one message in a mailbox: a row of a {@link MessageTable}.
  *
- * @param uid 1 to 2^32-1, ascending in the mailbox, never used again (RFC 9051 2.3.1.1)
- * @param flags the system flags, as bits: {@link SystemFlags}
+ * @param uid 1 to 2^32-1, ascending in the mailbox, never reused (RFC 9051 2.3.1.1)
+ * @param flags the {@link SystemFlags} bits
  * @param modseq the mailbox's modification sequence when the row last changed (RFC 7162 3.1)
- * @param size of the content, in bytes
- * @param internalDate when it was received, to the second (RFC 9051 2.3.3)
- * @param content the bytes
- * @param saveDate when it was put into this mailbox, to the second (RFC 8514 3); the internal date
- *     if that was not recorded
+ * @param size the content size in bytes
+ * @param internalDate when the message was received, to the second (RFC 9051 2.3.3)
+ * @param content the id of the message's bytes
+ * @param saveDate when the message was put into this mailbox, to the second (RFC 8514 3); the
+ *     internal date if that was not recorded
  */
 public record Message(
     long uid,
@@ -43,7 +43,7 @@ public record Message(
     this(uid, flags, Keywords.NONE, modseq, size, internalDate, content);
   }
 
-  /** All its flags. */
+  /** The system flags and keywords together. */
   public FlagSet flagSet() {
     return new FlagSet(flags, keywords);
   }
@@ -61,7 +61,7 @@ public record Message(
         saveDate);
   }
 
-  /** This row, put into its mailbox at {@code time}. */
+  /** Returns this row with {@code time} as its save date. */
   public Message savedAt(Instant time) {
     return new Message(
         uid,

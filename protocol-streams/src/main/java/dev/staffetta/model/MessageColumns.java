@@ -11,7 +11,10 @@ import java.util.Map;
  * shared; a changed copy shares the arrays that did not change.
  */
 public final class MessageColumns {
-  /** Years have four digits in UTC, too (RFC 9051 9, date-year; RFC 8620 1.4, UTCDate). */
+  /**
+   * The earliest valid date: years must have four digits, also in UTC (RFC 9051 9, date-year; RFC
+   * 8620 1.4, UTCDate).
+   */
   private static final long FIRST_DATE = Instant.parse("0000-01-01T00:00:00Z").getEpochSecond();
 
   private static final long LAST_DATE = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
@@ -33,13 +36,13 @@ public final class MessageColumns {
   final long[] modseqs;
   final long[] sizes;
 
-  /** In seconds since 1970; negative before, for imported mail may have any year. */
+  /** Internal dates in epoch seconds. May be negative, because imported mail can have any year. */
   final long[] dates;
 
-  /** Two elements a message: the high and the low half. */
+  /** Content ids, two elements per message: the high and the low half. */
   final long[] contents;
 
-  /** In seconds since 1970, unsigned. 0, or no element at all: the internal date. */
+  /** Save dates in unsigned epoch seconds. A zero or missing element means the internal date. */
   final int[] saveDates;
 
   private MessageColumns(
@@ -62,12 +65,12 @@ public final class MessageColumns {
   }
 
   /**
-   * A segment that takes these arrays over; the caller must not use them again.
+   * Builds a segment that takes ownership of these arrays; the caller must not use them again.
    *
-   * @param keywords empty: no message has any
-   * @param dates in seconds since 1970
+   * @param keywords empty if no message has any
+   * @param dates in epoch seconds
    * @param contents for each message the high half of the id, then the low half
-   * @param saveDates in seconds since 1970; empty: the same as the dates
+   * @param saveDates in epoch seconds; empty if they equal the dates
    */
   public static MessageSegment wrap(
       long[] uids,
@@ -129,7 +132,7 @@ public final class MessageColumns {
     return Math.max(FIRST_DATE, Math.min(date, LAST_DATE));
   }
 
-  /** These and, behind them, messages with higher UIDs. */
+  /** Returns a copy with the messages appended; they must have higher UIDs. */
   MessageColumns append(List<Message> messages) {
     int size = uids.length;
     int n = size + messages.size();
@@ -152,7 +155,7 @@ public final class MessageColumns {
     return result;
   }
 
-  /** Whether any message here has keywords, or any of these. */
+  /** Whether any existing or any given message has keywords. */
   private boolean hasKeywords(List<Message> messages) {
     for (Message message : messages) {
       if (!message.keywords().isEmpty()) {
@@ -171,7 +174,7 @@ public final class MessageColumns {
     return false;
   }
 
-  /** Writes a row of columns that nobody else has seen yet. */
+  /** Writes a row. Allowed only before the columns are shared. */
   private void set(int index, Message message) {
     if (index > 0 && message.uid() <= uids[index - 1]) {
       throw new IllegalArgumentException("UID " + message.uid() + " after " + uids[index - 1]);
@@ -188,32 +191,33 @@ public final class MessageColumns {
     }
   }
 
-  /** These with the flags and modseqs of these rows, which are all here. */
+  /** Returns a copy with the flags and modseqs of the given rows, which must all be present. */
   MessageColumns withFlags(List<Message> rows) {
-    long[] f = flags.clone();
-    long[] m = modseqs.clone();
+    long[] newFlags = flags.clone();
+    long[] newModseqs = modseqs.clone();
     Map<Integer, Keywords> changed = new HashMap<>();
     for (Message row : rows) {
       int index = Arrays.binarySearch(uids, row.uid());
-      f[index] = row.flags();
-      m[index] = row.modseq();
+      newFlags[index] = row.flags();
+      newModseqs[index] = row.modseq();
       if (!row.keywords().isEmpty() || !keywords.get(index).isEmpty()) {
         changed.put(index, row.keywords());
       }
     }
-    KeywordColumn k =
+    KeywordColumn newKeywords =
         changed.isEmpty()
             ? keywords
             : KeywordColumn.of(uids.length, i -> changed.getOrDefault(i, keywords.get(i)));
-    return new MessageColumns(uids, f, k, m, sizes, dates, contents, saveDates);
+    return new MessageColumns(
+        uids, newFlags, newKeywords, newModseqs, sizes, dates, contents, saveDates);
   }
 
-  /** These without the messages that have these UIDs; the same object if none has. */
-  MessageColumns without(UidSet gone) {
+  /** Returns a copy without the given UIDs, or this object if none of them is present. */
+  MessageColumns without(UidSet removed) {
     int[] kept = new int[uids.length];
     int n = 0;
     for (int i = 0; i < uids.length; i++) {
-      if (!gone.contains(uids[i])) {
+      if (!removed.contains(uids[i])) {
         kept[n++] = i;
       }
     }

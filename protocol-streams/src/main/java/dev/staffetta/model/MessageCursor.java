@@ -9,65 +9,65 @@ import java.time.Instant;
 public final class MessageCursor implements MessageRow {
   private final MessageTable table;
 
-  /** Where it stands: the segment, how many messages are before that, and the index in it. */
+  /** The segment that contains the current row. */
   private MessageSegment segment = MessageSegment.NONE;
 
-  private int before;
-  private int index;
+  private int rowsBeforeSegment;
+  private int indexInSegment;
 
-  /** A cursor that stands nowhere yet. */
+  /** Creates a cursor that is not yet positioned on a row. */
   public MessageCursor(MessageTable table) {
     this.table = table;
   }
 
-  /** Goes to a sequence number, from 1 to the table's size. */
+  /** Moves to a sequence number, from 1 to the table's size. */
   public void moveTo(int sequenceNumber) {
-    index = sequenceNumber - 1 - before;
-    if (index < 0 || index >= segment.size()) {
+    indexInSegment = sequenceNumber - 1 - rowsBeforeSegment;
+    if (indexInSegment < 0 || indexInSegment >= segment.size()) {
       int number = table.segmentOf(sequenceNumber);
       segment = table.segment(number);
-      before = table.countBefore(number);
-      index = sequenceNumber - 1 - before;
+      rowsBeforeSegment = table.countBefore(number);
+      indexInSegment = sequenceNumber - 1 - rowsBeforeSegment;
     }
   }
 
   @Override
   public long uid() {
-    return segment.uid(index);
+    return segment.uid(indexInSegment);
   }
 
   @Override
   public long flags() {
-    return segment.flags(index);
+    return segment.flags(indexInSegment);
   }
 
   @Override
   public Keywords keywords() {
-    return segment.keywords(index);
+    return segment.keywords(indexInSegment);
   }
 
   @Override
   public long modseq() {
-    return segment.modseq(index);
+    return segment.modseq(indexInSegment);
   }
 
   @Override
   public long size() {
-    return segment.sizeOf(index);
+    return segment.sizeOf(indexInSegment);
   }
 
   @Override
   public Instant internalDate() {
-    return segment.internalDate(index);
+    return segment.internalDate(indexInSegment);
   }
 
   @Override
   public ContentId content() {
-    return segment.content(index);
+    return segment.content(indexInSegment);
   }
 
   @Override
   public Instant saveDate() {
-    return segment.saveDate(index);
+    return segment.saveDate(indexInSegment);
   }
 }

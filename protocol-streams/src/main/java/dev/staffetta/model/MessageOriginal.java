@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An imported message as its source had it. A later import recognizes the message by this.
+ * An imported message as its source had it, by which a later import recognizes the message.
  *
- * @param uidValidity of the source's folder; 0: it has none
- * @param uid in the source's folder; 0: it has none
- * @param fingerprint identifies a message in files, which may lack UIDs; 0: none
+ * @param uidValidity of the source folder; 0 if there is none
+ * @param uid in the source folder; 0 if there is none
+ * @param fingerprint identifies a message in files, which may lack UIDs; 0 if there is none
  * @param flags system flags and keywords, by name
- * @param uidl the POP3 unique-id that the old server gave it (RFC 1939 7)
+ * @param uidl the POP3 unique-id from the old server (RFC 1939 7)
  */
 public record MessageOriginal(
     long uidValidity,

@@ -6,21 +6,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Up to {@link #CAPACITY} neighbouring messages of a {@link MessageTable} in columns: 56 bytes a
- * message, 4 more where any of them has keywords, and 4 more where any has a save date of its own.
+ * Up to {@link #CAPACITY} consecutive messages of a {@link MessageTable}, stored in columns: 56
+ * bytes per message, 4 more if any has keywords, and 4 more if any has its own save date.
  *
- * <p>Immutable; a table that changes shares all segments that did not. So two tables of one mailbox
- * differ just where their segments are not the same object, and whoever stores segments need write
- * only those.
+ * <p>Immutable; a changed table shares all unchanged segments. Two tables of one mailbox therefore
+ * differ only where their segments are not the same object, and only those segments need to be
+ * written.
  *
- * <p>A segment may begin with nothing but its {@link #summary}. Reading a message then blocks until
- * it is loaded, so callers on a dispatcher wait for {@link MessageTable#load} first. Thread-safe.
+ * <p>A segment may start with only its {@link #summary}. Reading a message then blocks until the
+ * segment is loaded, so callers on a dispatcher wait for {@link MessageTable#load} first.
+ * Thread-safe.
  */
 public final class MessageSegment {
-  /** Messages in a full segment. */
+  /** The number of messages in a full segment. */
   public static final int CAPACITY = 1024;
 
-  /** No messages: the only segment without any, and in no table. */
+  /** The only empty segment; it is never part of a table. */
   static final MessageSegment NONE = new MessageSegment(MessageColumns.NONE);
 
   private record Unloaded(SegmentLoader loader, int number) {}
@@ -29,21 +30,24 @@ public final class MessageSegment {
   private final long firstUid;
   private final long lastUid;
 
-  /** Null until loaded. Threads may race to set it and the next: both have only final fields. */
+  /**
+   * Null until loaded. Threads may race to set this and the summary, which is safe because both
+   * types have only final fields.
+   */
   private MessageColumns columns;
 
-  /** Null until it is first asked for. */
+  /** Null until first requested. */
   private SegmentSummary summary;
 
-  /** Emptied after the columns are set. */
-  private volatile Optional<Unloaded> unloaded;
+  /** How to load the columns; cleared after they are set. */
+  private volatile Optional<Unloaded> pendingLoad;
 
   MessageSegment(MessageColumns columns) {
     this.size = columns.uids.length;
     this.firstUid = size == 0 ? 0 : columns.uids[0];
     this.lastUid = size == 0 ? 0 : columns.uids[size - 1];
     this.columns = columns;
-    this.unloaded = Optional.empty();
+    this.pendingLoad = Optional.empty();
   }
 
   MessageSegment(SegmentSummary summary, SegmentLoader loader, int number) {
@@ -51,10 +55,10 @@ public final class MessageSegment {
     this.firstUid = summary.firstUid();
     this.lastUid = summary.lastUid();
     this.summary = summary;
-    this.unloaded = Optional.of(new Unloaded(loader, number));
+    this.pendingLoad = Optional.of(new Unloaded(loader, number));
   }
 
-  /** The segment of these messages, 1 to {@link #CAPACITY}, ascending by UID. */
+  /** Builds a segment from 1 to {@link #CAPACITY} messages, ascending by UID. */
   public static MessageSegment of(List<Message> messages) {
     if (messages.isEmpty()) {
       throw new IllegalArgumentException("a segment holds at least 1 message");
@@ -62,7 +66,9 @@ public final class MessageSegment {
     return NONE.append(messages);
   }
 
-  /** This segment and, behind it, messages with higher UIDs, as many as there is room for. */
+  /**
+   * Returns a copy with the messages appended. They must have higher UIDs and fit into the segment.
+   */
   MessageSegment append(List<Message> messages) {
     int n = size + messages.size();
     if (n > CAPACITY) {
@@ -72,12 +78,15 @@ public final class MessageSegment {
     return new MessageSegment(columns().append(messages));
   }
 
-  /** This segment with the flags and modseqs of these rows, which are all here. */
+  /** Returns a copy with the flags and modseqs of the given rows, which must all be present. */
   MessageSegment withFlags(List<Message> rows) {
     return new MessageSegment(columns().withFlags(rows));
   }
 
-  /** This segment without these UIDs: itself if it has none of them, empty if it has no other. */
+  /**
+   * Removes the given UIDs. Returns this segment if none is present, and empty if no message
+   * remains.
+   */
   Optional<MessageSegment> without(UidSet uids) {
     if (!uids.intersects(firstUid, lastUid)) {
       return Optional.of(this);
@@ -89,7 +98,7 @@ public final class MessageSegment {
     return kept.uids.length == 0 ? Optional.empty() : Optional.of(new MessageSegment(kept));
   }
 
-  /** Messages in it, at least 1. Never blocks. */
+  /** The number of messages, at least 1. Never blocks. */
   public int size() {
     return size;
   }
@@ -104,29 +113,29 @@ public final class MessageSegment {
     return lastUid;
   }
 
-  /** Whether it has UIDs both below this one and not below it. Never blocks. */
+  /** Whether the segment has UIDs both below {@code uid} and at or above it. Never blocks. */
   public boolean isDividedAt(long uid) {
     return firstUid < uid && uid <= lastUid;
   }
 
-  /** Its counters. Never blocks. */
+  /** The segment's counters. Never blocks. */
   public SegmentSummary summary() {
-    SegmentSummary known = summary;
-    if (known == null) {
-      known = columns().summarize();
-      summary = known;
+    SegmentSummary cached = summary;
+    if (cached == null) {
+      cached = columns().summarize();
+      summary = cached;
     }
-    return known;
+    return cached;
   }
 
-  /** Whether its messages can be read without blocking. */
+  /** Whether the messages can be read without blocking. */
   public boolean isLoaded() {
-    return unloaded.isEmpty();
+    return pendingLoad.isEmpty();
   }
 
-  /** Loads its messages unless they are loaded. Blocks. */
+  /** Loads the messages unless they are already loaded. Blocks. */
   public void loadNow() {
-    Optional<Unloaded> pending = unloaded;
+    Optional<Unloaded> pending = pendingLoad;
     if (pending.isEmpty()) {
       return;
     }
@@ -136,21 +145,21 @@ public final class MessageSegment {
           "the segment of UIDs " + firstUid + ":" + lastUid + " does not match its summary");
     }
     columns = read.columns();
-    unloaded = Optional.empty();
+    pendingLoad = Optional.empty();
   }
 
-  /** Empty if it is loaded. */
+  /** The loader of this segment; empty once it is loaded. */
   Optional<SegmentLoader> loader() {
-    return unloaded.map(Unloaded::loader);
+    return pendingLoad.map(Unloaded::loader);
   }
 
   private MessageColumns columns() {
-    MessageColumns known = columns;
-    if (known == null) {
+    MessageColumns cached = columns;
+    if (cached == null) {
       loadNow();
-      known = columns;
+      cached = columns;
     }
-    return known;
+    return cached;
   }
 
   /** The message at {@code index}, from 0. */
@@ -166,27 +175,23 @@ public final class MessageSegment {
         saveDate(index));
   }
 
-  /** The UID at {@code index}. */
   public long uid(int index) {
     return columns().uids[index];
   }
 
-  /** The system flags at {@code index}. */
   public long flags(int index) {
     return columns().flags[index];
   }
 
-  /** The keywords at {@code index}. */
   public Keywords keywords(int index) {
     return columns().keywords.get(index);
   }
 
-  /** About how much memory the different sets of keywords here take. Never blocks. */
+  /** The approximate memory used by the distinct keyword sets. Never blocks. */
   int keywordBytes() {
     return isLoaded() ? columns().keywords.weightInBytes() : summary().keywordBytes();
   }
 
-  /** The modseq at {@code index}. */
   public long modseq(int index) {
     return columns().modseqs[index];
   }
@@ -213,32 +218,34 @@ public final class MessageSegment {
   }
 
   /**
-   * The index of a UID; negative when it is not here, as {@link Arrays#binarySearch(long[], long)}.
+   * The index of a UID; negative if it is absent, as in {@link Arrays#binarySearch(long[], long)}.
    */
   public int indexOf(long uid) {
     return Arrays.binarySearch(columns().uids, uid);
   }
 
-  /** Where the row of UIDs ends, at {@code limit} at last, that begins at {@code from}. */
+  /**
+   * The exclusive end index of the run of consecutive UIDs that starts at {@code from}; at most
+   * {@code limit}.
+   */
   int endOfUidRun(int from, int limit) {
     int last = from;
     int step = 1;
-    // Steps twice as long each, then half as long: a short row costs little, and so does a long
-    // one.
-    while (last + step < limit && isRow(from, last + step)) {
+    // Galloping search: double the step, then halve it, so that both short and long runs are cheap.
+    while (last + step < limit && isConsecutive(from, last + step)) {
       last += step;
       step *= 2;
     }
     for (; step > 0; step /= 2) {
-      if (last + step < limit && isRow(from, last + step)) {
+      if (last + step < limit && isConsecutive(from, last + step)) {
         last += step;
       }
     }
     return last + 1;
   }
 
-  /** Whether no UID is left out between two indexes. */
-  private boolean isRow(int from, int last) {
+  /** Whether the UIDs between two indexes are consecutive. */
+  private boolean isConsecutive(int from, int last) {
     long[] uids = columns().uids;
     return uids[last] - uids[from] == last - from;
   }

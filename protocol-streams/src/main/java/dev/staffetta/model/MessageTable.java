@@ -14,35 +14,33 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The messages of a mailbox, ascending by UID. Immutable: a change gives a new table that shares
- * every {@link MessageSegment} which it did not touch, so a change costs one segment, not the
- * mailbox.
+ * The messages of a mailbox, ascending by UID. Immutable: a change returns a new table that shares
+ * every untouched {@link MessageSegment}, so it costs one segment rather than the whole mailbox.
  *
- * <p>Sequence numbers count from 1 (RFC 9051 2.3.1.2) and are this table's: a session that has not
- * yet told its client of a change goes on with the table from before.
+ * <p>Sequence numbers count from 1 (RFC 9051 2.3.1.2) and are specific to this table: a session
+ * that has not yet reported a change to its client keeps using the older table.
  *
- * <p>The table of a mailbox that was just recovered may not be {@linkplain #isLoaded loaded}. Its
- * size, counts and sums are known all the same; reading a message may block until {@link #load}
+ * <p>The table of a just-recovered mailbox may not be {@linkplain #isLoaded loaded}. Its size,
+ * counts and sums are still available, but reading a message may block until {@link #load}
  * completes.
  */
 public final class MessageTable {
-  /** No messages. */
   public static final MessageTable EMPTY = new MessageTable(new MessageSegment[0]);
 
   private final MessageSegment[] segments;
 
-  /** starts[i]: how many messages lie before segment i; the last entry is the size. */
-  private final int[] starts;
+  /** starts[i] is the number of messages before segment i; the last entry is the table size. */
+  private final int[] segmentStarts;
 
   private MessageTable(MessageSegment[] segments) {
     this.segments = segments;
-    this.starts = new int[segments.length + 1];
+    this.segmentStarts = new int[segments.length + 1];
     for (int i = 0; i < segments.length; i++) {
-      starts[i + 1] = starts[i] + segments[i].size();
+      segmentStarts[i + 1] = segmentStarts[i] + segments[i].size();
     }
   }
 
-  /** The table of these segments, ascending. */
+  /** Builds a table from segments in ascending UID order. */
   public static MessageTable ofSegments(List<MessageSegment> segments) {
     for (int i = 1; i < segments.size(); i++) {
       if (segments.get(i).firstUid() <= segments.get(i - 1).lastUid()) {
@@ -52,12 +50,12 @@ public final class MessageTable {
     return new MessageTable(segments.toArray(MessageSegment[]::new));
   }
 
-  /** The table of these messages, ascending by UID. */
+  /** Builds a table from messages in ascending UID order. */
   public static MessageTable of(List<Message> messages) {
     return EMPTY.append(messages);
   }
 
-  /** Its segments, ascending. */
+  /** The segments in ascending UID order. */
   public List<MessageSegment> segments() {
     return List.of(segments);
   }
@@ -85,9 +83,9 @@ public final class MessageTable {
     return CompletableFuture.allOf(loads.toArray(new CompletableFuture<?>[0]));
   }
 
-  /** How many messages. */
+  /** The number of messages. */
   public int size() {
-    return starts[segments.length];
+    return segmentStarts[segments.length];
   }
 
   public boolean isEmpty() {
@@ -97,13 +95,13 @@ public final class MessageTable {
   /** The message with this sequence number, from 1 to {@link #size()}. */
   public Message get(int sequenceNumber) {
     int segment = segmentOf(sequenceNumber);
-    return segments[segment].get(sequenceNumber - 1 - starts[segment]);
+    return segments[segment].get(sequenceNumber - 1 - segmentStarts[segment]);
   }
 
   /** The UID of a sequence number. */
   public long uid(int sequenceNumber) {
     int segment = segmentOf(sequenceNumber);
-    return segments[segment].uid(sequenceNumber - 1 - starts[segment]);
+    return segments[segment].uid(sequenceNumber - 1 - segmentStarts[segment]);
   }
 
   /** The message with this UID. */
@@ -119,20 +117,20 @@ public final class MessageTable {
       return 0;
     }
     int index = segments[segment].indexOf(uid);
-    return index < 0 ? 0 : starts[segment] + index + 1;
+    return index < 0 ? 0 : segmentStarts[segment] + index + 1;
   }
 
-  /** How many messages have a UID lower than {@code uid}. */
+  /** The number of messages with a UID lower than {@code uid}. */
   public int countBelow(long uid) {
     int segment = segmentWith(uid);
     if (segment == segments.length) {
       return size();
     }
     if (uid <= segments[segment].firstUid()) {
-      return starts[segment];
+      return segmentStarts[segment];
     }
     int index = segments[segment].indexOf(uid);
-    return starts[segment] + (index < 0 ? -index - 1 : index);
+    return segmentStarts[segment] + (index < 0 ? -index - 1 : index);
   }
 
   /** All messages, ascending. */
@@ -140,12 +138,12 @@ public final class MessageTable {
     return IntStream.rangeClosed(1, size()).mapToObj(this::get);
   }
 
-  /** Those messages whose UID is in the set, ascending. */
+  /** The messages whose UID is in the set, ascending. */
   public Stream<Message> stream(UidSet uids) {
     return sequenceNumbers(uids).mapToObj(this::get);
   }
 
-  /** The sequence numbers of those messages whose UID is in the set, ascending. */
+  /** The sequence numbers of the messages whose UID is in the set, ascending. */
   public IntStream sequenceNumbers(UidSet uids) {
     return uids.ranges().stream()
         .flatMapToInt(
@@ -153,7 +151,7 @@ public final class MessageTable {
                 IntStream.rangeClosed(countBelow(range.first()) + 1, countBelow(range.last() + 1)));
   }
 
-  /** Those UIDs of the set that exist here. */
+  /** The UIDs in the set that exist in this table. */
   public UidSet existing(UidSet uids) {
     List<UidSet.Range> found = new ArrayList<>(uids.ranges().size());
     for (UidSet.Range range : uids.ranges()) {
@@ -162,7 +160,7 @@ public final class MessageTable {
     return new UidSet(found);
   }
 
-  /** The UIDs of those sequence numbers of the set that exist here. */
+  /** Maps sequence numbers to UIDs, ignoring numbers beyond the end of the table. */
   public UidSet uids(UidSet sequenceNumbers) {
     List<UidSet.Range> found = new ArrayList<>(sequenceNumbers.ranges().size());
     for (UidSet.Range range : sequenceNumbers.ranges()) {
@@ -173,15 +171,14 @@ public final class MessageTable {
   }
 
   /**
-   * Adds the UIDs of the messages behind the first {@code from}, up to number {@code to}. Those
-   * without a gap between them are found by their ends, so that it costs the gaps and not the
-   * messages.
+   * Adds the UIDs of sequence numbers {@code from + 1} to {@code to}. Consecutive UIDs are added as
+   * whole ranges, so the cost depends on the number of gaps rather than of messages.
    */
   private void addUids(List<UidSet.Range> ranges, int from, int to) {
     int segment = from < to ? segmentOf(from + 1) : 0;
     for (int at = from; at < to; segment++) {
-      int start = starts[segment];
-      int end = Math.min(to, starts[segment + 1]);
+      int start = segmentStarts[segment];
+      int end = Math.min(to, segmentStarts[segment + 1]);
       while (at < end) {
         int index = at - start;
         int last = segments[segment].endOfUidRun(index, end - start) - 1;
@@ -200,7 +197,7 @@ public final class MessageTable {
     }
   }
 
-  /** How many messages have a UID of the set. */
+  /** The number of messages whose UID is in the set. */
   public int countIn(UidSet uids) {
     int count = 0;
     for (UidSet.Range range : uids.ranges()) {
@@ -229,7 +226,7 @@ public final class MessageTable {
             s -> IntStream.range(0, s.size()).filter(i -> s.modseq(i) > modseq).mapToLong(s::uid));
   }
 
-  /** How many messages lack \Seen. */
+  /** The number of messages without \Seen. */
   public int countUnseen() {
     int count = 0;
     for (MessageSegment segment : segments) {
@@ -238,7 +235,7 @@ public final class MessageTable {
     return count;
   }
 
-  /** How many messages have \Deleted. */
+  /** The number of messages with \Deleted. */
   public int countDeleted() {
     int count = 0;
     for (MessageSegment segment : segments) {
@@ -247,34 +244,34 @@ public final class MessageTable {
     return count;
   }
 
-  /** The sequence number of the first message that lacks \Seen; 0: none does. */
+  /** The sequence number of the first message without \Seen; 0 if there is none. */
   public int firstUnseen() {
     for (int i = 0; i < segments.length; i++) {
       SegmentSummary summary = segments[i].summary();
       if (summary.unseen() > 0) {
-        return starts[i] + summary.firstUnseen() + 1;
+        return segmentStarts[i] + summary.firstUnseen() + 1;
       }
     }
     return 0;
   }
 
-  /** The keywords that any message has. */
+  /** The union of the keywords of all messages. */
   public Keywords keywords() {
     Set<Keywords> distinct = new HashSet<>();
     Keywords last = Keywords.NONE;
     for (MessageSegment s : segments) {
       for (int i = 0; i < s.size(); i++) {
-        Keywords one = s.keywords(i);
-        if (!one.equals(last)) {
-          distinct.add(one);
-          last = one;
+        Keywords current = s.keywords(i);
+        if (!current.equals(last)) {
+          distinct.add(current);
+          last = current;
         }
       }
     }
     return Keywords.of(distinct.stream().flatMap(k -> k.names().stream()).toList());
   }
 
-  /** About how much memory the different sets of keywords take. */
+  /** The approximate memory used by the distinct keyword sets. */
   public long keywordBytes() {
     return Arrays.stream(segments).mapToLong(MessageSegment::keywordBytes).sum();
   }
@@ -297,7 +294,7 @@ public final class MessageTable {
     return size;
   }
 
-  /** This table and, behind it, messages with higher UIDs, ascending. */
+  /** Returns a table with the messages appended; their UIDs must be higher and ascending. */
   public MessageTable append(List<Message> messages) {
     if (messages.isEmpty()) {
       return this;
@@ -322,8 +319,8 @@ public final class MessageTable {
   }
 
   /**
-   * This table with flags and modseqs of these rows, ascending by UID; rows whose UID is not here
-   * are left out.
+   * Returns a table with the flags and modseqs of the given rows, which ascend by UID. Rows with
+   * unknown UIDs are ignored.
    */
   public MessageTable withFlags(List<Message> rows) {
     if (rows.isEmpty()) {
@@ -352,7 +349,7 @@ public final class MessageTable {
     return new MessageTable(result);
   }
 
-  /** This table without these UIDs. Segments that become small are joined with a neighbour. */
+  /** Returns a table without these UIDs. Segments that become small are merged with a neighbour. */
   public MessageTable without(UidSet uids) {
     if (uids.isEmpty()) {
       return this;
@@ -382,12 +379,12 @@ public final class MessageTable {
     return IntStream.range(0, segment.size()).mapToObj(segment::get).toList();
   }
 
-  /** Which segment has a sequence number. */
+  /** The index of the segment that contains a sequence number. */
   int segmentOf(int sequenceNumber) {
     if (sequenceNumber < 1 || sequenceNumber > size()) {
       throw new IndexOutOfBoundsException("sequence number " + sequenceNumber + " of " + size());
     }
-    int found = Arrays.binarySearch(starts, sequenceNumber - 1);
+    int found = Arrays.binarySearch(segmentStarts, sequenceNumber - 1);
     return found >= 0 ? found : -found - 2;
   }
 
@@ -395,9 +392,9 @@ public final class MessageTable {
     return segments[number];
   }
 
-  /** How many messages lie before a segment. */
+  /** The number of messages before a segment. */
   int countBefore(int segment) {
-    return starts[segment];
+    return segmentStarts[segment];
   }
 
   /**

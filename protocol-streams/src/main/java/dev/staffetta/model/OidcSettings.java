@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A domain's OpenID Connect provider, as its {@link DomainSettings} describe it.
+ * A domain's OpenID Connect provider, as configured in its {@link DomainSettings}.
  *
- * @param audiences an access token must name one of them
- * @param claim names the account
- * @param scopes empty: the default ones that the provider supports
- * @param caFile empty: Java's trust store
+ * @param audiences an access token must name one of these
+ * @param claim the claim that identifies the account
+ * @param scopes if empty, the default scopes that the provider supports are used
+ * @param caFile if empty, Java's trust store is used
  */
 public record OidcSettings(
     String domain,
@@ -30,10 +30,13 @@ public record OidcSettings(
     boolean createsAccounts,
     boolean allowsLocalPasswords,
     Duration recheckInterval) {
-  /** The names of these settings begin with it. */
+  /** The common prefix of the OIDC setting names. */
   public static final String PREFIX = "oidc-";
 
-  /** Kept exactly as written, since tokens must match it exactly (OpenID Connect Core 3.1.3.7). */
+  /**
+   * The issuer URL is kept exactly as written, since tokens must match it exactly (OpenID Connect
+   * Core 3.1.3.7).
+   */
   static final SettingType<String> ISSUER_URL =
       new SettingType<>(
           "text",
@@ -44,28 +47,35 @@ public record OidcSettings(
 
   private static final Duration DEFAULT_RECHECK = Duration.ofMinutes(5);
 
-  /** Empty if the domain has no provider. */
-  public static Optional<OidcSettings> of(String domain, DomainSettings all) {
-    String clientId = all.get(DomainSettings.OIDC_CLIENT_ID).orElse("");
-    return all.get(DomainSettings.OIDC_ISSUER)
+  /** Reads a domain's provider settings; empty if it has no provider. */
+  public static Optional<OidcSettings> of(String domain, DomainSettings settings) {
+    String clientId = settings.get(DomainSettings.OIDC_CLIENT_ID).orElse("");
+    return settings
+        .get(DomainSettings.OIDC_ISSUER)
         .map(
             issuer ->
                 new OidcSettings(
                     domain,
                     issuer,
                     clientId,
-                    all.get(DomainSettings.OIDC_CLIENT_SECRET),
-                    all.get(DomainSettings.OIDC_AUDIENCE)
+                    settings.get(DomainSettings.OIDC_CLIENT_SECRET),
+                    settings
+                        .get(DomainSettings.OIDC_AUDIENCE)
                         .map(OidcSettings::words)
                         .orElse(List.of(clientId)),
-                    all.get(DomainSettings.OIDC_CLAIM).orElse("email"),
-                    !all.get(DomainSettings.OIDC_EMAIL_VERIFIED).equals(Optional.of("optional")),
-                    all.get(DomainSettings.OIDC_SCOPES).map(OidcSettings::words).orElse(List.of()),
-                    !all.get(DomainSettings.OIDC_PROMPT).equals(Optional.of("omit")),
-                    all.get(DomainSettings.OIDC_CA),
-                    all.get(DomainSettings.OIDC_CREATE_ACCOUNTS).equals(Optional.of("on")),
-                    !all.get(DomainSettings.OIDC_LOCAL_PASSWORDS).equals(Optional.of("off")),
-                    all.get(DomainSettings.OIDC_RECHECK).orElse(DEFAULT_RECHECK)));
+                    settings.get(DomainSettings.OIDC_CLAIM).orElse("email"),
+                    !settings
+                        .get(DomainSettings.OIDC_EMAIL_VERIFIED)
+                        .equals(Optional.of("optional")),
+                    settings
+                        .get(DomainSettings.OIDC_SCOPES)
+                        .map(OidcSettings::words)
+                        .orElse(List.of()),
+                    !settings.get(DomainSettings.OIDC_PROMPT).equals(Optional.of("omit")),
+                    settings.get(DomainSettings.OIDC_CA),
+                    settings.get(DomainSettings.OIDC_CREATE_ACCOUNTS).equals(Optional.of("on")),
+                    !settings.get(DomainSettings.OIDC_LOCAL_PASSWORDS).equals(Optional.of("off")),
+                    settings.get(DomainSettings.OIDC_RECHECK).orElse(DEFAULT_RECHECK)));
   }
 
   /** Whether the other domain's provider would accept the same tokens, for the same users. */
@@ -78,7 +88,7 @@ public record OidcSettings(
         && caFile.equals(other.caFile);
   }
 
-  /** Without the secret. */
+  /** Omits the client secret. */
   @Override
   public String toString() {
     return "OidcSettings[" + domain + ", " + issuer + "]";

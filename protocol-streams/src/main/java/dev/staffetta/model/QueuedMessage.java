@@ -9,20 +9,20 @@ import java.util.Set;
  * An outbound message for one destination, either in its queue or retained for some days after
  * leaving it.
  *
- * @param id the item's
- * @param queue number of the queue: the partition of the destination's name
- * @param messageId of its header
- * @param reversePath empty: the null sender
- * @param options what its sender asked for, and who submitted it
- * @param isTlsOptional its header says so (TLS-Required: No, RFC 8689 3)
- * @param failures attempts in vain so far
- * @param nextAttempt when it is due, if it waits and is not held
- * @param isHeld waits until it is released
- * @param waitsForDestination its last failure was not its own: it is due when the destination is
- *     back
- * @param attempts the last ones, the oldest first
- * @param forwardedBy the local domains whose aliases and accounts lead to the recipients; not known
- *     of a message that release 0.2.0 or an earlier one queued
+ * @param id the id of the queue item
+ * @param queue the queue number, which is the partition of the destination's name
+ * @param messageId the Message-ID header field
+ * @param reversePath empty for the null sender
+ * @param options the sender's MAIL and RCPT parameters, and the submitting account
+ * @param isTlsOptional whether the header has TLS-Required: No (RFC 8689 3)
+ * @param failures the number of failed attempts so far
+ * @param nextAttempt when the message is due, if it is waiting and not held
+ * @param isHeld whether the message waits until it is released
+ * @param waitsForDestination whether the last failure concerned the destination rather than this
+ *     message, which is due when the destination is back
+ * @param attempts the most recent attempts, oldest first
+ * @param forwardedBy the local domains whose aliases and accounts lead to the recipients; unknown
+ *     for a message queued by release 0.2.0 or earlier
  */
 public record QueuedMessage(
     ContentId id,
@@ -47,7 +47,7 @@ public record QueuedMessage(
     attempts = List.copyOf(attempts);
   }
 
-  /** Of a message of which it is not known who forwarded it. */
+  /** Creates a message whose forwarding domains are unknown. */
   public QueuedMessage(
       ContentId id,
       int queue,
@@ -85,12 +85,12 @@ public record QueuedMessage(
         Optional.empty());
   }
 
-  /** Whether anything is still to be sent. */
+  /** Whether any recipient still awaits delivery. */
   public boolean isWaiting() {
     return recipients.stream().anyMatch(recipient -> recipient.stage() == Stage.WAITING);
   }
 
-  /** How far it has come for a recipient. */
+  /** The delivery status of a recipient. */
   public enum Stage {
     WAITING,
     DELIVERED,
@@ -98,20 +98,19 @@ public record QueuedMessage(
   }
 
   /**
-   * A recipient.
+   * A recipient and its delivery status.
    *
-   * @param reply what was said last: code, status and text
-   * @param host who said it; empty: it was decided here
-   * @param lastAttempt when
+   * @param reply the last reply: code, status and text
+   * @param host the server that gave the reply; empty if the result was decided locally
    */
   public record Recipient(
       MailAddress address, Stage stage, String reply, Optional<String> host, Instant lastAttempt) {}
 
   /**
-   * What an attempt came to.
+   * The result of a delivery attempt.
    *
-   * @param host where, with the TLS that was spoken; empty: no server was reached
-   * @param recipient empty: all that waited
+   * @param host the server and the TLS that was used; empty if no server was reached
+   * @param recipient empty if the result applies to all waiting recipients
    * @param result DELIVERED, TEMPORARY or PERMANENT
    * @param reply code, status and text
    */

@@ -7,43 +7,43 @@ package dev.staffetta.model;
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Why; named after the response codes of RFC 5530 where it has one. */
+  /** The reason, named after the response codes of RFC 5530 where one exists. */
   public enum Code {
     /**
-     * Cannot be said now: the mailbox moves, the disk is full, no majority. The only temporary one.
+     * Temporarily impossible: the mailbox is moving, the disk is full, or there is no quorum. The
+     * only temporary code.
      */
     UNAVAILABLE,
     NONEXISTENT,
     ALREADYEXISTS,
     OVERQUOTA,
-    /** A limit of the configuration: number of folders, of keywords, of messages. */
+    /** A configured limit is reached, such as the number of folders, keywords or messages. */
     LIMIT,
-    /** Is in use by another session (RFC 2449 8.1.2, POP3's maildrop lock). */
+    /** The resource is in use by another session (RFC 2449 8.1.2, POP3's maildrop lock). */
     INUSE,
     NOPERM,
-    /** Cannot ever be done: delete INBOX, a name that is not allowed. */
+    /** The operation can never succeed, such as deleting INBOX or using an invalid name. */
     CANNOT,
-    /** A mail was here before, and would be again and again (RFC 3463 3.5, X.4.6). */
+    /** A mail loop was detected (RFC 3463 3.5, X.4.6). */
     LOOP,
-    /** Larger than a message may be. */
+    /** The message exceeds the size limit. */
     TOOBIG
   }
 
   private final Code code;
 
-  /** Refuses with a reason and a sentence for the client. */
+  /** Creates a refusal with a code and a sentence for the client. */
   public Refusal(Code code, String text) {
     super(text, null, false, false);
     this.code = code;
   }
 
-  /** The reason. */
   public Code code() {
     return code;
   }
 
   /**
-   * The refusal inside a failed stage's exception; whatever else it is, {@link Code#UNAVAILABLE}.
+   * Finds the refusal among a failure's causes; any other failure maps to {@link Code#UNAVAILABLE}.
    */
   public static Refusal of(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {

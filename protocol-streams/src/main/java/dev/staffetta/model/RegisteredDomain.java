@@ -2,11 +2,11 @@ package dev.staffetta.model;
 
 import com.google.common.net.InternetDomainName;
 
-/** The part of a domain name that somebody has registered: {@code example.co.uk}. */
+/** Finds the registrable part of a domain name, such as {@code example.co.uk}. */
 public final class RegisteredDomain {
   private RegisteredDomain() {}
 
-  /** By the public suffix list; the last two labels where that does not know the name. */
+  /** Uses the public suffix list, and falls back to the last two labels for unknown suffixes. */
   public static String of(String name) {
     if (InternetDomainName.isValid(name)) {
       InternetDomainName parsed = InternetDomainName.from(name);

@@ -29,7 +29,7 @@ public record Rights(int bits) {
   /** Append, copy or move messages into the folder. */
   public static final Rights INSERT = of("i");
 
-  /** Send mail to the folder's address; stored and shown, but it allows nothing here. */
+  /** Send mail to the folder's address. Stored and shown, but has no effect on this server. */
   public static final Rights POST = of("p");
 
   /** Create folders below this one. */
@@ -53,7 +53,7 @@ public record Rights(int bits) {
     }
   }
 
-  /** The rights of letters that are known to be valid. */
+  /** Parses letters that are known to be valid; throws otherwise. */
   public static Rights of(String letters) {
     return parse(letters)
         .orElseThrow(() -> new IllegalArgumentException("unknown rights: " + letters));

@@ -7,16 +7,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Loads the messages of segments of which only the summaries are known. All who wait for the same
- * segments share one load. Thread-safe.
+ * Loads the messages of segments for which only the summaries are known. Concurrent callers share
+ * one load. Thread-safe.
  */
 public final class SegmentLoader {
-  /** Tasks that read side by side; more would keep the store's other readers waiting. */
+  /** The number of parallel read tasks; more would delay the store's other readers. */
   private static final int PARALLELISM = 2;
 
-  /** Where the messages are. */
+  /** The storage from which segments are read. */
   public interface Source {
-    /** The segment with this number, from 0, with its messages. Blocks. */
+    /** Reads the segment with this 0-based number, including its messages. Blocks. */
     MessageSegment read(int number);
 
     /** Runs a task that calls {@link #read} without blocking a dispatcher. */
@@ -26,15 +26,15 @@ public final class SegmentLoader {
   private final Source source;
   private final List<MessageSegment> segments = new ArrayList<>();
 
-  /** The last load. Guarded by this. */
-  private CompletableFuture<Void> loading =
+  /** The most recent load. Guarded by {@code this}. */
+  private CompletableFuture<Void> currentLoad =
       CompletableFuture.failedFuture(new IllegalStateException("not started"));
 
   private SegmentLoader(Source source) {
     this.source = source;
   }
 
-  /** One segment for each summary, none of them loaded. */
+  /** Creates one unloaded segment for each summary. */
   public static List<MessageSegment> unloaded(List<SegmentSummary> summaries, Source source) {
     SegmentLoader loader = new SegmentLoader(source);
     for (SegmentSummary summary : summaries) {
@@ -45,15 +45,15 @@ public final class SegmentLoader {
 
   /** Loads all segments; a call after a failure tries again. */
   synchronized CompletableFuture<Void> loadAll() {
-    if (loading.isCompletedExceptionally()) {
+    if (currentLoad.isCompletedExceptionally()) {
       AtomicInteger next = new AtomicInteger();
       CompletableFuture<?>[] tasks = new CompletableFuture<?>[PARALLELISM];
       for (int i = 0; i < tasks.length; i++) {
         tasks[i] = source.run(() -> loadFrom(next)).toCompletableFuture();
       }
-      loading = CompletableFuture.allOf(tasks);
+      currentLoad = CompletableFuture.allOf(tasks);
     }
-    return loading;
+    return currentLoad;
   }
 
   private void loadFrom(AtomicInteger next) {
@@ -62,7 +62,7 @@ public final class SegmentLoader {
     }
   }
 
-  /** Blocks. */
+  /** Reads one segment from the source. Blocks. */
   MessageSegment read(int number) {
     return source.read(number);
   }

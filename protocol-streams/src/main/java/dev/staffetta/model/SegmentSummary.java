@@ -1,17 +1,17 @@
 package dev.staffetta.model;
 
 /**
- * What SELECT and STATUS need to know of a {@link MessageSegment}, and what locates a message in a
- * table. It is known even while the segment's messages are not loaded.
+ * The counters of a {@link MessageSegment} that SELECT and STATUS need, and its UID range.
+ * Available even while the segment's messages are not loaded.
  *
- * @param messages how many, at least 1
- * @param highestModseq of any of its messages
- * @param unseen how many lack \Seen
- * @param firstUnseen index of the first of those, from 0; {@code messages} if there is none
- * @param deleted how many have \Deleted
- * @param sizeInBytes of all messages together
- * @param deletedInBytes of those with \Deleted
- * @param keywordBytes about how much memory the different sets of keywords take
+ * @param messages the number of messages, at least 1
+ * @param unseen the number without \Seen
+ * @param firstUnseen the 0-based index of the first unseen message; {@code messages} if there is
+ *     none
+ * @param deleted the number with \Deleted
+ * @param sizeInBytes the total size of all messages
+ * @param deletedInBytes the total size of the messages with \Deleted
+ * @param keywordBytes the approximate memory used by the distinct keyword sets
  */
 public record SegmentSummary(
     int messages,

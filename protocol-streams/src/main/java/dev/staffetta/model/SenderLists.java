@@ -16,24 +16,27 @@ import java.util.stream.Stream;
  * @param blocked senders whose mail goes to Junk; sorted
  */
 public record SenderLists(List<String> allowed, List<String> blocked) {
-  /** Entries of one list. */
+  /** The maximum number of entries in one list. */
   public static final int MAX_ENTRIES = 1_000;
 
-  /** Both lists together, so that they fit into one note with the account's scripts. */
+  /**
+   * The maximum size of both lists together, so that they fit into one stored note with the
+   * account's scripts.
+   */
   public static final int MAX_OCTETS = 40 * 1024;
 
   public static final SenderLists NONE = new SenderLists(List.of(), List.of());
 
   private static final int MAX_ENTRY_LENGTH = 254;
 
-  /** How other programs mark a whole domain. */
+  /** The prefixes with which other mail software marks a whole domain. */
   private static final Pattern DOMAIN_PREFIX = Pattern.compile("^\\*?[@.]");
 
   private static final Pattern ENTRY =
       Pattern.compile(
           "(?:[^@<>(),;:*\"\\\\\\p{Z}\\p{C}]++@)?[a-z0-9_-]{1,63}+(?:\\.[a-z0-9_-]{1,63}+)++");
 
-  /** What the lists say about a sender. */
+  /** Which list, if any, covers a sender. */
   public enum Listing {
     ALLOWED,
     BLOCKED,
@@ -70,7 +73,10 @@ public record SenderLists(List<String> allowed, List<String> blocked) {
         with(blocked, entry, listing == Listing.BLOCKED));
   }
 
-  /** The most specific entry decides: the address, then without its detail, then its domains. */
+  /**
+   * Looks up a sender. The most specific entry wins: the address, then the address without its
+   * subaddress, then its domain and parent domains.
+   */
   public Listing listingOf(MailAddress sender) {
     String localPart = AccountId.fold(sender.localPart());
     String domain = sender.domain();

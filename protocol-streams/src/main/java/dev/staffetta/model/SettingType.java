@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 /**
  * The type of a {@link DomainSetting}: how its values are written.
  *
- * @param name for programs: count, size, duration, host, choice, text or secret
+ * @param name the machine-readable name: count, size, duration, host, choice, text or secret
  * @param syntax completes the sentence "must be ..."
  * @param choices all values, if there are few; otherwise empty
- * @param parser gives empty for text that is not a value
- * @param formatter gives the canonical text, which the parser accepts
+ * @param parser returns empty for invalid text
+ * @param formatter returns the canonical text, which the parser accepts
  */
 public record SettingType<T>(
     String name,
@@ -41,7 +41,7 @@ public record SettingType<T>(
   private static final Map<Character, Long> SECONDS_PER_UNIT =
       Map.of('s', 1L, 'm', 60L, 'h', 3_600L, 'd', 86_400L, 'w', 604_800L);
 
-  /** Zero or more. */
+  /** A non-negative integer. */
   public static final SettingType<Integer> COUNT =
       new SettingType<>(
           "count",
@@ -51,7 +51,7 @@ public record SettingType<T>(
               text.matches("[0-9]{1,9}") ? Optional.of(Integer.valueOf(text)) : Optional.empty(),
           String::valueOf);
 
-  /** In bytes, at least one. */
+  /** A size in bytes, at least one. */
   public static final SettingType<Long> SIZE =
       new SettingType<>(
           "size",
@@ -60,7 +60,7 @@ public record SettingType<T>(
           SettingType::parseSize,
           SettingType::formatSize);
 
-  /** Whole seconds; {@code off} and {@code 0} are zero. */
+  /** A duration in whole seconds; {@code off} and {@code 0} are zero. */
   public static final SettingType<Duration> DURATION =
       new SettingType<>(
           "duration",
@@ -69,7 +69,7 @@ public record SettingType<T>(
           SettingType::parseDuration,
           SettingType::formatDuration);
 
-  /** A server. */
+  /** A host name or IP address with an optional port. */
   public static final SettingType<Host> HOST =
       new SettingType<>(
           "host",
@@ -78,14 +78,14 @@ public record SettingType<T>(
           SettingType::parseHost,
           Host::toString);
 
-  /** One line. */
+  /** One line of text. */
   public static final SettingType<String> TEXT = line("text");
 
-  /** One line that is never shown. */
+  /** One line of text that is never shown. */
   public static final SettingType<String> SECRET = line("secret");
 
   /**
-   * A server.
+   * A host with an optional port.
    *
    * @param name a lower-case host name, or an IP address without brackets
    */
@@ -96,7 +96,7 @@ public record SettingType<T>(
     }
   }
 
-  /** One of these lower-case words. */
+  /** A type whose value is one of these lower-case words. */
   public static SettingType<String> choice(String... words) {
     List<String> choices = List.of(words);
     return new SettingType<>(
@@ -130,7 +130,7 @@ public record SettingType<T>(
       return Optional.empty();
     }
     int power = size.group(2) == null ? 0 : SIZE_UNITS.indexOf(size.group(2)) + 1;
-    // As in the settings file: 5gb is in thousands, 5G and 5GiB are in 1,024s.
+    // As in the settings file: 5gb uses powers of 1,000, while 5G and 5GiB use powers of 1,024.
     int base = size.group(4) == null || "i".equals(size.group(3)) ? 1024 : 1000;
     BigDecimal bytes = new BigDecimal(size.group(1)).multiply(BigDecimal.valueOf(base).pow(power));
     return bytes.compareTo(BigDecimal.ONE) >= 0

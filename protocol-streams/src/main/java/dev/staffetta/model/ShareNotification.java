@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * Tells a user that their rights on a folder have changed (RFC 9670 3).
  *
- * @param id unique for the user; the {@link ShareNotifications#state} that its creation led to
- * @param changedBy empty: an administrator
+ * @param id unique for the user; the {@link ShareNotifications#state} after its creation
+ * @param changedBy empty if an administrator made the change
  * @param folder the owner's INBOX if a team grant has changed
- * @param name of the folder at that time
+ * @param name the folder's name at that time
  */
 public record ShareNotification(
     long id,

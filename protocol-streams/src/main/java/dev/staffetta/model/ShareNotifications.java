@@ -6,16 +6,16 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * A user's latest {@link ShareNotification}s, with enough history to tell what has changed.
+ * A user's latest {@link ShareNotification}s, with enough history to compute changes.
  *
- * @param state grows by one with each creation and each removal
- * @param oldestState the changes since this state, or a later one, are all known
+ * @param state incremented by each creation and each removal
+ * @param oldestState the oldest state from which changes can be computed
  * @param list oldest first
  * @param removed oldest first
  */
 public record ShareNotifications(
     long state, long oldestState, List<ShareNotification> list, List<Removal> removed) {
-  /** Beyond this many, the oldest notification, or the oldest removal, is dropped. */
+  /** The limit on notifications and on removals; beyond it the oldest is dropped. */
   public static final int MAX = 100;
 
   public static final ShareNotifications NONE = new ShareNotifications(0, 0, List.of(), List.of());
@@ -23,7 +23,7 @@ public record ShareNotifications(
   /**
    * A notification that was dismissed or dropped.
    *
-   * @param state the state that its removal led to
+   * @param state the state after its removal
    */
   public record Removal(long id, long state) {}
 
@@ -32,7 +32,7 @@ public record ShareNotifications(
     removed = List.copyOf(removed);
   }
 
-  /** With one more, which is made from its id. */
+  /** Adds a notification, which {@code withId} builds from its new id. */
   public ShareNotifications plus(LongFunction<ShareNotification> withId) {
     List<ShareNotification> longer = new ArrayList<>(list);
     longer.add(withId.apply(state + 1));
@@ -40,7 +40,7 @@ public record ShareNotifications(
     return longer.size() > MAX ? result.minus(Set.of(longer.get(0).id())) : result;
   }
 
-  /** Without those that have these ids. */
+  /** Removes the notifications with these ids. */
   public ShareNotifications minus(Set<Long> ids) {
     long next = state;
     long oldest = oldestState;

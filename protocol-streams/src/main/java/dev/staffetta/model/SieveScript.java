@@ -3,15 +3,14 @@ package dev.staffetta.model;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A Sieve script that an account keeps.
+ * A Sieve script stored in an account.
  *
- * @param id stays when it gets another name or text (RFC 9661 2); no other script of the account
- *     ever has it
- * @param name shown to people; no other script of the account has it now
- * @param isActive whether it sorts the account's mail: at most one does
+ * @param id unchanged by a rename or new text (RFC 9661 2), and never reused within the account
+ * @param name the display name, unique among the account's current scripts
+ * @param isActive whether this script filters the account's mail; at most one does
  */
 public record SieveScript(String id, String name, String text, boolean isActive) {
-  /** In octets, as ManageSieve counts (RFC 5804 2.5). */
+  /** The size in octets, as ManageSieve counts it (RFC 5804 2.5). */
   public int size() {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }

@@ -12,42 +12,42 @@ import java.util.function.UnaryOperator;
  * All Sieve scripts of an account, with the operations on them. Immutable: each change returns a
  * new instance, or throws a {@link Refusal} with the reason.
  *
- * @param version rises with each change
- * @param all in the order in which they were made
+ * @param version incremented by each change
+ * @param all in order of creation
  */
 public record SieveScripts(long version, List<SieveScript> all) {
-  /** So many scripts may an account keep. */
+  /** The maximum number of scripts per account. */
   public static final int MAX_SCRIPTS = 32;
 
-  /** So many octets may one have. */
+  /** The maximum size of one script. */
   public static final int MAX_OCTETS = 128 * 1024;
 
-  /** And so many all together. */
+  /** The maximum total size of an account's scripts. */
   public static final int MAX_TOTAL_OCTETS = 384 * 1024;
 
-  /** Characters of a name: as many as RFC 5804 1.6 asks for. */
+  /** The maximum name length in characters, which is the minimum that RFC 5804 1.6 requires. */
   public static final int MAX_NAME_LENGTH = 128;
 
-  /** Of an account that never had one. */
+  /** The state of an account that has never had a script. */
   public static final SieveScripts NONE = new SieveScripts(0, List.of());
 
   public SieveScripts {
     all = List.copyOf(all);
   }
 
-  /** The one of a name. */
+  /** Looks up a script by name. */
   public Optional<SieveScript> find(String name) {
     return all.stream().filter(script -> script.name().equals(name)).findFirst();
   }
 
-  /** The one that sorts mail. */
+  /** The active script, which filters incoming mail. */
   public Optional<SieveScript> active() {
     return all.stream().filter(SieveScript::isActive).findFirst();
   }
 
   /**
-   * Keeps a script. One that has the name already gets the text, and stays active if it is (RFC
-   * 5804 2.6).
+   * Stores a script. An existing script of that name gets the new text and stays active if it was
+   * (RFC 5804 2.6).
    */
   public SieveScripts put(String name, String text) {
     requireSpace(name, new SieveScript("", name, text, false).size());
@@ -59,16 +59,19 @@ public record SieveScripts(long version, List<SieveScript> all) {
     return new SieveScripts(version + 1, more);
   }
 
-  /** The version alone would name another script again after the store was rolled back. */
+  /**
+   * The id includes a hash because the version alone could be reused for another script after the
+   * store is rolled back.
+   */
   private String newId(String name, String text) {
     HashCode hash = Hashing.sha256().hashString(name + "\0" + text, StandardCharsets.UTF_8);
     return "S" + (version + 1) + "-" + hash.toString().substring(0, 16);
   }
 
   /**
-   * Refuses a script that {@link #put} would refuse for its name, its size, or those that are there
-   * (HAVESPACE, RFC 5804 2.5): with {@link Refusal.Code#LIMIT} if there are too many, {@link
-   * Refusal.Code#TOOBIG} if it is too large, {@link Refusal.Code#OVERQUOTA} if all together are.
+   * Checks a script's name and size as {@link #put} does (HAVESPACE, RFC 5804 2.5). Refuses with
+   * {@link Refusal.Code#LIMIT} if there are too many scripts, {@link Refusal.Code#TOOBIG} if this
+   * one is too large, and {@link Refusal.Code#OVERQUOTA} if the total is too large.
    */
   public void requireSpace(String name, long octets) {
     requireName(name);
@@ -93,9 +96,9 @@ public record SieveScripts(long version, List<SieveScript> all) {
     }
   }
 
-  /** RFC 5804 1.6. */
+  /** Validates a script name (RFC 5804 1.6). */
   private static void requireName(String name) {
-    boolean isFit =
+    boolean isValid =
         !name.isEmpty()
             && name.codePointCount(0, name.length()) <= MAX_NAME_LENGTH
             && name.codePoints()
@@ -105,7 +108,7 @@ public record SieveScripts(long version, List<SieveScript> all) {
                             || c == 0x2028
                             || c == 0x2029
                             || Character.getType(c) == Character.SURROGATE);
-    if (!isFit) {
+    if (!isValid) {
       throw new Refusal(
           Refusal.Code.CANNOT,
           "a script name must have 1 to "
@@ -114,9 +117,9 @@ public record SieveScripts(long version, List<SieveScript> all) {
     }
   }
 
-  /** Gives one another name, which no other has. It stays active if it is (RFC 5804 2.11). */
+  /** Renames a script; the new name must be free. An active script stays active (RFC 5804 2.11). */
   public SieveScripts rename(String name, String newName) {
-    requireThere(name);
+    requireExisting(name);
     requireName(newName);
     if (name.equals(newName)) {
       return this;
@@ -128,9 +131,9 @@ public record SieveScripts(long version, List<SieveScript> all) {
     return changed(name, script -> script.withName(newName));
   }
 
-  /** Refused with {@link Refusal.Code#INUSE} if it is active (RFC 5804 2.10). */
+  /** Deletes a script; refused with {@link Refusal.Code#INUSE} if it is active (RFC 5804 2.10). */
   public SieveScripts delete(String name) {
-    if (requireThere(name).isActive()) {
+    if (requireExisting(name).isActive()) {
       throw new Refusal(
           Refusal.Code.INUSE,
           "the script '" + name + "' is active; deactivate it or activate another script first");
@@ -139,13 +142,13 @@ public record SieveScripts(long version, List<SieveScript> all) {
         version + 1, all.stream().filter(script -> !script.name().equals(name)).toList());
   }
 
-  /** Has this one sort mail, and no other. */
+  /** Makes the named script the only active one. */
   public SieveScripts activate(String name) {
-    requireThere(name);
+    requireExisting(name);
     return withActive(Optional.of(name));
   }
 
-  /** Has none sort mail. */
+  /** Deactivates the active script, if any. */
   public SieveScripts deactivate() {
     return withActive(Optional.empty());
   }
@@ -160,7 +163,7 @@ public record SieveScripts(long version, List<SieveScript> all) {
                 .toList());
   }
 
-  private SieveScript requireThere(String name) {
+  private SieveScript requireExisting(String name) {
     return find(name)
         .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "no such script: '" + name + "'"));
   }
@@ -173,11 +176,10 @@ public record SieveScripts(long version, List<SieveScript> all) {
             .toList());
   }
 
-  /** The scripts whose texts were not among others: new ones, and changed ones. */
+  /** The scripts whose text does not occur in {@code before}: new and changed ones. */
   public List<SieveScript> changedSince(SieveScripts before) {
     return all.stream()
-        .filter(
-            script -> before.all().stream().noneMatch(there -> there.text().equals(script.text())))
+        .filter(script -> before.all().stream().noneMatch(old -> old.text().equals(script.text())))
         .toList();
   }
 }

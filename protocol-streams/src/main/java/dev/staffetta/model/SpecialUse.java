@@ -1,15 +1,17 @@
 package dev.staffetta.model;
 
-/** What a mailbox is for (RFC 6154 2). */
+/** The special use of a mailbox (RFC 6154 2). */
 public enum SpecialUse {
   ARCHIVE("\\Archive"),
   DRAFTS("\\Drafts"),
   JUNK("\\Junk"),
   SENT("\\Sent"),
   TRASH("\\Trash"),
-  /** RFC 8457. */
+  /** Messages that are likely to be important to the user (RFC 8457). */
   IMPORTANT("\\Important"),
-  /** This and the following are labels for clients: the server moves no mail in or out. */
+  /**
+   * This and the following uses are only labels for clients: the server moves no mail in or out.
+   */
   MEMOS("\\Memos"),
   SCHEDULED("\\Scheduled"),
   SNOOZED("\\Snoozed");
@@ -20,7 +22,7 @@ public enum SpecialUse {
     this.attribute = attribute;
   }
 
-  /** As LIST writes it. */
+  /** The mailbox attribute as it appears in a LIST response. */
   public String attribute() {
     return attribute;
   }

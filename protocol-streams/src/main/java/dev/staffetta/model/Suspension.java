@@ -23,12 +23,14 @@ public record Suspension(boolean defersMail, boolean isByOperator) {
             one.get().isByOperator || other.get().isByOperator));
   }
 
-  /** What happens to inbound mail, as operators write it. */
+  /** The handling of inbound mail as operators write it: {@code defer} or {@code keep}. */
   public String inbound() {
     return defersMail ? "defer" : "keep";
   }
 
-  /** By the operator, from the text of {@link #inbound}; empty for any other text. */
+  /**
+   * Parses the text of {@link #inbound} as a suspension by the operator; empty for any other text.
+   */
   public static Optional<Suspension> parse(String inbound) {
     return inbound.equals("defer") || inbound.equals("keep")
         ? Optional.of(new Suspension(inbound.equals("defer"), true))

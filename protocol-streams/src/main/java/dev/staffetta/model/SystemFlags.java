@@ -16,14 +16,14 @@ public final class SystemFlags {
   public static final long DELETED = 1 << 3;
   public static final long DRAFT = 1 << 4;
 
-  /** How many bits the system flags take. */
+  /** The number of bits that the system flags occupy. */
   public static final int SYSTEM_FLAGS = 5;
 
   /** The names of the system flags in the order of their bits. */
   public static final List<String> SYSTEM_NAMES =
       List.of("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft");
 
-  private static final Map<String, Long> SYSTEM =
+  private static final Map<String, Long> BITS_BY_NAME =
       Map.of(
           "\\seen", SEEN,
           "\\answered", ANSWERED,
@@ -33,9 +33,9 @@ public final class SystemFlags {
 
   private SystemFlags() {}
 
-  /** The bit of a system flag by its name in any case; empty when it is none. */
+  /** The bit of a system flag, ignoring case; empty if the name is not a system flag. */
   public static OptionalLong system(String name) {
-    Long bit = SYSTEM.get(name.toLowerCase(Locale.ROOT));
+    Long bit = BITS_BY_NAME.get(name.toLowerCase(Locale.ROOT));
     return bit == null ? OptionalLong.empty() : OptionalLong.of(bit);
   }
 }

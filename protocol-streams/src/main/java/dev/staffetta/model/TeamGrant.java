@@ -6,7 +6,7 @@ package dev.staffetta.model;
  * @param maySendAs whether the grantee may send with the owner's addresses
  */
 public record TeamGrant(boolean isReadOnly, boolean maySendAs) {
-  /** The rights on each folder. They never include sharing it with others. */
+  /** The rights on each folder. They never include the right to share the folder with others. */
   public Rights rights() {
     return isReadOnly ? Rights.LOOKUP.plus(Rights.READ) : Rights.ALL.minus(Rights.ADMINISTER);
   }

@@ -8,13 +8,12 @@ import java.util.stream.LongStream;
 /**
  * A set of UIDs as ranges.
  *
- * @param ranges ascending, disjoint, not touching
+ * @param ranges ascending, disjoint and not adjacent
  */
 public record UidSet(List<Range> ranges) {
-  /** Nothing. */
   public static final UidSet EMPTY = new UidSet(List.of());
 
-  /** Both ends belong to it; {@code first <= last}. */
+  /** An inclusive range; {@code first <= last}. */
   public record Range(long first, long last) {
     public Range {
       if (first > last) {
@@ -35,12 +34,12 @@ public record UidSet(List<Range> ranges) {
   /** The set of these UIDs, given in ascending order. */
   public static UidSet ofAscending(LongStream uids) {
     List<Range> ranges = new ArrayList<>();
-    PrimitiveIterator.OfLong it = uids.iterator();
+    PrimitiveIterator.OfLong iterator = uids.iterator();
     long first = 0;
     long last = -1;
     boolean open = false;
-    while (it.hasNext()) {
-      long uid = it.nextLong();
+    while (iterator.hasNext()) {
+      long uid = iterator.nextLong();
       if (open && uid <= last + 1) {
         last = Math.max(last, uid);
         continue;
@@ -67,7 +66,6 @@ public record UidSet(List<Range> ranges) {
     return ranges.isEmpty();
   }
 
-  /** Whether it holds this UID. */
   public boolean contains(long uid) {
     int low = 0;
     int high = ranges.size() - 1;
@@ -85,7 +83,7 @@ public record UidSet(List<Range> ranges) {
     return false;
   }
 
-  /** Whether it holds any UID from {@code first} to {@code last}, both included. */
+  /** Whether the set has any UID from {@code first} to {@code last}, inclusive. */
   public boolean intersects(long first, long last) {
     int low = 0;
     int high = ranges.size();
@@ -100,17 +98,17 @@ public record UidSet(List<Range> ranges) {
     return low < ranges.size() && ranges.get(low).first() <= last;
   }
 
-  /** How many UIDs. */
+  /** The number of UIDs. */
   public long size() {
     return ranges.stream().mapToLong(r -> r.last() - r.first() + 1).sum();
   }
 
-  /** Its UIDs, ascending. */
+  /** The UIDs in ascending order. */
   public LongStream stream() {
     return ranges.stream().flatMapToLong(r -> LongStream.rangeClosed(r.first(), r.last()));
   }
 
-  /** As a uid-set of RFC 9051 9: {@code 1:3,7}. */
+  /** The set in the uid-set syntax of RFC 9051 9: {@code 1:3,7}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

@@ -8,12 +8,11 @@ import java.util.stream.Stream;
 /**
  * The vacation auto-reply settings of an account (RFC 8621 8).
  *
- * @param isEnabled whether anything is
- * @param from only mail that comes at this time or later is answered
- * @param until only mail that comes before it is
- * @param subject of the answer; empty: one is made from the mail's
- * @param text of the answer; empty: it is made from the other one
- * @param html the same for programs that show it
+ * @param from only mail that arrives at or after this time gets a reply
+ * @param until only mail that arrives before this time gets a reply
+ * @param subject if empty, derived from the subject of the incoming message
+ * @param text the plain-text body; if empty, derived from the HTML body
+ * @param html the HTML body
  */
 public record VacationSettings(
     boolean isEnabled,
@@ -22,10 +21,10 @@ public record VacationSettings(
     Optional<String> subject,
     Optional<String> text,
     Optional<String> html) {
-  /** So many octets may subject and texts have together. */
+  /** The maximum total size of the subject and both bodies. */
   public static final int MAX_OCTETS = 64 * 1024;
 
-  /** Of an account whose owner never was away. */
+  /** The settings of an account that has never configured an auto-reply. */
   public static final VacationSettings NONE =
       new VacationSettings(
           false,
@@ -50,7 +49,7 @@ public record VacationSettings(
     }
   }
 
-  /** Whether mail that comes now is answered. */
+  /** Whether mail that arrives at the given time gets an auto-reply. */
   public boolean isActiveAt(Instant now) {
     return isEnabled
         && from.filter(now::isBefore).isEmpty()
