@@ -1,52 +1,53 @@
 package dev.staffetta.pop3;
 
 /**
- * Which message numbers are marked as deleted. Immutable: a mark copies one block of {@value
- * #BLOCK} bits and the list of blocks, so that a hundred thousand DELE in one session stay cheap.
+ * Which message numbers are marked as deleted. Immutable: a mark copies only one fixed-size block
+ * of bits and the list of blocks, so that a hundred thousand DELE in one session stay cheap.
  */
 final class DeletionMarks {
   /** No marks. */
   static final DeletionMarks NONE = new DeletionMarks(new long[0][], 0, 0);
 
-  private static final int BLOCK = 4096;
-  private static final int WORDS = BLOCK / Long.SIZE;
+  private static final int BLOCK_BITS = 4096;
+  private static final int WORDS_PER_BLOCK = BLOCK_BITS / Long.SIZE;
 
-  /** Bit {@code number}; a missing block has no marks. */
+  /** A bit for each message number; a missing block has no marks. */
   private final long[][] blocks;
 
-  private final int count;
-  private final long octets;
+  private final int markedCount;
+  private final long markedOctets;
 
-  private DeletionMarks(long[][] blocks, int count, long octets) {
+  private DeletionMarks(long[][] blocks, int markedCount, long markedOctets) {
     this.blocks = blocks;
-    this.count = count;
-    this.octets = octets;
+    this.markedCount = markedCount;
+    this.markedOctets = markedOctets;
   }
 
   /** How many messages are marked. */
   int count() {
-    return count;
+    return markedCount;
   }
 
-  /** The sum of their sizes, in bytes. */
+  /** The total size of the marked messages. */
   long octets() {
-    return octets;
+    return markedOctets;
   }
 
   boolean contains(int number) {
-    int block = number / BLOCK;
+    int block = number / BLOCK_BITS;
     return block < blocks.length
         && blocks[block] != null
-        && (blocks[block][number % BLOCK / Long.SIZE] & 1L << number) != 0;
+        && (blocks[block][number % BLOCK_BITS / Long.SIZE] & 1L << number) != 0;
   }
 
-  /** With a mark at a message that has none, of this size in bytes. */
+  /** Returns a copy in which an unmarked message of this size in bytes is marked. */
   DeletionMarks with(int number, long size) {
-    int block = number / BLOCK;
+    int block = number / BLOCK_BITS;
     long[][] newBlocks = new long[Math.max(blocks.length, block + 1)][];
     System.arraycopy(blocks, 0, newBlocks, 0, blocks.length);
-    newBlocks[block] = newBlocks[block] == null ? new long[WORDS] : newBlocks[block].clone();
-    newBlocks[block][number % BLOCK / Long.SIZE] |= 1L << number;
-    return new DeletionMarks(newBlocks, count + 1, octets + size);
+    newBlocks[block] =
+        newBlocks[block] == null ? new long[WORDS_PER_BLOCK] : newBlocks[block].clone();
+    newBlocks[block][number % BLOCK_BITS / Long.SIZE] |= 1L << number;
+    return new DeletionMarks(newBlocks, markedCount + 1, markedOctets + size);
   }
 }

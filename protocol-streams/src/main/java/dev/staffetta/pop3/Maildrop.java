@@ -15,11 +15,10 @@ import java.util.stream.IntStream;
  * and are fixed for the session (RFC 1939 5): messages that others add or remove meanwhile are not
  * reflected.
  *
- * @param login that holds the maildrop's lock
- * @param uidValidity of the INBOX
- * @param messages all, the marked ones too
- * @param octets of all messages, in bytes
- * @param importedUidls unique-ids that another server gave, by UID
+ * @param login the login that holds the maildrop's lock
+ * @param messages all messages, including the marked ones
+ * @param octets the total size of all messages
+ * @param importedUidls unique-ids that another server assigned, by UID
  */
 record Maildrop(
     ConnectionLogin login,
@@ -61,19 +60,19 @@ record Maildrop(
     return number >= 1 && number <= messages.size();
   }
 
-  /** The message of this number; empty: there is none, or it is marked. */
+  /** Returns the message with this number; empty if there is none or it is marked as deleted. */
   Optional<Message> find(int number) {
     return exists(number) && !isMarked(number)
         ? Optional.of(messages.get(number))
         : Optional.empty();
   }
 
-  /** With a mark at this message, which has none. */
+  /** Marks a not yet marked message as deleted. */
   Maildrop mark(int number) {
     return withDeletions(deletions.with(number, messages.get(number).size()));
   }
 
-  /** Without marks. */
+  /** Removes all deletion marks. */
   Maildrop unmark() {
     return withDeletions(DeletionMarks.NONE);
   }
@@ -83,9 +82,9 @@ record Maildrop(
         login, mailbox, uidValidity, messages, octets, marked, ahead, importedUidls);
   }
 
-  Maildrop with(Pop3ReadAheadCache read) {
+  Maildrop with(Pop3ReadAheadCache cache) {
     return new Maildrop(
-        login, mailbox, uidValidity, messages, octets, deletions, read, importedUidls);
+        login, mailbox, uidValidity, messages, octets, deletions, cache, importedUidls);
   }
 
   /** The UIDs of marked messages. */
@@ -99,9 +98,9 @@ record Maildrop(
   }
 
   /**
-   * A message's unique-id: the INBOX's UIDVALIDITY and the message's UID, which name it for ever
-   * (RFC 1939 7, UIDL: 1 to 70 characters from 0x21 to 0x7E). An imported message keeps the one it
-   * had.
+   * A message's unique-id: the INBOX's UIDVALIDITY and the message's UID, which identify it
+   * permanently (RFC 1939 7, UIDL: 1 to 70 characters from 0x21 to 0x7E). An imported message keeps
+   * its original id.
    */
   String uniqueId(int number) {
     long uid = messages.uid(number);
@@ -109,7 +108,7 @@ record Maildrop(
     return imported != null ? imported : uidValidity + "." + uid;
   }
 
-  /** {@code 2 messages (320 octets)}. */
+  /** Describes the unmarked messages, as in {@code 2 messages (320 octets)}. */
   String summary() {
     return count() + (count() == 1 ? " message (" : " messages (") + unmarkedOctets() + " octets)";
   }

@@ -9,9 +9,9 @@ final class Pop3Capabilities {
   private Pop3Capabilities() {}
 
   /**
-   * The same before and after login, as RFC 2449 5 has it; only TLS changes it. Messages are kept
-   * until somebody deletes them ({@code EXPIRE NEVER}), and the next login may come at once ({@code
-   * LOGIN-DELAY 0}).
+   * Builds the CAPA response, which is the same before and after login (RFC 2449 5); only TLS
+   * changes it. Messages are kept until deleted ({@code EXPIRE NEVER}), and logins need no delay
+   * ({@code LOGIN-DELAY 0}).
    */
   static Pop3Reply of(Pop3State.Client client) {
     List<String> lines = new ArrayList<>(List.of("TOP", "UIDL", "RESP-CODES", "AUTH-RESP-CODE"));

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
  * standing for any larger number. The session checks whether the message exists.
  */
 sealed interface Pop3Command {
-  /** What the command is; a new one cannot be forgotten. */
+  /** Calls the visitor's method for this command. */
   void accept(Visitor visitor);
 
   /** Belongs to the AUTHORIZATION state (RFC 1939 4). */
@@ -44,7 +44,7 @@ sealed interface Pop3Command {
       visitor.pass(this);
     }
 
-    /** Without the password: this may end in a log. */
+    /** Omits the password, since the text may be logged. */
     @Override
     public String toString() {
       return "Pass[…]";
@@ -63,7 +63,7 @@ sealed interface Pop3Command {
       visitor.auth(this);
     }
 
-    /** Without the response: this may end in a log. */
+    /** Omits the initial response, since the text may be logged. */
     @Override
     public String toString() {
       return "Auth[" + mechanism + "]";
@@ -86,7 +86,7 @@ sealed interface Pop3Command {
     }
   }
 
-  /** LIST (RFC 1939 5); without a number: of every message. */
+  /** LIST (RFC 1939 5); without a number, lists every message. */
   record ListSizes(OptionalInt number) implements Transaction {
     @Override
     public void accept(Visitor visitor) {
@@ -94,7 +94,7 @@ sealed interface Pop3Command {
     }
   }
 
-  /** UIDL (RFC 1939 7); without a number: of every message. */
+  /** UIDL (RFC 1939 7); without a number, lists every message. */
   record Uidl(OptionalInt number) implements Transaction {
     @Override
     public void accept(Visitor visitor) {
@@ -151,9 +151,9 @@ sealed interface Pop3Command {
   }
 
   /**
-   * No command at all, or one with arguments that it cannot have (RFC 1939 3).
+   * An unknown command, or one with invalid arguments (RFC 1939 3).
    *
-   * @param text what is wrong, for the client
+   * @param text the error text for the client
    */
   record Malformed(String text) implements Pop3Command {
     @Override
@@ -162,7 +162,7 @@ sealed interface Pop3Command {
     }
   }
 
-  /** One method a command. */
+  /** A visitor with one method for each command. */
   interface Visitor {
     void capa(Capa capa);
 

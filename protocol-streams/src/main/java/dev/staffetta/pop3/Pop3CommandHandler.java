@@ -10,96 +10,96 @@ import org.apache.pekko.util.ByteString;
 
 /** Executes POP3 commands (RFC 1939 4 to 7). */
 final class Pop3CommandHandler implements Pop3Command.Visitor {
-  private final Pop3StepBuilder turn;
+  private final Pop3StepBuilder step;
 
-  private Pop3CommandHandler(Pop3StepBuilder turn) {
-    this.turn = turn;
+  private Pop3CommandHandler(Pop3StepBuilder step) {
+    this.step = step;
   }
 
-  /** A command came. */
-  static void begin(Pop3StepBuilder turn, ByteString line) {
+  /** Parses a command line and executes it, if it is valid in the session's state. */
+  static void begin(Pop3StepBuilder step, ByteString line) {
     Pop3Command command = Pop3CommandParser.parse(line);
-    boolean isLoggedIn = turn.state().maildrop().isPresent();
+    boolean isLoggedIn = step.state().maildrop().isPresent();
     if (command instanceof Pop3Command.Authorization && isLoggedIn) {
-      turn.bad("already logged in");
+      step.bad("already logged in");
     } else if (command instanceof Pop3Command.Transaction && !isLoggedIn) {
-      turn.bad("log in first");
+      step.bad("log in first");
     } else {
-      command.accept(new Pop3CommandHandler(turn));
+      command.accept(new Pop3CommandHandler(step));
     }
   }
 
   @Override
   public void capa(Pop3Command.Capa capa) {
-    turn.emit(Pop3Capabilities.of(turn.client()));
+    step.emit(Pop3Capabilities.of(step.client()));
   }
 
   @Override
   public void user(Pop3Command.User user) {
-    Pop3LoginHandler.user(turn, user);
+    Pop3LoginHandler.user(step, user);
   }
 
   @Override
   public void pass(Pop3Command.Pass pass) {
-    Pop3LoginHandler.pass(turn, pass);
+    Pop3LoginHandler.pass(step, pass);
   }
 
   @Override
   public void auth(Pop3Command.Auth auth) {
-    Pop3LoginHandler.auth(turn, auth);
+    Pop3LoginHandler.auth(step, auth);
   }
 
-  /** RFC 2595 4: afterwards all is as at the greeting, and nothing is known of the client. */
+  /** RFC 2595 4: STLS resets the session, discarding all knowledge of the client. */
   @Override
   public void stls(Pop3Command.Stls stls) {
-    if (turn.client().tls()) {
-      turn.bad("TLS is already active");
-    } else if (!turn.client().canStartTls()) {
-      turn.bad("TLS is not available");
+    if (step.client().tls()) {
+      step.bad("TLS is already active");
+    } else if (!step.client().canStartTls()) {
+      step.bad("TLS is not available");
     } else {
-      turn.ok("begin TLS");
-      turn.emit(new Pop3Reply.StartTls());
-      turn.reset(turn.client().withTls());
+      step.ok("begin TLS");
+      step.emit(new Pop3Reply.StartTls());
+      step.reset(step.client().withTls());
     }
   }
 
   @Override
   public void stat(Pop3Command.Stat stat) {
-    turn.ok(turn.maildrop().count() + " " + turn.maildrop().unmarkedOctets());
+    step.ok(step.maildrop().count() + " " + step.maildrop().unmarkedOctets());
   }
 
   @Override
   public void list(Pop3Command.ListSizes list) {
     if (list.number().isEmpty()) {
-      turn.emit(new Pop3Reply.ScanListings(turn.maildrop()));
+      step.emit(new Pop3Reply.ScanListings(step.maildrop()));
     } else {
       int number = list.number().getAsInt();
-      withMessage(number, message -> turn.ok(number + " " + message.size()));
+      withMessage(number, message -> step.ok(number + " " + message.size()));
     }
   }
 
   @Override
   public void uidl(Pop3Command.Uidl uidl) {
     if (uidl.number().isEmpty()) {
-      turn.emit(new Pop3Reply.UniqueIdListings(turn.maildrop()));
+      step.emit(new Pop3Reply.UniqueIdListings(step.maildrop()));
     } else {
       int number = uidl.number().getAsInt();
-      withMessage(number, message -> turn.ok(number + " " + turn.maildrop().uniqueId(number)));
+      withMessage(number, message -> step.ok(number + " " + step.maildrop().uniqueId(number)));
     }
   }
 
   @Override
   public void retr(Pop3Command.Retr retr) {
-    withMessage(retr.number(), message -> RetrHandler.begin(turn, retr.number()));
+    withMessage(retr.number(), message -> RetrHandler.begin(step, retr.number()));
   }
 
   @Override
   public void top(Pop3Command.Top top) {
-    AccountId account = turn.maildrop().login().account();
+    AccountId account = step.maildrop().login().account();
     withMessage(
         top.number(),
         message ->
-            turn.emit(new Pop3Reply.Content(account, message, OptionalInt.of(top.bodyLines()))));
+            step.emit(new Pop3Reply.Content(account, message, OptionalInt.of(top.bodyLines()))));
   }
 
   @Override
@@ -107,19 +107,19 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
     withMessage(
         dele.number(),
         message -> {
-          turn.state(turn.state().with(turn.maildrop().mark(dele.number())));
-          turn.ok("message " + dele.number() + " deleted");
+          step.state(step.state().with(step.maildrop().mark(dele.number())));
+          step.ok("message " + dele.number() + " deleted");
         });
   }
 
   private void withMessage(int number, Consumer<Message> then) {
-    Maildrop maildrop = turn.maildrop();
+    Maildrop maildrop = step.maildrop();
     maildrop
         .find(number)
         .ifPresentOrElse(
             then,
             () ->
-                turn.err(
+                step.err(
                     maildrop.exists(number)
                         ? "message " + number + " is deleted"
                         : "no such message, there are " + maildrop.messages().size()));
@@ -127,44 +127,44 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
 
   @Override
   public void rset(Pop3Command.Rset rset) {
-    Maildrop unmarked = turn.maildrop().unmark();
-    turn.state(turn.state().with(unmarked));
-    turn.ok("maildrop has " + unmarked.summary());
+    Maildrop unmarked = step.maildrop().unmark();
+    step.state(step.state().with(unmarked));
+    step.ok("maildrop has " + unmarked.summary());
   }
 
   @Override
   public void noop(Pop3Command.Noop noop) {
-    turn.ok("done");
+    step.ok("done");
   }
 
-  /** RFC 1939 6: only now are messages removed; the answer waits until they are. */
+  /** RFC 1939 6: marked messages are removed only now, and the reply waits for that. */
   @Override
   public void quit(Pop3Command.Quit quit) {
-    if (turn.state().maildrop().isEmpty()) {
-      goodbye(turn);
+    if (step.state().maildrop().isEmpty()) {
+      sendGoodbye(step);
       return;
     }
-    turn.expect(Pop3InputHandler.NOTHING);
-    turn.ask(
-        new Pop3Effect.Update(turn.maildrop()),
-        (t, done) -> goodbye(t),
-        (t, refusal) -> notRemoved(t, refusal));
+    step.expect(Pop3InputHandler.NOTHING);
+    step.ask(
+        new Pop3Effect.Update(step.maildrop()),
+        (t, done) -> sendGoodbye(t),
+        (t, refusal) -> reportRemovalFailure(t, refusal));
   }
 
-  private static void goodbye(Pop3StepBuilder turn) {
-    turn.ok("goodbye");
-    turn.close();
+  private static void sendGoodbye(Pop3StepBuilder step) {
+    step.ok("goodbye");
+    step.close();
   }
 
-  /** RFC 1939 6: the client must learn that messages it deleted may come again. */
-  private static void notRemoved(Pop3StepBuilder turn, Refusal refusal) {
-    turn.end(
+  /** RFC 1939 6: the client must learn that messages it deleted may reappear. */
+  private static void reportRemovalFailure(Pop3StepBuilder step, Refusal refusal) {
+    step.end(
         Pop3ResponseCode.of(refusal).or(() -> Optional.of(Pop3ResponseCode.SYS_TEMP)),
         "some deleted messages were not removed: " + refusal.getMessage());
   }
 
   @Override
   public void malformed(Pop3Command.Malformed malformed) {
-    turn.bad(malformed.text());
+    step.bad(malformed.text());
   }
 }

@@ -23,7 +23,7 @@ final class Pop3CommandParser {
 
   private Pop3CommandParser() {}
 
-  /** The text of a line; empty when it has control characters. */
+  /** Decodes a line; empty if it has control characters. */
   static Optional<String> text(ByteString line) {
     String text = CredentialDecoder.of(line.toArrayUnsafe());
     for (int i = 0; i < text.length(); i++) {
@@ -34,7 +34,6 @@ final class Pop3CommandParser {
     return Optional.of(text);
   }
 
-  /** The command of a line. */
   static Pop3Command parse(ByteString line) {
     return text(line)
         .map(Pop3CommandParser::parse)
@@ -46,22 +45,22 @@ final class Pop3CommandParser {
     String keyword = (blank < 0 ? line : line.substring(0, blank)).toUpperCase(Locale.ROOT);
     Optional<String> rest = blank < 0 ? Optional.empty() : Optional.of(line.substring(blank + 1));
     return switch (keyword) {
-      case "CAPA" -> alone(keyword, rest, Pop3Command.Capa::new);
+      case "CAPA" -> withoutArguments(keyword, rest, Pop3Command.Capa::new);
       case "USER" -> user(rest);
       case "PASS" ->
           rest.<Pop3Command>map(Pop3Command.Pass::new)
               .orElseGet(() -> new Pop3Command.Malformed("PASS needs a password"));
       case "AUTH" -> auth(rest);
-      case "STLS" -> alone(keyword, rest, Pop3Command.Stls::new);
-      case "STAT" -> alone(keyword, rest, Pop3Command.Stat::new);
-      case "LIST" -> perhapsNumber(keyword, rest, Pop3Command.ListSizes::new);
-      case "UIDL" -> perhapsNumber(keyword, rest, Pop3Command.Uidl::new);
+      case "STLS" -> withoutArguments(keyword, rest, Pop3Command.Stls::new);
+      case "STAT" -> withoutArguments(keyword, rest, Pop3Command.Stat::new);
+      case "LIST" -> withOptionalNumber(keyword, rest, Pop3Command.ListSizes::new);
+      case "UIDL" -> withOptionalNumber(keyword, rest, Pop3Command.Uidl::new);
       case "RETR" -> number(keyword, rest, Pop3Command.Retr::new);
       case "TOP" -> top(rest);
       case "DELE" -> number(keyword, rest, Pop3Command.Dele::new);
-      case "RSET" -> alone(keyword, rest, Pop3Command.Rset::new);
-      case "NOOP" -> alone(keyword, rest, Pop3Command.Noop::new);
-      case "QUIT" -> alone(keyword, rest, Pop3Command.Quit::new);
+      case "RSET" -> withoutArguments(keyword, rest, Pop3Command.Rset::new);
+      case "NOOP" -> withoutArguments(keyword, rest, Pop3Command.Noop::new);
+      case "QUIT" -> withoutArguments(keyword, rest, Pop3Command.Quit::new);
       default -> new Pop3Command.Malformed("unknown command");
     };
   }
@@ -93,7 +92,7 @@ final class Pop3CommandParser {
     return new Pop3Command.Top(message.getAsInt(), lines.getAsInt());
   }
 
-  private static Pop3Command alone(
+  private static Pop3Command withoutArguments(
       String keyword, Optional<String> rest, Supplier<Pop3Command> command) {
     return arguments(rest).length == 0
         ? command.get()
@@ -109,7 +108,7 @@ final class Pop3CommandParser {
         : new Pop3Command.Malformed(keyword + " " + NUMBER_EXPECTED);
   }
 
-  private static Pop3Command perhapsNumber(
+  private static Pop3Command withOptionalNumber(
       String keyword, Optional<String> rest, Function<OptionalInt, Pop3Command> command) {
     return arguments(rest).length == 0
         ? command.apply(OptionalInt.empty())

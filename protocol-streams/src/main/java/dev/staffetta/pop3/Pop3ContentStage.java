@@ -23,18 +23,19 @@ final class Pop3ContentStage extends GraphStage<FlowShape<ByteString, ByteString
   private final Inlet<ByteString> in = Inlet.create("message");
   private final Outlet<ByteString> out = Outlet.create("response");
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
-  private final ByteString ok;
-  private final Function<Throwable, ByteString> err;
+  private final ByteString okLine;
+  private final Function<Throwable, ByteString> errorLine;
   private final OptionalInt bodyLines;
 
   /**
-   * @param ok the first line, with its CRLF
-   * @param err the line to say instead when the message cannot be read, with its CRLF
-   * @param bodyLines how many lines of the body; empty: the whole message
+   * @param okLine the status line, with its CRLF
+   * @param errorLine builds the status line, with its CRLF, for a message that cannot be read
+   * @param bodyLines the number of body lines for TOP; empty for the whole message
    */
-  Pop3ContentStage(ByteString ok, Function<Throwable, ByteString> err, OptionalInt bodyLines) {
-    this.ok = ok;
-    this.err = err;
+  Pop3ContentStage(
+      ByteString okLine, Function<Throwable, ByteString> errorLine, OptionalInt bodyLines) {
+    this.okLine = okLine;
+    this.errorLine = errorLine;
     this.bodyLines = bodyLines;
   }
 
@@ -49,8 +50,8 @@ final class Pop3ContentStage extends GraphStage<FlowShape<ByteString, ByteString
   }
 
   private final class Logic extends GraphStageLogic {
-    private final Pop3DotStuffer stuffing = new Pop3DotStuffer();
-    private final Optional<TopTruncator> top =
+    private final Pop3DotStuffer dotStuffer = new Pop3DotStuffer();
+    private final Optional<TopTruncator> truncator =
         bodyLines.isPresent()
             ? Optional.of(new TopTruncator(bodyLines.getAsInt()))
             : Optional.empty();
@@ -82,17 +83,17 @@ final class Pop3ContentStage extends GraphStage<FlowShape<ByteString, ByteString
               if (isStarted) {
                 failStage(failure);
               } else {
-                emit(out, err.apply(failure), () -> completeStage());
+                emit(out, errorLine.apply(failure), () -> completeStage());
               }
             }
           });
     }
 
     private void take(ByteString chunk) {
-      ByteString wanted = top.isPresent() ? top.get().take(chunk) : chunk;
-      ByteString sent = start().concat(stuffing.stuff(NulReplacer.withoutNul(wanted)));
-      if (top.isPresent() && top.get().isDone()) {
-        emit(out, sent.concat(stuffing.end()), () -> completeStage());
+      ByteString wanted = truncator.isPresent() ? truncator.get().take(chunk) : chunk;
+      ByteString sent = takeStatusLine().concat(dotStuffer.stuff(NulReplacer.withoutNul(wanted)));
+      if (truncator.isPresent() && truncator.get().isDone()) {
+        emit(out, sent.concat(dotStuffer.end()), () -> completeStage());
       } else if (sent.isEmpty()) {
         pull(in);
       } else {
@@ -101,12 +102,12 @@ final class Pop3ContentStage extends GraphStage<FlowShape<ByteString, ByteString
     }
 
     private void end() {
-      emit(out, start().concat(stuffing.end()), () -> completeStage());
+      emit(out, takeStatusLine().concat(dotStuffer.end()), () -> completeStage());
     }
 
-    /** The first line, once. */
-    private ByteString start() {
-      ByteString line = isStarted ? ByteString.emptyByteString() : ok;
+    /** Returns the status line on the first call, and nothing afterwards. */
+    private ByteString takeStatusLine() {
+      ByteString line = isStarted ? ByteString.emptyByteString() : okLine;
       isStarted = true;
       return line;
     }

@@ -5,29 +5,28 @@ import java.io.ByteArrayOutputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes the bytes of a message the lines of a multi-line response, chunk by chunk (RFC 1939 3): a
- * line that begins with a dot gets one more, and after the last line comes the dot alone.
+ * Turns the bytes of a message into the lines of a multi-line response, chunk by chunk (RFC 1939
+ * 3): a line that begins with a dot gets another, and a lone dot follows the last line.
  *
  * <p>Nothing else is changed, so a message whose lines end in CRLF arrives byte for byte, and its
- * size is the number of octets sent. Others can only have come by APPEND:
+ * size is the number of octets sent. Other messages can only have come by APPEND:
  *
  * <ul>
- *   <li>One that does not end in CRLF gets it, since the response must.
- *   <li>A dot after a lone LF is doubled too. To the letter of the RFC it begins no line, but many
- *       clients end a line at LF, and such a client must not take the message's text for the end of
- *       the response.
+ *   <li>A missing final CRLF is added, since the response needs it.
+ *   <li>A dot after a bare LF is doubled too. By the RFC it begins no line, but many clients end a
+ *       line at LF, and must not mistake the message's text for the end of the response.
  * </ul>
  */
 final class Pop3DotStuffer {
-  private static final ByteString END = ByteString.fromString(".\r\n");
-  private static final ByteString CRLF_END = ByteString.fromString("\r\n.\r\n");
+  private static final ByteString TERMINATOR = ByteString.fromString(".\r\n");
+  private static final ByteString CRLF_AND_TERMINATOR = ByteString.fromString("\r\n.\r\n");
 
-  /** The last two bytes of the message so far; at its start as after a line. */
-  private byte beforeLast = '\r';
+  /** The message's last two bytes so far; initially CRLF, as after a line. */
+  private byte secondLastByte = '\r';
 
-  private byte last = '\n';
+  private byte lastByte = '\n';
 
-  /** The next bytes of the message as they are sent. */
+  /** Dot-stuffs the next chunk of the message. */
   ByteString stuff(ByteString chunk) {
     if (chunk.isEmpty()) {
       return chunk;
@@ -35,15 +34,18 @@ final class Pop3DotStuffer {
     byte[] bytes = chunk.toArrayUnsafe();
     int first = nextLeadingDot(bytes, 0);
     ByteString sent = first == bytes.length ? chunk : stuffed(bytes, first);
-    beforeLast = bytes.length > 1 ? bytes[bytes.length - 2] : last;
-    last = bytes[bytes.length - 1];
+    secondLastByte = bytes.length > 1 ? bytes[bytes.length - 2] : lastByte;
+    lastByte = bytes[bytes.length - 1];
     return sent;
   }
 
-  /** Looks for dots, not line ends: Base64 has none. The length if there is no more. */
+  /**
+   * Returns the offset of the next dot that begins a line, or the array's length. Scans for dots
+   * rather than line ends, since Base64 has no dots.
+   */
   private int nextLeadingDot(byte[] bytes, int from) {
     int at = OctetSearch.first('.', bytes, from, bytes.length);
-    while (at < bytes.length && (at == 0 ? last : bytes[at - 1]) != '\n') {
+    while (at < bytes.length && (at == 0 ? lastByte : bytes[at - 1]) != '\n') {
       at = OctetSearch.first('.', bytes, at + 1, bytes.length);
     }
     return at;
@@ -61,8 +63,8 @@ final class Pop3DotStuffer {
     return ByteString.fromArrayUnsafe(sent.toByteArray());
   }
 
-  /** What comes after the message's last byte. */
+  /** Returns the terminator that follows the message's last byte. */
   ByteString end() {
-    return beforeLast == '\r' && last == '\n' ? END : CRLF_END;
+    return secondLastByte == '\r' && lastByte == '\n' ? TERMINATOR : CRLF_AND_TERMINATOR;
   }
 }

@@ -19,61 +19,69 @@ import org.apache.pekko.util.ByteString;
 /**
  * An operation that a POP3 session requests from the ports.
  *
- * @param <A> the answer
+ * @param <A> the type of the result
  */
 sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
   /**
-   * Are these credentials valid? Then the maildrop is locked before the INBOX is read, so that no
-   * other session changes what is read.
+   * Authenticates the credentials, then locks the maildrop before reading the INBOX, so that no
+   * other POP3 session changes what is read.
    *
-   * @param client whose failures are counted
+   * @param client the address against which failed logins are counted
    */
   record LogIn(ClientCredentials credentials, InetAddress client) implements Pop3Effect<Maildrop> {
     @Override
-    public CompletionStage<Maildrop> run(Pop3Environment with) {
-      return ConnectionLogin.authenticate(with.accounts(), credentials, client, with.session())
-          .thenCompose(login -> login.endOnFailure(lock(login, with)));
+    public CompletionStage<Maildrop> run(Pop3Environment environment) {
+      return ConnectionLogin.authenticate(
+              environment.accounts(), credentials, client, environment.session())
+          .thenCompose(login -> login.endOnFailure(lock(login, environment)));
     }
 
-    private static CompletionStage<Maildrop> lock(ConnectionLogin login, Pop3Environment with) {
-      return with.accounts()
+    private static CompletionStage<Maildrop> lock(
+        ConnectionLogin login, Pop3Environment environment) {
+      return environment
+          .accounts()
           .lockMaildrop(login.account())
-          .thenApply(lock -> login.holding(with.session().hold(lock::release)))
-          .thenCompose(locked -> locked.endOnFailure(open(locked, with)));
+          .thenApply(lock -> login.holding(environment.session().hold(lock::release)))
+          .thenCompose(locked -> locked.endOnFailure(open(locked, environment)));
     }
 
-    private static CompletionStage<Maildrop> open(ConnectionLogin login, Pop3Environment with) {
-      return with.mailboxes()
+    private static CompletionStage<Maildrop> open(
+        ConnectionLogin login, Pop3Environment environment) {
+      return environment
+          .mailboxes()
           .view(MailboxId.inboxOf(login.account()))
           .thenCompose(
               inbox ->
-                  with.importedUidls()
+                  environment
+                      .importedUidls()
                       .apply(inbox)
                       .thenApply(uidls -> Maildrop.of(login, inbox, uidls)));
     }
   }
 
-  /** Whole messages; empty where one is gone. */
+  /** Reads whole small messages; an element is empty if its message is gone. */
   record ReadSmall(AccountId account, List<ContentStore.SmallRange> messages)
       implements Pop3Effect<List<Optional<ByteString>>> {
     @Override
-    public CompletionStage<List<Optional<ByteString>>> run(Pop3Environment with) {
-      return with.contents().readSmall(account, messages);
+    public CompletionStage<List<Optional<ByteString>>> run(Pop3Environment environment) {
+      return environment.contents().readSmall(account, messages);
     }
   }
 
   /**
-   * Removes the marked messages, perhaps none, and ends the login. That comes before the answer: a
-   * client that has it may log in again at once.
+   * Removes the marked messages, if any, and ends the login before the reply, so that the client
+   * can log in again at once.
    */
   record Update(Maildrop maildrop) implements Pop3Effect<Done> {
     @Override
-    public CompletionStage<Done> run(Pop3Environment with) {
+    public CompletionStage<Done> run(Pop3Environment environment) {
       UidSet marked = maildrop.marked();
       CompletionStage<?> removed =
           marked.isEmpty()
               ? CompletableFuture.completedStage(marked)
-              : with.mailboxes().expunge(maildrop.mailbox(), new Mailboxes.Expunge.Exactly(marked));
+              : environment
+                  .mailboxes()
+                  .expunge(maildrop.mailbox(), new Mailboxes.Expunge.Exactly(marked));
       return removed
           .whenComplete((done, failure) -> maildrop.login().end())
           .thenApply(done -> Done.done());

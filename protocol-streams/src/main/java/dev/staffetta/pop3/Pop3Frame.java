@@ -7,10 +7,10 @@ sealed interface Pop3Frame {
   /**
    * One line, without the CRLF or LF that ended it.
    *
-   * @param bytes a copy of its own: it keeps nothing else in memory
+   * @param bytes a compact copy, which retains no other input
    */
   record Line(ByteString bytes) implements Pop3Frame {
-    /** Without the text, which may be a password: this may end in a log. */
+    /** Omits the text, which may be a password and must not be logged. */
     @Override
     public String toString() {
       return "Line[" + bytes.size() + " octets]";

@@ -15,14 +15,14 @@ final class Pop3Framer implements Framer<Pop3Frame> {
   private final int maxLineLength;
   private ByteString buffer = ByteString.emptyByteString();
 
-  /** No LF stands before this place of the buffer. */
-  private int scanned;
+  /** The buffer has no LF before this offset. */
+  private int scanOffset;
 
   /** Whether the bytes up to the next LF are the rest of a line that was too long. */
   private boolean isDropping;
 
   /**
-   * @param maxLineLength in bytes, with what ends the line
+   * @param maxLineLength in bytes, including the line end
    */
   Pop3Framer(int maxLineLength) {
     this.maxLineLength = maxLineLength;
@@ -35,46 +35,46 @@ final class Pop3Framer implements Framer<Pop3Frame> {
 
   @Override
   public Optional<Pop3Frame> poll() {
-    int lineFeed = buffer.indexOf((byte) '\n', scanned);
+    int lineFeed = buffer.indexOf((byte) '\n', scanOffset);
     if (isDropping) {
       if (lineFeed < 0) {
-        take(buffer.size());
+        consume(buffer.size());
         return Optional.empty();
       }
-      take(lineFeed + 1);
+      consume(lineFeed + 1);
       isDropping = false;
       lineFeed = buffer.indexOf((byte) '\n');
     }
     if (lineFeed < 0 ? buffer.size() >= maxLineLength : lineFeed >= maxLineLength) {
-      take(lineFeed < 0 ? buffer.size() : lineFeed + 1);
+      consume(lineFeed < 0 ? buffer.size() : lineFeed + 1);
       isDropping = lineFeed < 0;
       return Optional.of(new Pop3Frame.TooLong());
     }
     if (lineFeed < 0) {
-      // What waits for its end must not keep the whole segment it came with.
+      // Compact, so that a partial line does not retain the whole segment it came in.
       buffer = buffer.compact();
-      scanned = buffer.size();
+      scanOffset = buffer.size();
       return Optional.empty();
     }
     boolean endsWithCr = lineFeed > 0 && buffer.apply(lineFeed - 1) == '\r';
     ByteString line = buffer.take(endsWithCr ? lineFeed - 1 : lineFeed).compact();
-    take(lineFeed + 1);
+    consume(lineFeed + 1);
     return Optional.of(new Pop3Frame.Line(line));
   }
 
-  private void take(int bytes) {
+  private void consume(int bytes) {
     buffer = buffer.drop(bytes);
-    scanned = 0;
+    scanOffset = 0;
   }
 
-  /** POP3 knows one way of cutting. */
+  /** Does nothing: POP3 has only one framing mode. */
   @Override
   public void mode(Mode mode) {}
 
   @Override
   public void reset() {
     buffer = ByteString.emptyByteString();
-    scanned = 0;
+    scanOffset = 0;
     isDropping = false;
   }
 }

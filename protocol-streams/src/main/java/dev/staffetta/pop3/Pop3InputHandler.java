@@ -5,16 +5,15 @@ import org.apache.pekko.util.ByteString;
 /** Handles the next line that the session expects from the client. */
 @FunctionalInterface
 interface Pop3InputHandler {
-  /** A command. */
+  /** Expects a command. */
   Pop3InputHandler COMMAND = Pop3CommandHandler::begin;
 
-  /** None: the client waits for an answer. */
+  /** Expects no input, because the client is waiting for a reply. */
   Pop3InputHandler NOTHING =
-      (turn, line) -> turn.bad("unexpected input while a command is in progress");
+      (step, line) -> step.bad("unexpected input while a command is in progress");
 
-  /** Whatever it is, nobody listens any more. */
-  Pop3InputHandler OVER = (turn, line) -> {};
+  /** Ignores all input, because the session is closed. */
+  Pop3InputHandler OVER = (step, line) -> {};
 
-  /** Takes the line. */
-  void on(Pop3StepBuilder turn, ByteString line);
+  void on(Pop3StepBuilder step, ByteString line);
 }

@@ -15,113 +15,113 @@ import org.apache.pekko.util.ByteString;
 final class Pop3LoginHandler {
   private Pop3LoginHandler() {}
 
-  /** Says yes to any name: who has an account here is nobody's business. */
-  static void user(Pop3StepBuilder turn, Pop3Command.User user) {
-    if (mayComeNow(turn)) {
-      turn.state(turn.state().withUser(user.name()));
-      turn.ok("send the password");
+  /** Accepts any name, so as not to reveal which accounts exist. */
+  static void user(Pop3StepBuilder step, Pop3Command.User user) {
+    if (checkPasswordAllowed(step)) {
+      step.state(step.state().withUser(user.name()));
+      step.ok("send the password");
     }
   }
 
-  static void pass(Pop3StepBuilder turn, Pop3Command.Pass pass) {
-    if (!mayComeNow(turn)) {
+  static void pass(Pop3StepBuilder step, Pop3Command.Pass pass) {
+    if (!checkPasswordAllowed(step)) {
       return;
     }
-    turn.state()
+    step.state()
         .user()
         .ifPresentOrElse(
-            user -> logIn(turn, user, pass.password()), () -> turn.bad("send USER before PASS"));
+            user -> logIn(step, user, pass.password()), () -> step.bad("send USER before PASS"));
   }
 
-  static void auth(Pop3StepBuilder turn, Pop3Command.Auth auth) {
-    boolean offersOAuth = turn.client().connection().offersOAuth();
+  static void auth(Pop3StepBuilder step, Pop3Command.Auth auth) {
+    boolean offersOAuth = step.client().connection().offersOAuth();
     Optional<BearerMechanism> bearer = BearerMechanism.named(auth.mechanism(), offersOAuth);
     BiConsumer<Pop3StepBuilder, String> exchange =
         bearer.isPresent()
             ? (t, response) -> bearer(t, bearer.get(), response)
             : Pop3LoginHandler::plain;
     if (bearer.isEmpty() && !auth.mechanism().equals("PLAIN")) {
-      turn.bad(offersOAuth ? "unsupported mechanism" : "only the PLAIN mechanism is supported");
-    } else if (mayComeNow(turn)) {
-      turn.reset(turn.client());
+      step.bad(offersOAuth ? "unsupported mechanism" : "only the PLAIN mechanism is supported");
+    } else if (checkPasswordAllowed(step)) {
+      step.reset(step.client());
       if (auth.initialResponse().isPresent()) {
-        exchange.accept(turn, auth.initialResponse().get());
+        exchange.accept(step, auth.initialResponse().get());
       } else {
-        challenge(turn, "", exchange);
+        challenge(step, "", exchange);
       }
     }
   }
 
-  /** Whether a password may; if not, says so. */
-  private static boolean mayComeNow(Pop3StepBuilder turn) {
-    if (!turn.client().maySendPassword()) {
-      turn.bad("plaintext authentication is disabled; use STLS first");
+  /** Whether a password may be sent on this connection; if not, sends the error. */
+  private static boolean checkPasswordAllowed(Pop3StepBuilder step) {
+    if (!step.client().maySendPassword()) {
+      step.bad("plaintext authentication is disabled; use STLS first");
     }
-    return turn.client().maySendPassword();
+    return step.client().maySendPassword();
   }
 
   private static void challenge(
-      Pop3StepBuilder turn, String base64, BiConsumer<Pop3StepBuilder, String> exchange) {
-    turn.emit(new Pop3Reply.Challenge(base64));
-    turn.expect((t, line) -> response(t, line, exchange));
+      Pop3StepBuilder step, String base64, BiConsumer<Pop3StepBuilder, String> exchange) {
+    step.emit(new Pop3Reply.Challenge(base64));
+    step.expect((t, line) -> onSaslResponse(t, line, exchange));
   }
 
-  private static void response(
-      Pop3StepBuilder turn, ByteString line, BiConsumer<Pop3StepBuilder, String> exchange) {
-    turn.expect(Pop3InputHandler.COMMAND);
+  private static void onSaslResponse(
+      Pop3StepBuilder step, ByteString line, BiConsumer<Pop3StepBuilder, String> exchange) {
+    step.expect(Pop3InputHandler.COMMAND);
     String response = Pop3CommandParser.text(line).orElse("").stripTrailing();
     if (response.equals("*")) {
-      turn.err("authentication cancelled");
+      step.err("authentication cancelled");
     } else {
-      exchange.accept(turn, response);
+      exchange.accept(step, response);
     }
   }
 
-  private static void plain(Pop3StepBuilder turn, String response) {
+  private static void plain(Pop3StepBuilder step, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("invalid PLAIN response");
+      step.bad("invalid PLAIN response");
     } else if (credentials.get().isImpersonation()) {
-      turn.err(
+      step.err(
           Optional.of(Pop3ResponseCode.AUTH),
           "logging in as another user (authzid) is not permitted");
     } else {
-      logIn(turn, credentials.get().user(), credentials.get().password());
+      logIn(step, credentials.get().user(), credentials.get().password());
     }
   }
 
-  private static void bearer(Pop3StepBuilder turn, BearerMechanism mechanism, String response) {
+  private static void bearer(Pop3StepBuilder step, BearerMechanism mechanism, String response) {
     Optional<BearerCredentials> credentials = mechanism.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("invalid " + mechanism + " response");
+      step.bad("invalid " + mechanism + " response");
       return;
     }
     logIn(
-        turn,
+        step,
         credentials.get(),
         (t, refusal) -> {
           if (Accounts.isWrongCredentials(refusal)) {
             challenge(
                 t,
                 mechanism.errorChallenge(),
-                (last, any) -> failed(last, BearerMechanism.REFUSED));
+                (last, any) -> failLogin(last, BearerMechanism.REFUSED));
           } else {
-            refused(t, refusal);
+            onRefused(t, refusal);
           }
         });
   }
 
-  private static void logIn(Pop3StepBuilder turn, String user, String password) {
-    logIn(turn, new ClientCredentials.Password(user, password), Pop3LoginHandler::refused);
+  private static void logIn(Pop3StepBuilder step, String user, String password) {
+    logIn(step, new ClientCredentials.Password(user, password), Pop3LoginHandler::onRefused);
   }
 
   private static void logIn(
-      Pop3StepBuilder turn,
+      Pop3StepBuilder step,
       ClientCredentials credentials,
       BiConsumer<Pop3StepBuilder, Refusal> onRefusal) {
-    turn.expect(Pop3InputHandler.NOTHING);
-    turn.ask(
-        new Pop3Effect.LogIn(credentials, turn.client().connection().remote().getAddress()),
+    step.expect(Pop3InputHandler.NOTHING);
+    step.ask(
+        new Pop3Effect.LogIn(credentials, step.client().connection().remote().getAddress()),
         (t, maildrop) -> {
           t.state(t.state().with(maildrop));
           t.ok("maildrop has " + maildrop.summary());
@@ -129,24 +129,24 @@ final class Pop3LoginHandler {
         onRefusal::accept);
   }
 
-  private static void refused(Pop3StepBuilder turn, Refusal refusal) {
+  private static void onRefused(Pop3StepBuilder step, Refusal refusal) {
     if (refusal.code() != Refusal.Code.NOPERM) {
-      turn.reset(turn.client());
-      turn.err(Pop3ResponseCode.of(refusal), refusal.getMessage());
+      step.reset(step.client());
+      step.err(Pop3ResponseCode.of(refusal), refusal.getMessage());
       return;
     }
-    failed(
-        turn,
+    failLogin(
+        step,
         Accounts.isSuspension(refusal) ? Accounts.SUSPENDED : "invalid user name or password");
   }
 
-  private static void failed(Pop3StepBuilder turn, String text) {
-    Client client = turn.client().withFailedLogin();
-    turn.reset(client);
-    if (client.failedLogins() >= turn.settings().maxFailedLogins()) {
-      turn.end(Optional.of(Pop3ResponseCode.AUTH), "too many failed logins");
+  private static void failLogin(Pop3StepBuilder step, String text) {
+    Client client = step.client().withFailedLogin();
+    step.reset(client);
+    if (client.failedLogins() >= step.settings().maxFailedLogins()) {
+      step.end(Optional.of(Pop3ResponseCode.AUTH), "too many failed logins");
     } else {
-      turn.err(Optional.of(Pop3ResponseCode.AUTH), text);
+      step.err(Optional.of(Pop3ResponseCode.AUTH), text);
     }
   }
 }

@@ -26,7 +26,7 @@ public final class Pop3Protocol
   private final Mailboxes mailboxes;
   private final ContentStore contents;
   private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
-  private final Pop3ReplyRenderer rendering;
+  private final Pop3ReplyRenderer renderer;
 
   /** Binds a new connection to mailboxes without imported messages. */
   public Pop3Protocol(
@@ -42,7 +42,8 @@ public final class Pop3Protocol
   /**
    * Binds a new connection.
    *
-   * @param importedUidls the unique-ids that another server gave a mailbox's messages, by UID
+   * @param importedUidls looks up the unique-ids that another server assigned to a mailbox's
+   *     messages, by UID
    */
   public Pop3Protocol(
       Pop3Settings settings,
@@ -55,7 +56,7 @@ public final class Pop3Protocol
     this.accounts = accounts;
     this.mailboxes = mailboxes;
     this.contents = contents;
-    this.rendering = new Pop3ReplyRenderer(contents);
+    this.renderer = new Pop3ReplyRenderer(contents);
   }
 
   @Override
@@ -106,7 +107,7 @@ public final class Pop3Protocol
 
   @Override
   public SessionOutput render(Pop3Reply reply) {
-    return reply.accept(rendering);
+    return reply.accept(renderer);
   }
 
   @Override
@@ -116,6 +117,6 @@ public final class Pop3Protocol
 
   @Override
   public void closed(Pop3State state) {
-    // What it holds is let go by itself.
+    // Nothing to do: the session's held resources are released automatically.
   }
 }

@@ -9,14 +9,14 @@ import org.apache.pekko.util.ByteString;
  * Small messages that were prefetched before the client requested them. Nearly every client
  * retrieves messages in order, and reading many costs about as much as reading one.
  *
- * @param first the number behind the one that was retrieved last; 0: none was
- * @param contents of that message and those behind it; empty where one is gone
+ * @param first the number after the last retrieved message; 0 if none was retrieved
+ * @param contents the contents of message {@code first} and its successors; empty where one is gone
  */
 record Pop3ReadAheadCache(int first, List<Optional<ByteString>> contents) {
 
   static final Pop3ReadAheadCache NONE = new Pop3ReadAheadCache(0, List.of());
 
-  /** What a session holds at most. */
+  /** The maximum total size that one session prefetches. */
   static final int MAX_BYTES = 2 * ContentStore.MAX_SMALL_BYTES;
 
   private static final int MAX_MESSAGES = 32;
@@ -25,13 +25,13 @@ record Pop3ReadAheadCache(int first, List<Optional<ByteString>> contents) {
     contents = List.copyOf(contents);
   }
 
-  /** A message, if it is here. */
+  /** Returns a message's content, if it is cached. */
   Optional<ByteString> content(int number) {
-    int at = number - first;
-    return at >= 0 && at < contents.size() ? contents.get(at) : Optional.empty();
+    int index = number - first;
+    return index >= 0 && index < contents.size() ? contents.get(index) : Optional.empty();
   }
 
-  /** When a message is retrieved: it is not kept, nor are those before it. */
+  /** Drops a retrieved message and all before it. */
   Pop3ReadAheadCache evictThrough(int number) {
     int next = number + 1 - first;
     return new Pop3ReadAheadCache(
@@ -39,12 +39,15 @@ record Pop3ReadAheadCache(int first, List<Optional<ByteString>> contents) {
         next > 0 && next < contents.size() ? contents.subList(next, contents.size()) : List.of());
   }
 
-  /** How many to read from this one on: only itself for who jumps about, none where it is large. */
+  /**
+   * How many messages to read, starting at this one: 1 if the client is not reading in order, 0 if
+   * the message is large.
+   */
   int prefetchCount(Maildrop maildrop, int number) {
-    int most = number == first ? MAX_MESSAGES : 1;
+    int maxCount = number == first ? MAX_MESSAGES : 1;
     int count = 0;
     long bytes = 0;
-    while (count < most && maildrop.exists(number + count)) {
+    while (count < maxCount && maildrop.exists(number + count)) {
       long size = maildrop.messages().get(number + count).size();
       bytes += size;
       if (size > ContentStore.MAX_SMALL_BYTES || bytes > MAX_BYTES) {

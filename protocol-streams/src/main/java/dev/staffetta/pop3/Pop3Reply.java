@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
 
 /** An output of the session: a response to the client, or an action on the connection. */
 sealed interface Pop3Reply {
-  /** What the reply is; a new one cannot be forgotten. */
+  /** Calls the visitor's method for this reply. */
   <T> T accept(Visitor<T> visitor);
 
   /** {@code +OK text}. */
@@ -23,9 +23,9 @@ sealed interface Pop3Reply {
 
   /** {@code -ERR [code] text}. */
   record Err(Optional<Pop3ResponseCode> code, String text) implements Pop3Reply {
-    /** In place of a message. */
-    static Err unreadable(Refusal.Code why) {
-      return why == Refusal.Code.NONEXISTENT
+    /** The error sent for a message that cannot be read. */
+    static Err unreadable(Refusal.Code code) {
+      return code == Refusal.Code.NONEXISTENT
           ? new Err(Optional.empty(), "the message was deleted by another session")
           : new Err(
               Optional.of(Pop3ResponseCode.SYS_TEMP), "the message is temporarily unavailable");
@@ -37,7 +37,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** {@code + challenge}: the SASL response may come (RFC 5034 4). */
+  /** {@code + challenge}: asks for the client's SASL response (RFC 5034 4). */
   record Challenge(String base64) implements Pop3Reply {
     @Override
     public <T> T accept(Visitor<T> visitor) {
@@ -45,7 +45,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** A multi-line response of few lines. */
+  /** A short multi-line response. */
   record Lines(String text, List<String> lines) implements Pop3Reply {
     public Lines {
       lines = List.copyOf(lines);
@@ -74,9 +74,9 @@ sealed interface Pop3Reply {
   }
 
   /**
-   * A message.
+   * A message that is streamed from the store.
    *
-   * @param bodyLines how many lines after the header; empty: the whole message
+   * @param bodyLines the number of lines after the header; empty for the whole message
    */
   record Content(AccountId account, Message message, OptionalInt bodyLines) implements Pop3Reply {
     @Override
@@ -85,7 +85,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** A whole message that has been read. */
+  /** A whole message that is already in memory. */
   record SmallContent(ByteString message) implements Pop3Reply {
     @Override
     public <T> T accept(Visitor<T> visitor) {
@@ -93,7 +93,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** TLS from here on. */
+  /** Starts TLS on the connection. */
   record StartTls() implements Pop3Reply {
     @Override
     public <T> T accept(Visitor<T> visitor) {
@@ -101,7 +101,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** No more. */
+  /** Closes the connection. */
   record Close() implements Pop3Reply {
     @Override
     public <T> T accept(Visitor<T> visitor) {
@@ -109,7 +109,7 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** One method a case. */
+  /** A visitor with one method for each reply. */
   interface Visitor<T> {
     T ok(Ok ok);
 

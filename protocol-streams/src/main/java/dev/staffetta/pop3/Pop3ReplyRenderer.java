@@ -14,7 +14,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Encodes replies in wire format (RFC 1939 3, RFC 2449 3). */
 final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
-  /** Lines of a listing that are made at a time. */
+  /** How many lines of a listing are rendered at a time. */
   private static final int LINES_PER_CHUNK = 256;
 
   private final ContentStore contents;
@@ -97,27 +97,29 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
 
   @Override
   public SessionOutput smallContent(Pop3Reply.SmallContent content) {
-    Pop3DotStuffer stuffing = new Pop3DotStuffer();
-    ByteString lines = stuffing.stuff(NulReplacer.withoutNul(content.message()));
+    Pop3DotStuffer dotStuffer = new Pop3DotStuffer();
+    ByteString lines = dotStuffer.stuff(NulReplacer.withoutNul(content.message()));
     return new SessionOutput.Bytes(
-        joined(okLine(content.message().size() + " octets"), lines, stuffing.end()));
+        joined(okLine(content.message().size() + " octets"), lines, dotStuffer.end()));
   }
 
-  /** In one array, which costs less to build and send than a list of pieces. */
-  private static ByteString joined(ByteString... pieces) {
+  /**
+   * Concatenates into one array, which costs less to build and send than a composite ByteString.
+   */
+  private static ByteString joined(ByteString... parts) {
     int size = 0;
-    for (ByteString piece : pieces) {
-      size += piece.size();
+    for (ByteString part : parts) {
+      size += part.size();
     }
     byte[] all = new byte[size];
     int at = 0;
-    for (ByteString piece : pieces) {
-      at += piece.copyToArray(all, at, piece.size());
+    for (ByteString part : parts) {
+      at += part.copyToArray(all, at, part.size());
     }
     return ByteString.fromArrayUnsafe(all);
   }
 
-  /** What is small is read in one go, which costs a fraction of a stream. */
+  /** Reads a message. A small one is read in one request, which costs much less than a stream. */
   private Source<ByteString, NotUsed> bytes(AccountId account, Message message) {
     return message.size() <= ContentStore.MAX_SMALL_BYTES
         ? Source.completionStage(
@@ -145,7 +147,7 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
   }
 
   private static ByteString errLine(Optional<Pop3ResponseCode> code, String text) {
-    // A refusal's text may name what the client sent; it must stay one line.
+    // A refusal's text may quote client input, and must stay on one line.
     String oneLine = text.replaceAll("\\p{Cntrl}", " ");
     return line("-ERR " + code.map(c -> "[" + c.text() + "] ").orElse("") + oneLine);
   }

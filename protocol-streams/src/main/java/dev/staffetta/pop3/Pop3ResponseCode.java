@@ -7,11 +7,11 @@ import java.util.Optional;
 enum Pop3ResponseCode {
   /** Another session has the maildrop. */
   IN_USE("IN-USE"),
-  /** User or password are wrong. */
+  /** The user name or password is wrong. */
   AUTH("AUTH"),
-  /** Will likely pass by itself. */
+  /** A temporary failure; the client should try again later. */
   SYS_TEMP("SYS/TEMP"),
-  /** Someone must do something. */
+  /** A failure that is unlikely to resolve without intervention. */
   SYS_PERM("SYS/PERM");
 
   private final String text;
@@ -20,12 +20,12 @@ enum Pop3ResponseCode {
     this.text = text;
   }
 
-  /** As in the reply, without brackets. */
+  /** The code as written in a reply, without brackets. */
   String text() {
     return text;
   }
 
-  /** The code that says what a refusal says; empty: none does. */
+  /** Maps a port's refusal to a response code. */
   static Optional<Pop3ResponseCode> of(Refusal refusal) {
     return switch (refusal.code()) {
       case NOPERM -> Optional.of(AUTH);

@@ -28,9 +28,9 @@ final class Pop3Session
   public Pop3StepBuilder greeting(ConnectionInfo connection, Instant now) {
     Client client =
         new Client(connection, connection.tls(), 0, 0, now.plus(settings.loginTimeout()));
-    Pop3StepBuilder turn = newStep(Pop3State.of(client), now);
-    turn.ok("Staffetta POP3 server ready");
-    return turn;
+    Pop3StepBuilder step = newStep(Pop3State.of(client), now);
+    step.ok("Staffetta POP3 server ready");
+    return step;
   }
 
   @Override
@@ -43,31 +43,31 @@ final class Pop3Session
     return state.reading() == Pop3InputHandler.OVER;
   }
 
-  /** The client sent something. */
+  /** The input for a frame from the client. */
   static SessionInput<Pop3StepBuilder> received(Pop3Frame frame) {
-    return turn -> {
-      boolean isLoggedIn = turn.state().maildrop().isPresent();
+    return step -> {
+      boolean isLoggedIn = step.state().maildrop().isPresent();
       if (!(frame instanceof Pop3Frame.Line line)) {
         if (!isLoggedIn) {
-          turn.reset(turn.client());
+          step.reset(step.client());
         }
-        turn.bad("line longer than " + turn.settings().maxLineLength() + " octets");
-      } else if (!isLoggedIn && turn.now().isAfter(turn.client().loginDeadline())) {
-        turn.end(Optional.empty(), "login timed out");
+        step.bad("line longer than " + step.settings().maxLineLength() + " octets");
+      } else if (!isLoggedIn && step.now().isAfter(step.client().loginDeadline())) {
+        step.end(Optional.empty(), "login timed out");
       } else {
-        turn.state().reading().on(turn, line.bytes());
+        step.state().reading().on(step, line.bytes());
       }
     };
   }
 
-  /** RFC 1939 3: the connection is closed without a word, and nothing is removed. */
+  /** RFC 1939 3: on timeout the connection is closed without a response, and nothing is removed. */
   static SessionInput<Pop3StepBuilder> timedOut() {
-    return turn -> turn.closeFromServer("session timed out");
+    return step -> step.closeFromServer("session timed out");
   }
 
-  /** The server stops. */
+  /** The input for a server shutdown. */
   static SessionInput<Pop3StepBuilder> shutdown() {
-    return turn -> turn.closeFromServer("the server is shutting down");
+    return step -> step.closeFromServer("the server is shutting down");
   }
 
   /**
@@ -79,6 +79,6 @@ final class Pop3Session
         reason == LogoutReason.PROVIDER_UNAVAILABLE || reason == LogoutReason.EXPIRED
             ? Pop3ResponseCode.SYS_TEMP
             : Pop3ResponseCode.AUTH;
-    return turn -> turn.end(Optional.of(code), reason.text());
+    return step -> step.end(Optional.of(code), reason.text());
   }
 }

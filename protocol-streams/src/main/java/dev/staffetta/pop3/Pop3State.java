@@ -7,13 +7,13 @@ import java.util.Optional;
 /**
  * The complete state of a POP3 session (RFC 1939 3).
  *
- * @param reading what the client's next line is
- * @param user what the last USER said, until a PASS was tried
- * @param maildrop locked, in the TRANSACTION state; empty: AUTHORIZATION
+ * @param reading handles the client's next line
+ * @param user the name from the last USER, until a PASS was tried
+ * @param maildrop the locked maildrop in the TRANSACTION state; empty in AUTHORIZATION
  */
 record Pop3State(
     Client client, Pop3InputHandler reading, Optional<String> user, Optional<Maildrop> maildrop) {
-  /** With nothing known but the client. */
+  /** The initial AUTHORIZATION state for a client. */
   static Pop3State of(Client client) {
     return new Pop3State(client, Pop3InputHandler.COMMAND, Optional.empty(), Optional.empty());
   }
@@ -38,15 +38,13 @@ record Pop3State(
    * What a session knows of its client.
    *
    * @param tls whether TLS is on
-   * @param errors commands that were none, so far
-   * @param failedLogins so far
-   * @param loginDeadline when it must have logged in
+   * @param errors the number of invalid commands so far
+   * @param loginDeadline when the client must have logged in
    */
   record Client(
       ConnectionInfo connection, boolean tls, int errors, int failedLogins, Instant loginDeadline) {
     /**
-     * Whether a password may come: never in plain text over a network (RFC 2595 2.3), but to this
-     * very machine.
+     * Whether a password may be sent: only over TLS (RFC 2595 2.3), or on a loopback connection.
      */
     boolean maySendPassword() {
       return tls || connection.isLoopback();

@@ -29,12 +29,12 @@ final class Pop3StepBuilder
     return state().maildrop().orElseThrow();
   }
 
-  /** What the client's next line is. */
+  /** Sets the handler of the client's next line. */
   void expect(Pop3InputHandler next) {
     state(state().with(next));
   }
 
-  /** The session is as at the greeting, with what is known of the client. */
+  /** Returns the session to its initial AUTHORIZATION state, with this client record. */
   void reset(Client client) {
     state(Pop3State.of(client));
   }
@@ -51,7 +51,7 @@ final class Pop3StepBuilder
     emit(new Pop3Reply.Err(code, text));
   }
 
-  /** Answers what is no command here; whoever sends too many of them is sent away. */
+  /** Rejects an invalid command, and disconnects the client after too many. */
   void bad(String text) {
     state(state().with(client().withError()));
     if (client().errors() >= settings.maxErrors()) {
@@ -61,22 +61,25 @@ final class Pop3StepBuilder
     }
   }
 
-  /** Says no and closes. */
+  /** Sends -ERR and closes the connection. */
   void end(Optional<Pop3ResponseCode> code, String text) {
     err(code, text);
     close();
   }
 
-  /** Nothing more is said or heard. */
+  /** Closes the connection and ignores further input. */
   void close() {
     emit(new Pop3Reply.Close());
     expect(Pop3InputHandler.OVER);
   }
 
-  /** Ends what the client did not end: a POP3 server speaks only when it is asked. */
-  void closeFromServer(String textIfAsked) {
+  /**
+   * Closes the connection on the server's initiative. POP3 has no unsolicited responses, so the
+   * text is sent only if a command is waiting for its reply.
+   */
+  void closeFromServer(String textIfReplyPending) {
     if (state().reading() == Pop3InputHandler.NOTHING) {
-      end(Optional.of(Pop3ResponseCode.SYS_TEMP), textIfAsked);
+      end(Optional.of(Pop3ResponseCode.SYS_TEMP), textIfReplyPending);
     } else {
       close();
     }

@@ -14,56 +14,61 @@ final class RetrHandler {
 
   private RetrHandler() {}
 
-  /** Of a message that is there. */
-  static void begin(Pop3StepBuilder turn, int number) {
-    Maildrop maildrop = turn.maildrop();
-    Pop3ReadAheadCache ahead = maildrop.ahead();
-    int wanted = ahead.content(number).isPresent() ? 0 : ahead.prefetchCount(maildrop, number);
-    if (wanted == 0) {
-      send(turn, number, ahead);
+  /** Starts retrieving a message that exists and is not marked. */
+  static void begin(Pop3StepBuilder step, int number) {
+    Maildrop maildrop = step.maildrop();
+    Pop3ReadAheadCache cache = maildrop.ahead();
+    int prefetchCount =
+        cache.content(number).isPresent() ? 0 : cache.prefetchCount(maildrop, number);
+    if (prefetchCount == 0) {
+      send(step, number, cache);
       return;
     }
     List<ContentStore.SmallRange> messages =
-        IntStream.range(number, number + wanted)
+        IntStream.range(number, number + prefetchCount)
             .mapToObj(maildrop.messages()::get)
             .map(message -> new ContentStore.SmallRange(message.content(), 0, (int) message.size()))
             .toList();
-    turn.expect(Pop3InputHandler.NOTHING);
-    turn.ask(
+    step.expect(Pop3InputHandler.NOTHING);
+    step.ask(
         new Pop3Effect.ReadSmall(maildrop.login().account(), messages),
-        (t, contents) -> read(t, number, new Pop3ReadAheadCache(number, contents)),
-        (t, refusal) -> notRead(t, number, wanted, refusal));
+        (t, contents) -> onRead(t, number, new Pop3ReadAheadCache(number, contents)),
+        (t, refusal) -> onReadFailed(t, number, prefetchCount, refusal));
   }
 
-  private static void read(Pop3StepBuilder turn, int number, Pop3ReadAheadCache ahead) {
-    if (ahead.content(number).isPresent()) {
-      send(turn, number, ahead);
+  private static void onRead(Pop3StepBuilder step, int number, Pop3ReadAheadCache cache) {
+    if (cache.content(number).isPresent()) {
+      send(step, number, cache);
     } else {
-      refuse(turn, Refusal.Code.NONEXISTENT);
+      refuse(step, Refusal.Code.NONEXISTENT);
     }
   }
 
-  /** Another one of them may be to blame: then this is tried by itself. */
-  private static void notRead(Pop3StepBuilder turn, int number, int wanted, Refusal refusal) {
-    if (wanted > 1) {
-      turn.state(turn.state().with(turn.maildrop().with(Pop3ReadAheadCache.NONE)));
-      begin(turn, number);
+  /**
+   * Handles a failed read. Another prefetched message may be the cause, so the requested one is
+   * retried alone.
+   */
+  private static void onReadFailed(
+      Pop3StepBuilder step, int number, int prefetchCount, Refusal refusal) {
+    if (prefetchCount > 1) {
+      step.state(step.state().with(step.maildrop().with(Pop3ReadAheadCache.NONE)));
+      begin(step, number);
     } else {
-      refuse(turn, refusal.code());
+      refuse(step, refusal.code());
     }
   }
 
-  private static void refuse(Pop3StepBuilder turn, Refusal.Code why) {
-    turn.expect(Pop3InputHandler.COMMAND);
-    turn.emit(Pop3Reply.Err.unreadable(why));
+  private static void refuse(Pop3StepBuilder step, Refusal.Code code) {
+    step.expect(Pop3InputHandler.COMMAND);
+    step.emit(Pop3Reply.Err.unreadable(code));
   }
 
-  private static void send(Pop3StepBuilder turn, int number, Pop3ReadAheadCache ahead) {
-    Maildrop maildrop = turn.maildrop();
+  private static void send(Pop3StepBuilder step, int number, Pop3ReadAheadCache cache) {
+    Maildrop maildrop = step.maildrop();
     Message message = maildrop.messages().get(number);
-    Optional<ByteString> content = ahead.content(number);
-    turn.state(turn.state().with(maildrop.with(ahead.evictThrough(number))));
-    turn.emit(
+    Optional<ByteString> content = cache.content(number);
+    step.state(step.state().with(maildrop.with(cache.evictThrough(number))));
+    step.emit(
         content.isPresent()
             ? new Pop3Reply.SmallContent(content.get())
             : new Pop3Reply.Content(maildrop.login().account(), message, OptionalInt.empty()));

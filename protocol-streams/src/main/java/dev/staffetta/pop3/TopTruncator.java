@@ -7,24 +7,24 @@ import org.apache.pekko.util.ByteString;
  * A line ends at LF, whether a CR precedes it or not.
  */
 final class TopTruncator {
-  private final int bodyLines;
+  private final int maxBodyLines;
   private int bodyLinesSeen;
   private boolean isInBody;
   private boolean isDone;
 
-  /** Whether the current line has nothing yet but perhaps a CR. */
+  /** Whether the current line is empty so far, ignoring CR. */
   private boolean isLineBlank = true;
 
-  TopTruncator(int bodyLines) {
-    this.bodyLines = bodyLines;
+  TopTruncator(int maxBodyLines) {
+    this.maxBodyLines = maxBodyLines;
   }
 
-  /** Whether nothing more of the message is wanted. */
+  /** Whether all requested lines have been passed on. */
   boolean isDone() {
     return isDone;
   }
 
-  /** That part of the next bytes which is wanted. */
+  /** Returns the part of the next chunk that belongs to the TOP response. */
   ByteString take(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
     for (int i = 0; i < bytes.length && !isDone; i++) {
@@ -47,6 +47,6 @@ final class TopTruncator {
       isInBody = true;
     }
     isLineBlank = true;
-    isDone = isInBody && bodyLinesSeen >= bodyLines;
+    isDone = isInBody && bodyLinesSeen >= maxBodyLines;
   }
 }
