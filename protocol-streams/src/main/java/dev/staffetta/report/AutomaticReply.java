@@ -17,11 +17,10 @@ import org.jsoup.Jsoup;
 /**
  * An automatic reply, such as a vacation auto-reply (RFC 3834, RFC 5230 5).
  *
- * @param id by which it is known; stands in its Message-ID
- * @param from whose it is
- * @param name of whose it is; may be empty
- * @param subject empty: one made of the mail's
- * @param mail that is answered
+ * @param id identifies the reply, and appears in its Message-ID
+ * @param name the sender's display name; may be empty
+ * @param subject if empty, derived from the original subject
+ * @param mail the message being replied to
  */
 public record AutomaticReply(
     String id,
@@ -32,17 +31,19 @@ public record AutomaticReply(
     Optional<String> subject,
     Body words,
     OriginalMessage mail) {
-  /** What it says. */
+  /** The content of the reply. */
   public sealed interface Body {}
 
-  /** Text, the same as HTML, or both; where there is none of either a sentence says the least. */
+  /** A body of plain text, HTML, or both; if both are missing, a default sentence is used. */
   public record TextBody(Optional<String> text, Optional<String> html) implements Body {}
 
-  /** A part of MIME, as its writer has it: fields, an empty line, a body (RFC 5230 4.4). */
+  /**
+   * A MIME entity as the user wrote it: header fields, an empty line, and a body (RFC 5230 4.4).
+   */
   public record MimeBody(String text) implements Body {}
 
   /**
-   * What is said again of the mail that is answered. All are fields' values, unfolded, a char an
+   * The original message's fields that the reply refers to, as unfolded values with one char per
    * octet.
    */
   public record OriginalMessage(
@@ -53,21 +54,21 @@ public record AutomaticReply(
   private static final Pattern MESSAGE_ID =
       Pattern.compile("<[^<>\\s\\x00-\\x1f\\x7f-\\xff]{1,500}>");
 
-  /** So many of the mails before it are named. */
+  /** The maximum number of message ids in References. */
   private static final int MAX_REFERENCES = 20;
 
-  /** Longer ones are cut: who answers himself could make them grow for ever. */
+  /** Longer subjects are truncated, so that a reply loop cannot grow them without bound. */
   private static final int MAX_SUBJECT_LENGTH = 500;
 
-  /** With CRLF line ends, and without a Return-Path. */
+  /** Composes the reply, with CRLF line ends and without a Return-Path. */
   public ByteString compose() {
     return compose("Auto-Submitted: auto-replied\r\n");
   }
 
   /**
-   * The same as a Sieve notification (RFC 5436 2.7.1).
+   * Composes the message as a Sieve notification (RFC 5436 2.7.1).
    *
-   * @param owner of the script
+   * @param owner the script's owner
    * @param importance 1 (high) to 3 (low)
    */
   public ByteString composeNotification(MailAddress owner, int importance) {
@@ -81,24 +82,29 @@ public record AutomaticReply(
     StringBuilder message = new StringBuilder();
     message.append(field("From", author()));
     message.append(field("To", to.toString()));
-    message.append(text("Subject", subject.filter(own -> !own.isBlank()).orElse(made())));
+    message.append(
+        text("Subject", subject.filter(value -> !value.isBlank()).orElse(defaultSubject())));
     message.append(field("Date", DsnComposer.date(date)));
     message.append(field("Message-ID", "<" + id + "@" + from.domain() + ">"));
     List<String> ids = ids(mail.messageId());
     if (!ids.isEmpty()) {
-      List<String> before = new ArrayList<>(ids(mail.references()));
-      before.removeAll(ids);
-      before.add(ids.get(0));
+      List<String> references = new ArrayList<>(ids(mail.references()));
+      references.removeAll(ids);
+      references.add(ids.get(0));
       message.append(field("In-Reply-To", ids.get(0)));
       message.append(
           field(
               "References",
               String.join(
                   " ",
-                  before.subList(Math.max(0, before.size() - MAX_REFERENCES), before.size()))));
+                  references.subList(
+                      Math.max(0, references.size() - MAX_REFERENCES), references.size()))));
     }
     message.append(fields).append("MIME-Version: 1.0\r\n");
-    message.append(words instanceof MimeBody part ? part(part.text()) : plain((TextBody) words));
+    message.append(
+        words instanceof MimeBody part
+            ? formatMimeBody(part.text())
+            : formatTextBody((TextBody) words));
     return ByteString.fromString(message.toString(), StandardCharsets.UTF_8);
   }
 
@@ -115,7 +121,7 @@ public record AutomaticReply(
     return phrase + " <" + from + ">";
   }
 
-  private String made() {
+  private String defaultSubject() {
     return "Auto: " + mail.subject().map(EncodedWords::decode).orElse("your message");
   }
 
@@ -125,12 +131,12 @@ public record AutomaticReply(
 
   private static String text(String name, String text) {
     String clean = FieldTextFormatter.clean(text, true);
-    String cut =
+    String truncated =
         clean.codePointCount(0, clean.length()) <= MAX_SUBJECT_LENGTH
             ? clean
             : clean.substring(0, clean.offsetByCodePoints(0, MAX_SUBJECT_LENGTH));
-    boolean isAscii = cut.chars().allMatch(c -> c < 0x80) && !cut.contains("=?");
-    return field(name, isAscii ? cut : EncodedWords.encode(cut));
+    boolean isAscii = truncated.chars().allMatch(c -> c < 0x80) && !truncated.contains("=?");
+    return field(name, isAscii ? truncated : EncodedWords.encode(truncated));
   }
 
   private static List<String> ids(Optional<String> field) {
@@ -142,13 +148,14 @@ public record AutomaticReply(
     return ids;
   }
 
-  private String plain(TextBody said) {
+  private String formatTextBody(TextBody textBody) {
     String text =
-        said.text()
-            .or(() -> said.html().map(html -> Jsoup.parse(html).body().wholeText().strip()))
-            .filter(own -> !own.isBlank())
+        textBody
+            .text()
+            .or(() -> textBody.html().map(html -> Jsoup.parse(html).body().wholeText().strip()))
+            .filter(value -> !value.isBlank())
             .orElse(DEFAULT_TEXT);
-    if (said.html().filter(html -> !html.isBlank()).isEmpty()) {
+    if (textBody.html().filter(html -> !html.isBlank()).isEmpty()) {
       return body("plain", text);
     }
     String boundary = "=_reply_" + id;
@@ -161,39 +168,42 @@ public record AutomaticReply(
         + "--"
         + boundary
         + "\r\n"
-        + body("html", said.html().get())
+        + body("html", textBody.html().get())
         + "--"
         + boundary
         + "--\r\n";
   }
 
   private static String body(String subtype, String text) {
-    String lines = lines(text);
+    String lines = withCrlf(text);
     return "Content-Type: text/"
         + subtype
         + "; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n"
         + QuotedPrintableEncoder.encodeText(lines);
   }
 
-  /** With CRLF line ends, the last one, too. */
-  private static String lines(String text) {
+  /** Converts line ends to CRLF, and ensures a final one. */
+  private static String withCrlf(String text) {
     String lines = text.replaceAll("\\r\\n|\\r|\\n", "\r\n");
     return lines.endsWith("\r\n") ? lines : lines + "\r\n";
   }
 
-  /** Of its writer's header only what says what the body is; the rest is ours to say. */
-  private static String part(String text) {
-    String lines = lines(text);
+  /**
+   * Formats a user-supplied MIME entity, keeping only its Content-* fields; the server writes the
+   * others.
+   */
+  private static String formatMimeBody(String text) {
+    String lines = withCrlf(text);
     int end = lines.startsWith("\r\n") ? 0 : lines.indexOf("\r\n\r\n") + 2;
     if (end == 1) {
       return body("plain", text);
     }
     StringBuilder header = new StringBuilder();
-    boolean isOfContent = false;
+    boolean isContentField = false;
     for (String line : lines.substring(0, end).lines().toList()) {
       boolean isFolded = line.startsWith(" ") || line.startsWith("\t");
-      isOfContent = isFolded ? isOfContent : line.regionMatches(true, 0, "Content-", 0, 8);
-      if (isOfContent) {
+      isContentField = isFolded ? isContentField : line.regionMatches(true, 0, "Content-", 0, 8);
+      if (isContentField) {
         header.append(line).append("\r\n");
       }
     }

@@ -10,13 +10,13 @@ import org.apache.pekko.util.ByteString;
 /**
  * A delivery status notification (DSN) to the sender of a message (RFC 3464).
  *
- * @param reportingMta our host name
+ * @param reportingMta this server's host name
  * @param to the sender of the message
- * @param id unique to the report, of letters and digits
- * @param date of the report
+ * @param id unique to the report, made of letters and digits
+ * @param date the date of the report
  * @param envelopeId as the sender gave it (RFC 3461 4.4)
- * @param arrival of the message here
- * @param messageId of the message, with angle brackets
+ * @param arrival when the message arrived here
+ * @param messageId the message's Message-ID, with angle brackets
  * @param isUtf8 whether the message had SMTPUTF8, so that its sender can read UTF-8 (RFC 6533)
  * @param recipients at least one
  * @param returned the message, or a part of it
@@ -39,7 +39,7 @@ public record DeliveryStatusNotification(
     }
   }
 
-  /** RFC 3464 2.3.3. */
+  /** The value of the Action field (RFC 3464 2.3.3). */
   public enum Action {
     FAILED,
     DELAYED,
@@ -53,12 +53,13 @@ public record DeliveryStatusNotification(
   }
 
   /**
-   * What became of the message for one recipient (RFC 3464 2.3).
+   * The delivery status for one recipient (RFC 3464 2.3).
    *
    * @param original ORCPT, type and address: {@code rfc822;Bob@example.com}
    * @param status enhanced status code (RFC 3463)
-   * @param remoteMta the host that decided it
-   * @param diagnostic what it said, {@code 550 5.1.1 no such user}; without a code, in our words
+   * @param remoteMta the host that decided the status
+   * @param diagnostic the host's reply, such as {@code 550 5.1.1 no such user}, or a local
+   *     description without a reply code
    */
   public record RecipientReport(
       MailAddress recipient,
@@ -69,7 +70,7 @@ public record DeliveryStatusNotification(
       Optional<String> diagnostic,
       Optional<Instant> lastAttempt,
       Optional<Instant> willRetryUntil) {
-    /** Whether the diagnostic is the remote host's reply: that begins with its code. */
+    /** Whether the diagnostic is the remote host's reply, which begins with a reply code. */
     boolean isRemoteReply() {
       return remoteMta.isPresent()
           && diagnostic.filter(d -> d.matches("(?s)\\d{3} .*")).isPresent();
@@ -77,16 +78,20 @@ public record DeliveryStatusNotification(
   }
 
   /**
-   * What of the message comes back (RFC 3461 4.3).
+   * The part of the original message that is returned (RFC 3461 4.3).
    *
-   * @param isWhole whether it is all of it; else its header
+   * @param isWhole whether it is the whole message rather than only its header
    */
   public record ReturnedContent(boolean isWhole, ByteString bytes) {
-    /** Nothing: it could not be read any more, or may be none of whoever gets the report. */
+    /**
+     * No content: the message could no longer be read, or the report's recipient might not be
+     * entitled to see it.
+     */
     public static final ReturnedContent NOTHING =
         new ReturnedContent(false, ByteString.emptyByteString());
 
-    @SuppressWarnings("ReferenceEquality") // nothing of a message may come back of others, too
+    @SuppressWarnings(
+        "ReferenceEquality") // compared by identity, since other instances may also have no bytes
     boolean isNothing() {
       return this == NOTHING;
     }

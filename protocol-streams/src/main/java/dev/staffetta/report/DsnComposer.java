@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
  * internationalized).
  */
 public final class DsnComposer {
-  private static final DateTimeFormatter DATE =
+  private static final DateTimeFormatter DATE_FORMAT =
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss Z", Locale.US).withZone(ZoneOffset.UTC);
 
   private final DeliveryStatusNotification report;
@@ -29,21 +29,21 @@ public final class DsnComposer {
     this.boundary = "=_report_" + report.id();
   }
 
-  /** The message, with CRLF line ends; it begins with its Return-Path, the null sender's. */
+  /** Composes the DSN with CRLF line ends, beginning with the Return-Path of the null sender. */
   public static ByteString compose(DeliveryStatusNotification report) {
     return new DsnComposer(report).compose();
   }
 
   private ByteString compose() {
-    String before = header() + explanation() + status();
+    String leadingParts = header() + explanation() + status();
     String end = "--" + boundary + "--\r\n";
     ByteString returned = report.returned().bytes();
     if (report.returned().isNothing()) {
       // The third part is optional (RFC 6522 3).
-      return utf8(before + end).compact();
+      return utf8(leadingParts + end).compact();
     }
     String ending = endsLine(returned) ? "" : "\r\n";
-    return utf8(before + returnedHeader(returned))
+    return utf8(leadingParts + returnedHeader(returned))
         .concat(returned)
         .concat(utf8(ending + "\r\n" + end))
         .compact();
@@ -52,13 +52,13 @@ public final class DsnComposer {
   private String header() {
     DsnExplanation explanation = new DsnExplanation(report);
     StringBuilder header = new StringBuilder();
-    // RFC 3464 2: from the null sender. RFC 3834 2, 5: no answer to it is wanted.
+    // RFC 3464 2: sent from the null sender. RFC 3834 2, 5: marked so that nothing auto-replies.
     header.append("Return-Path: <>\r\n");
     header.append(
         field("From", "Mail Delivery System <MAILER-DAEMON@" + clean(report.reportingMta()) + ">"));
     header.append(field("To", "<" + mailbox(report.to()) + ">"));
     header.append(field("Subject", explanation.subject()));
-    header.append(field("Date", DATE.format(report.date())));
+    header.append(field("Date", DATE_FORMAT.format(report.date())));
     header.append(
         field("Message-ID", "<" + report.id() + "@" + clean(report.reportingMta()) + ">"));
     report
@@ -102,7 +102,7 @@ public final class DsnComposer {
         .append(isUtf8 ? "global-delivery-status" : "delivery-status")
         .append(isUtf8 ? "\r\nContent-Transfer-Encoding: 8bit" : "")
         .append("\r\n\r\n");
-    // RFC 3464 2.2.
+    // The per-message fields (RFC 3464 2.2).
     status.append(field("Reporting-MTA", "dns; " + clean(report.reportingMta())));
     report.envelopeId().ifPresent(id -> append(status, "Original-Envelope-Id", id));
     report.arrival().ifPresent(at -> status.append(field("Arrival-Date", date(at))));
@@ -112,7 +112,7 @@ public final class DsnComposer {
     return status.append("\r\n").toString();
   }
 
-  /** RFC 3464 2.3. */
+  /** Formats the per-recipient fields (RFC 3464 2.3). */
   private String status(RecipientReport recipient) {
     StringBuilder status = new StringBuilder();
     recipient
@@ -166,10 +166,10 @@ public final class DsnComposer {
   }
 
   static String date(Instant instant) {
-    return DATE.format(instant);
+    return DATE_FORMAT.format(instant);
   }
 
-  /** RFC 5321 4.1.2, quoted where it must be. */
+  /** Formats a Mailbox (RFC 5321 4.1.2), quoted where necessary. */
   private static String mailbox(MailAddress address) {
     boolean isDotString =
         address

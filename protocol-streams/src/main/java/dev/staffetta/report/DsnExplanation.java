@@ -9,19 +9,19 @@ import java.util.Locale;
 
 /** The human-readable part of a DSN: what happened, and what the sender can do about it. */
 final class DsnExplanation {
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMMM yyyy HH:mm 'UTC'", Locale.US).withZone(ZoneOffset.UTC);
 
   private final DeliveryStatusNotification report;
-  private final Action kind;
+  private final Action action;
 
   DsnExplanation(DeliveryStatusNotification report) {
     this.report = report;
-    this.kind = report.recipients().get(0).action();
+    this.action = report.recipients().get(0).action();
   }
 
   String subject() {
-    return switch (kind) {
+    return switch (action) {
       case FAILED -> "Your message could not be delivered";
       case DELAYED -> "Your message is delayed";
       case DELIVERED, RELAYED, EXPANDED -> "Your message was delivered";
@@ -39,14 +39,14 @@ final class DsnExplanation {
                 + ". "
                 + opening()));
     for (RecipientReport recipient : report.recipients()) {
-      text.append("\r\n").append(about(recipient));
+      text.append("\r\n").append(describeRecipient(recipient));
     }
     text.append("\r\n").append(FieldTextFormatter.paragraph("", ending()));
     return text.toString();
   }
 
   private String opening() {
-    return switch (kind) {
+    return switch (action) {
       case FAILED ->
           "Your message could not be delivered to the recipients below, and no"
               + " further attempt will be made. Other recipients, if there were any, are"
@@ -60,17 +60,17 @@ final class DsnExplanation {
   }
 
   private String ending() {
-    return switch (kind) {
+    return switch (action) {
       case FAILED ->
           "If you need help, forward this report to the postmaster of your own mail"
               + " system. "
-              + attached();
-      case DELAYED -> "You will be notified if delivery fails permanently. " + attached();
-      case DELIVERED, RELAYED, EXPANDED -> attached();
+              + attachmentNote();
+      case DELAYED -> "You will be notified if delivery fails permanently. " + attachmentNote();
+      case DELIVERED, RELAYED, EXPANDED -> attachmentNote();
     };
   }
 
-  private String attached() {
+  private String attachmentNote() {
     if (report.returned().isNothing()) {
       return "Your original message is not attached.";
     }
@@ -79,21 +79,22 @@ final class DsnExplanation {
         : "The header of your message is attached.";
   }
 
-  private String about(RecipientReport recipient) {
+  private String describeRecipient(RecipientReport recipient) {
     StringBuilder text = new StringBuilder();
     text.append(
         FieldTextFormatter.paragraph(
             "  ", "<" + printable(recipient.recipient().toString()) + ">"));
-    text.append(FieldTextFormatter.paragraph("    ", what(recipient)));
+    text.append(FieldTextFormatter.paragraph("    ", describeOutcome(recipient)));
     if (recipient.diagnostic().isPresent()) {
-      String who =
+      String attribution =
           recipient
               .remoteMta()
               .filter(host -> recipient.isRemoteReply())
               .map(host -> "The server " + printable(host) + " said: ")
               .orElse("Reason: ");
       text.append(
-          FieldTextFormatter.paragraph("    ", who + printable(recipient.diagnostic().get())));
+          FieldTextFormatter.paragraph(
+              "    ", attribution + printable(recipient.diagnostic().get())));
     }
     if (recipient.willRetryUntil().isPresent()) {
       text.append(
@@ -109,10 +110,10 @@ final class DsnExplanation {
   }
 
   private static String time(Instant instant) {
-    return TIME.format(instant);
+    return TIME_FORMAT.format(instant);
   }
 
-  private static String what(RecipientReport recipient) {
+  private static String describeOutcome(RecipientReport recipient) {
     return switch (recipient.action()) {
       case DELIVERED -> "It was delivered to the recipient's mailbox.";
       case RELAYED ->
@@ -127,7 +128,7 @@ final class DsnExplanation {
     };
   }
 
-  /** By subject and detail of the status code (RFC 3463 3). */
+  /** Explains a status code by its subject and detail (RFC 3463 3). */
   private static String reason(String status) {
     String detail = status.length() > 2 ? status.substring(2) : "";
     return switch (detail) {

@@ -4,42 +4,43 @@ import java.nio.charset.StandardCharsets;
 
 /** Sanitizes and wraps untrusted text for use in a header field or a line of text. */
 final class FieldTextFormatter {
-  /** Where lines are folded (RFC 5322 2.1.1). */
-  private static final int FOLD = 76;
+  /** The column at which lines are folded (RFC 5322 2.1.1). */
+  private static final int FOLD_COLUMN = 76;
 
-  /** A word may not be longer, so that no line is longer than 998 (RFC 5322 2.1.1). */
-  private static final int MAX_WORD = 900;
+  /** The maximum word length in octets, which keeps every line within 998 (RFC 5322 2.1.1). */
+  private static final int MAX_WORD_OCTETS = 900;
 
-  /** A remote host may say much; nobody reads more. */
-  private static final int MAX_TEXT = 4000;
+  /** Longer text, such as a verbose remote reply, is truncated. */
+  private static final int MAX_TEXT_LENGTH = 4000;
 
   private FieldTextFormatter() {}
 
   /**
-   * On one line: what is no printable character is a space, and one space stands for many.
+   * Reduces text to one line, replacing each run of white space and control characters with one
+   * space.
    *
-   * @param isUtf8 if not, what is not ASCII is written {@code \x{E9}} (RFC 6533 3)
+   * @param isUtf8 if false, non-ASCII characters are escaped as in {@code \x{E9}} (RFC 6533 3)
    */
   static String clean(String text, boolean isUtf8) {
     StringBuilder clean = new StringBuilder();
-    boolean spaceDue = false;
-    int word = 0;
-    for (int at = 0; at < text.length() && clean.length() < MAX_TEXT; ) {
+    boolean isSpacePending = false;
+    int wordOctets = 0;
+    for (int at = 0; at < text.length() && clean.length() < MAX_TEXT_LENGTH; ) {
       int c = text.codePointAt(at);
       at += Character.charCount(c);
       if (isSpace(c)) {
-        spaceDue = !clean.isEmpty();
+        isSpacePending = !clean.isEmpty();
         continue;
       }
       String written = isUtf8 || c < 0x80 ? Character.toString(c) : escape(c);
       int octets = written.getBytes(StandardCharsets.UTF_8).length;
-      if (spaceDue || word + octets > MAX_WORD) {
+      if (isSpacePending || wordOctets + octets > MAX_WORD_OCTETS) {
         clean.append(' ');
-        spaceDue = false;
-        word = 0;
+        isSpacePending = false;
+        wordOctets = 0;
       }
       clean.append(written);
-      word += octets;
+      wordOctets += octets;
     }
     return clean.toString();
   }
@@ -56,13 +57,13 @@ final class FieldTextFormatter {
     return String.format("\\x{%02X}", c);
   }
 
-  /** Name, colon and text, folded at spaces, with CRLF. */
+  /** Formats a header field, folded at spaces and ending in CRLF. */
   static String field(String name, String text) {
     StringBuilder field = new StringBuilder(name).append(':');
     int column = field.length();
     boolean isFirst = true;
     for (String word : text.split(" ", -1)) {
-      if (!isFirst && column + 1 + word.length() > FOLD) {
+      if (!isFirst && column + 1 + word.length() > FOLD_COLUMN) {
         field.append("\r\n");
         column = 0;
       }
@@ -73,12 +74,12 @@ final class FieldTextFormatter {
     return field.append("\r\n").toString();
   }
 
-  /** A paragraph of so wide lines, each with CRLF. */
+  /** Wraps text into an indented paragraph, each line ending in CRLF. */
   static String paragraph(String indent, String text) {
     StringBuilder lines = new StringBuilder();
     int column = 0;
     for (String word : text.split(" ", -1)) {
-      if (column > indent.length() && column + 1 + word.length() > FOLD - 4) {
+      if (column > indent.length() && column + 1 + word.length() > FOLD_COLUMN - 4) {
         lines.append("\r\n");
         column = 0;
       }
