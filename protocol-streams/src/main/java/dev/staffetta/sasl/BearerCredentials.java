@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * An OAuth 2.0 access token (RFC 6750).
  *
- * @param user the account that the client asks for; empty: the one that the token names
+ * @param user the account that the client asks for; if empty, the account that the token names
  * @param token may be empty, when the client only asks for the error challenge (RFC 7628 4.3)
  */
 public record BearerCredentials(Optional<String> user, String token) implements ClientCredentials {

@@ -12,22 +12,25 @@ import java.util.stream.Stream;
 public enum BearerMechanism {
   /** RFC 7628. */
   OAUTHBEARER("invalid_token"),
-  /** Its predecessor, which Google and Microsoft documented and many clients still prefer. */
+  /**
+   * The predecessor of OAUTHBEARER, which Google and Microsoft documented and many clients still
+   * prefer.
+   */
   XOAUTH2("401");
 
   /** The text of the reply to a refused token. */
   public static final String REFUSED = "invalid or expired access token";
 
-  private static final String SEPARATOR = "\1";
+  private static final String FIELD_SEPARATOR = "\1";
   private static final String SCHEME = "Bearer ";
 
-  /** RFC 5801 4, without channel binding. */
+  /** The GS2 header (RFC 5801 4), without channel binding. */
   private static final Pattern GS2_HEADER = Pattern.compile("[ny],(?:a=([^,]*))?,?");
 
-  private final String status;
+  private final String errorStatus;
 
-  BearerMechanism(String status) {
-    this.status = status;
+  BearerMechanism(String errorStatus) {
+    this.errorStatus = errorStatus;
   }
 
   /**
@@ -44,7 +47,7 @@ public enum BearerMechanism {
     return Optional.of(name).filter(names(isOffered)::contains).map(BearerMechanism::valueOf);
   }
 
-  /** A list of password mechanisms with spaces between them, followed by the advertised ones. */
+  /** Appends the advertised bearer mechanisms to a space-separated list of password mechanisms. */
   public static String after(String passwordMechanisms, boolean isOffered) {
     return isOffered
         ? passwordMechanisms + " " + String.join(" ", names(true))
@@ -59,7 +62,7 @@ public enum BearerMechanism {
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
     }
-    List<String> fields = List.of(message.split(SEPARATOR, -1));
+    List<String> fields = List.of(message.split(FIELD_SEPARATOR, -1));
     Matcher header = GS2_HEADER.matcher(fields.get(0));
     if (this == OAUTHBEARER && !header.matches()) {
       return Optional.empty();
@@ -90,7 +93,7 @@ public enum BearerMechanism {
    */
   public String errorChallenge() {
     String json =
-        "{\"status\":\"" + status + "\",\"schemes\":\"bearer\",\"scope\":\"openid email\"}";
+        "{\"status\":\"" + errorStatus + "\",\"schemes\":\"bearer\",\"scope\":\"openid email\"}";
     return Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.US_ASCII));
   }
 

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 public final class CredentialDecoder {
   private CredentialDecoder() {}
 
-  /** The text of these octets, with U+FFFD for what is not UTF-8. */
+  /** Decodes the octets, replacing invalid UTF-8 with U+FFFD. */
   public static String of(byte[] octets) {
     return new String(octets, StandardCharsets.UTF_8);
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The one message of the mechanism PLAIN (RFC 4616 2): {@code [authzid] NUL authcid NUL passwd} in
  * UTF-8.
  *
- * @param authorizationIdentity whom to act as; empty: the user
+ * @param authorizationIdentity the identity to act as; if empty, the user
  * @param user the authentication identity, not empty
  * @param password not empty
  */
@@ -23,7 +23,7 @@ public record PlainCredentials(
   public static Optional<PlainCredentials> parse(String base64) {
     try {
       byte[] message = Base64.getDecoder().decode(base64.equals("=") ? "" : base64);
-      // A NUL after the password only ends it, as in C: it cannot hold one.
+      // A trailing NUL is dropped as a C string terminator; a password cannot contain one.
       return split(CredentialDecoder.of(message).replaceFirst("\0\\z", "").split("\0", -1));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
@@ -38,21 +38,21 @@ public record PlainCredentials(
     return Optional.of(new PlainCredentials(authzid, parts[1], parts[2]));
   }
 
-  /** Whether the user wants to act as somebody else, which nobody here may. */
+  /** Whether the user asks to act as another identity, which this server never allows. */
   public boolean isImpersonation() {
     return authorizationIdentity.isPresent()
-        && !name(authorizationIdentity.get()).equals(name(user));
+        && !normalize(authorizationIdentity.get()).equals(normalize(user));
   }
 
-  /** However it is written, an address names one account. */
-  private static String name(String identity) {
+  /** Normalizes an identity, so that all spellings of an address compare equal. */
+  private static String normalize(String identity) {
     int at = identity.lastIndexOf('@');
     return at < 1 || at == identity.length() - 1
         ? AccountId.fold(identity)
         : new AccountId(identity).address();
   }
 
-  /** Without the password: this may end in a log. */
+  /** Omits the password, since the text may be logged. */
   @Override
   public String toString() {
     return "PlainCredentials[user=" + user + "]";
