@@ -12,197 +12,201 @@ import java.util.Optional;
  */
 final class SieveArguments {
   private final SieveCommand command;
-  private final SieveCompileContext dialect;
-  private final List<Argument> left;
-  private final List<String> taken = new ArrayList<>();
-  private int lastTag = -1;
+  private final SieveCompileContext context;
+  private final List<Argument> remaining;
+  private final List<String> consumedTags = new ArrayList<>();
+  private int lastTagOffset = -1;
 
-  SieveArguments(SieveCommand command, SieveCompileContext dialect) {
+  SieveArguments(SieveCommand command, SieveCompileContext context) {
     this.command = command;
-    this.dialect = dialect;
-    this.left = new ArrayList<>(command.arguments());
+    this.context = context;
+    this.remaining = new ArrayList<>(command.arguments());
   }
 
   SieveCompileContext context() {
-    return dialect;
+    return context;
   }
 
-  /** A fault of the command itself. */
-  SieveSyntaxException syntaxError(String why) {
-    return new SieveSyntaxException(command.at(), "'" + command.name() + "' " + why);
+  /** Creates a syntax error at the command, prefixed with the command's name. */
+  SieveSyntaxException syntaxError(String message) {
+    return new SieveSyntaxException(command.at(), "'" + command.name() + "' " + message);
   }
 
-  /** Notes that the command is hardly what its writer wants. */
-  void warn(String why) {
-    dialect.warn(command.at(), why);
+  /** Records a warning about a likely mistake in the command. */
+  void warn(String message) {
+    context.warn(command.at(), message);
   }
 
-  /** Whether a tag stands for itself here. */
+  /** Consumes a tag that takes no value, and returns whether it was present. */
   boolean flag(String tag) {
-    int place = place(tag);
-    if (place >= 0) {
-      take(place);
+    int index = indexOfTag(tag);
+    if (index >= 0) {
+      consumeTag(index);
     }
-    return place >= 0;
+    return index >= 0;
   }
 
-  /** The same for a tag of an extension, which must have been required then. */
+  /**
+   * Like {@link #flag(String)}, but if the tag is present its extension must have been required.
+   */
   boolean flag(String tag, SieveExtension extension) throws SieveSyntaxException {
     requireExtension(tag, extension);
     return flag(tag);
   }
 
-  /** Which one of these tags is here; two of them are a fault (RFC 5228 2.6). */
+  /** Consumes whichever of these tags is present; more than one is an error (RFC 5228 2.6). */
   Optional<String> oneOf(String... tags) throws SieveSyntaxException {
     Optional<String> found = Optional.empty();
     for (String tag : tags) {
-      int place = place(tag);
-      if (place >= 0 && found.isPresent()) {
+      int index = indexOfTag(tag);
+      if (index >= 0 && found.isPresent()) {
         throw new SieveSyntaxException(
-            left.get(place).at(), "'" + tag + "' and '" + found.get() + "' are mutually exclusive");
+            remaining.get(index).at(),
+            "'" + tag + "' and '" + found.get() + "' are mutually exclusive");
       }
-      if (place >= 0) {
-        take(place);
+      if (index >= 0) {
+        consumeTag(index);
         found = Optional.of(tag);
       }
     }
     return found;
   }
 
-  /** Lets the reading go on only if a tag is not here, or its extension was required. */
+  /** Throws if the tag is present but its extension has not been required. */
   void requireExtension(String tag, SieveExtension extension) throws SieveSyntaxException {
-    int place = place(tag);
-    if (place >= 0) {
-      dialect.requireExtension(extension, left.get(place).at(), tag);
+    int index = indexOfTag(tag);
+    if (index >= 0) {
+      context.requireExtension(extension, remaining.get(index).at(), tag);
     }
   }
 
-  /** Notes that the command has a regular expression of that size. */
+  /** Counts a regular expression of the given size against the script's limit. */
   void recordRegex(int size) throws SieveSyntaxException {
-    dialect.recordRegex(command.at(), size);
+    context.recordRegex(command.at(), size);
   }
 
-  /** Notes that the command sets a variable. */
+  /** Records that the command sets a variable. */
   void recordVariable(String variable) throws SieveSyntaxException {
-    dialect.recordVariable(command.at(), variable);
+    context.recordVariable(command.at(), variable);
   }
 
-  /** Lets the reading go on only if an extension was required. */
-  void requireExtension(SieveExtension extension, String what) throws SieveSyntaxException {
-    dialect.requireExtension(extension, command.at(), what);
+  /** Throws unless the extension has been required. */
+  void requireExtension(SieveExtension extension, String description) throws SieveSyntaxException {
+    context.requireExtension(extension, command.at(), description);
   }
 
-  /** The text behind a tag. */
+  /** Consumes a tag and returns its string value. */
   Optional<SieveString> text(String tag) throws SieveSyntaxException {
     Optional<Argument> value = value(tag);
     return value.isPresent() ? Optional.of(oneText(value.get())) : Optional.empty();
   }
 
-  /** The text behind a tag, which says the same whatever the mail. */
+  /** Consumes a tag and returns its string value, which must not contain variables. */
   Optional<String> constant(String tag) throws SieveSyntaxException {
     Optional<SieveString> text = text(tag);
     return text.isPresent() ? Optional.of(constant(text.get(), tag)) : Optional.empty();
   }
 
   /**
-   * A text that says the same whatever the mail.
+   * Returns the value of a string that must not contain variables.
    *
-   * @param what it is
+   * @param description names the argument in the error message
    */
-  String constant(SieveString text, String what) throws SieveSyntaxException {
-    return text.constant().orElseThrow(() -> syntaxError("does not allow variables in " + what));
+  String constant(SieveString text, String description) throws SieveSyntaxException {
+    return text.constant()
+        .orElseThrow(() -> syntaxError("does not allow variables in " + description));
   }
 
-  /** The texts behind a tag; none: it is not here. */
+  /** Consumes a tag and returns its string list; empty if the tag is absent. */
   List<SieveString> texts(String tag) throws SieveSyntaxException {
     Optional<Argument> value = value(tag);
     return value.isPresent() ? texts(value.get()) : List.of();
   }
 
-  /** The number behind a tag. */
+  /** Consumes a tag and returns its numeric value. */
   Optional<Long> number(String tag) throws SieveSyntaxException {
     Optional<Argument> value = value(tag);
     return value.isPresent() ? Optional.of(number(value.get())) : Optional.empty();
   }
 
   private Optional<Argument> value(String tag) throws SieveSyntaxException {
-    int place = place(tag);
-    if (place < 0) {
+    int index = indexOfTag(tag);
+    if (index < 0) {
       return Optional.empty();
     }
-    Argument named = take(place);
-    if (place == left.size()) {
+    Argument named = consumeTag(index);
+    if (index == remaining.size()) {
       throw new SieveSyntaxException(named.at(), "expected a value after '" + tag + "'");
     }
-    return Optional.of(left.remove(place));
+    return Optional.of(remaining.remove(index));
   }
 
-  private int place(String tag) {
-    for (int i = 0; i < left.size(); i++) {
-      if (left.get(i) instanceof SieveCommand.Tag written && written.name().equals(tag)) {
+  private int indexOfTag(String tag) {
+    for (int i = 0; i < remaining.size(); i++) {
+      if (remaining.get(i) instanceof SieveCommand.Tag written && written.name().equals(tag)) {
         return i;
       }
     }
     return -1;
   }
 
-  private Argument take(int place) {
-    SieveCommand.Tag tag = (SieveCommand.Tag) left.remove(place);
-    taken.add(tag.name());
-    lastTag = Math.max(lastTag, tag.at());
+  private Argument consumeTag(int index) {
+    SieveCommand.Tag tag = (SieveCommand.Tag) remaining.remove(index);
+    consumedTags.add(tag.name());
+    lastTagOffset = Math.max(lastTagOffset, tag.at());
     return tag;
   }
 
-  /** How many arguments without a tag are left. */
+  /** The number of arguments not yet consumed. */
   int size() {
-    return left.size();
+    return remaining.size();
   }
 
   /**
-   * The next argument without a tag, which is one text.
+   * Consumes the next positional argument as a single string.
    *
-   * @param what it is, with its article, for who forgot it
+   * @param description names the argument, with its article, in error messages
    */
-  SieveString nextText(String what) throws SieveSyntaxException {
-    return oneText(next(what));
+  SieveString nextText(String description) throws SieveSyntaxException {
+    return oneText(next(description));
   }
 
-  /** The next argument without a tag, which is one text or several; see {@link #nextText}. */
-  List<SieveString> nextTexts(String what) throws SieveSyntaxException {
-    return texts(next(what));
+  /** Consumes the next positional argument as a string list; see {@link #nextText}. */
+  List<SieveString> nextTexts(String description) throws SieveSyntaxException {
+    return texts(next(description));
   }
 
-  /** The next argument without a tag, which is a number; see {@link #nextText}. */
-  long nextNumber(String what) throws SieveSyntaxException {
-    return number(next(what));
+  /** Consumes the next positional argument as a number; see {@link #nextText}. */
+  long nextNumber(String description) throws SieveSyntaxException {
+    return number(next(description));
   }
 
-  private Argument next(String what) throws SieveSyntaxException {
-    if (left.isEmpty()) {
-      throw syntaxError("requires " + what);
+  private Argument next(String description) throws SieveSyntaxException {
+    if (remaining.isEmpty()) {
+      throw syntaxError("requires " + description);
     }
-    Argument next = left.remove(0);
+    Argument next = remaining.remove(0);
     if (next instanceof SieveCommand.Tag tag) {
-      throw wrong(tag);
+      throw unexpectedTag(tag);
     }
-    if (next.at() < lastTag) {
-      throw new SieveSyntaxException(next.at(), "tagged arguments must come before " + what);
+    if (next.at() < lastTagOffset) {
+      throw new SieveSyntaxException(next.at(), "tagged arguments must come before " + description);
     }
     return next;
   }
 
-  /** Nothing more is taken: what is left is wrong. */
+  /** Throws if any argument has not been consumed. */
   void end() throws SieveSyntaxException {
-    if (!left.isEmpty()) {
-      Argument next = left.get(0);
+    if (!remaining.isEmpty()) {
+      Argument next = remaining.get(0);
       throw next instanceof SieveCommand.Tag tag
-          ? wrong(tag)
+          ? unexpectedTag(tag)
           : new SieveSyntaxException(
               next.at(), "'" + command.name() + "' does not accept this argument");
     }
   }
 
-  /** The command takes no tests: if it has some, they are wrong. */
+  /** Throws if the command has tests; for commands that accept none. */
   void endTests() throws SieveSyntaxException {
     if (!command.tests().isEmpty()) {
       SieveCommand test = command.tests().get(0);
@@ -216,17 +220,17 @@ final class SieveArguments {
     }
   }
 
-  private SieveSyntaxException wrong(SieveCommand.Tag tag) {
+  private SieveSyntaxException unexpectedTag(SieveCommand.Tag tag) {
     return new SieveSyntaxException(
         tag.at(),
-        taken.contains(tag.name())
+        consumedTags.contains(tag.name())
             ? "'" + tag.name() + "' is given twice"
             : "'" + command.name() + "' does not accept '" + tag.name() + "'");
   }
 
   private SieveString oneText(Argument argument) throws SieveSyntaxException {
     if (argument instanceof SieveCommand.StringList strings && strings.texts().size() == 1) {
-      return SieveString.of(strings.texts().get(0), strings.at(), dialect);
+      return SieveString.of(strings.texts().get(0), strings.at(), context);
     }
     throw new SieveSyntaxException(argument.at(), "expected a single string");
   }
@@ -235,7 +239,7 @@ final class SieveArguments {
     if (argument instanceof SieveCommand.StringList strings) {
       List<SieveString> texts = new ArrayList<>(strings.texts().size());
       for (String text : strings.texts()) {
-        texts.add(SieveString.of(text, strings.at(), dialect));
+        texts.add(SieveString.of(text, strings.at(), context));
       }
       return List.copyOf(texts);
     }

@@ -14,11 +14,11 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
     instructions = List.copyOf(instructions);
   }
 
-  /** One way of an {@code if} (RFC 5228 3.1). */
+  /** One branch of an {@code if} (RFC 5228 3.1). */
   private record Branch(SieveCondition condition, SieveBlock block) {}
 
-  /** What commands mean. */
-  static SieveBlock of(List<SieveCommand> commands, SieveCompileContext dialect)
+  /** Compiles a sequence of commands. */
+  static SieveBlock of(List<SieveCommand> commands, SieveCompileContext context)
       throws SieveSyntaxException {
     List<SieveInstruction> instructions = new ArrayList<>();
     int next = 0;
@@ -26,41 +26,41 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
       SieveCommand command = commands.get(next++);
       if (command.name().equals("if")) {
         List<Branch> branches = new ArrayList<>();
-        branches.add(branch(command, dialect));
+        branches.add(branch(command, context));
         while (next < commands.size() && commands.get(next).name().equals("elsif")) {
-          branches.add(branch(commands.get(next++), dialect));
+          branches.add(branch(commands.get(next++), context));
         }
         if (next < commands.size() && commands.get(next).name().equals("else")) {
-          branches.add(otherwise(commands.get(next++), dialect));
+          branches.add(elseBranch(commands.get(next++), context));
         }
-        instructions.add(choice(branches));
+        instructions.add(conditional(branches));
       } else {
-        instructions.add(instructionOrError(command, dialect));
+        instructions.add(instructionOrError(command, context));
         if (command.name().equals("stop") && next < commands.size()) {
-          dialect.warn(commands.get(next).at(), "unreachable command after 'stop'");
+          context.warn(commands.get(next).at(), "unreachable command after 'stop'");
         }
       }
     }
     return new SieveBlock(instructions);
   }
 
-  private static Branch branch(SieveCommand command, SieveCompileContext dialect)
+  private static Branch branch(SieveCommand command, SieveCompileContext context)
       throws SieveSyntaxException {
-    SieveArguments arguments = new SieveArguments(command, dialect);
+    SieveArguments arguments = new SieveArguments(command, context);
     arguments.end();
-    SieveCondition condition = SieveConditionCompiler.only(command, dialect);
-    return new Branch(condition, of(block(command), dialect));
+    SieveCondition condition = SieveConditionCompiler.only(command, context);
+    return new Branch(condition, of(block(command), context));
   }
 
-  private static Branch otherwise(SieveCommand command, SieveCompileContext dialect)
+  private static Branch elseBranch(SieveCommand command, SieveCompileContext context)
       throws SieveSyntaxException {
-    SieveArguments arguments = new SieveArguments(command, dialect);
+    SieveArguments arguments = new SieveArguments(command, context);
     arguments.end();
     if (!command.tests().isEmpty()) {
       throw new SieveSyntaxException(
           command.tests().get(0).at(), "'else' does not accept a test; use 'elsif' for 'else if'");
     }
-    return new Branch(run -> true, of(block(command), dialect));
+    return new Branch(run -> true, of(block(command), context));
   }
 
   private static List<SieveCommand> block(SieveCommand command) throws SieveSyntaxException {
@@ -72,7 +72,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
                     command.at(), "'" + command.name() + "' requires a block in '{' and '}'"));
   }
 
-  private static SieveInstruction choice(List<Branch> branches) {
+  private static SieveInstruction conditional(List<Branch> branches) {
     return run -> {
       for (Branch branch : branches) {
         if (branch.condition().evaluate(run)) {
@@ -84,38 +84,38 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
   }
 
   private static SieveInstruction instructionOrError(
-      SieveCommand command, SieveCompileContext dialect) throws SieveSyntaxException {
+      SieveCommand command, SieveCompileContext context) throws SieveSyntaxException {
     try {
       return command.name().equals("foreverypart")
-          ? loop(command, dialect)
-          : instruction(command, dialect);
+          ? loop(command, context)
+          : instruction(command, context);
     } catch (SieveSyntaxException e) {
-      String error = dialect.defer(e);
+      String error = context.defer(e);
       return run -> {
         throw new SieveRuntimeException(error);
       };
     }
   }
 
-  /** RFC 5703 3.1. */
-  private static SieveInstruction loop(SieveCommand command, SieveCompileContext dialect)
+  /** Compiles {@code foreverypart} (RFC 5703 3.1). */
+  private static SieveInstruction loop(SieveCommand command, SieveCompileContext context)
       throws SieveSyntaxException {
-    SieveArguments arguments = new SieveArguments(command, dialect);
+    SieveArguments arguments = new SieveArguments(command, context);
     arguments.requireExtension(SieveExtension.FOREVERYPART, "foreverypart");
     Optional<String> name = arguments.constant(":name");
     arguments.end();
     arguments.endTests();
     List<SieveCommand> commands = block(command);
-    dialect.loops().add(name);
-    SieveBlock body = of(commands, dialect);
-    dialect.loops().remove(dialect.loops().size() - 1);
+    context.loops().add(name);
+    SieveBlock body = of(commands, context);
+    context.loops().remove(context.loops().size() - 1);
     return run -> run.forEveryPart(body);
   }
 
-  private static SieveInstruction instruction(SieveCommand command, SieveCompileContext dialect)
+  private static SieveInstruction instruction(SieveCommand command, SieveCompileContext context)
       throws SieveSyntaxException {
-    SieveArguments arguments = new SieveArguments(command, dialect);
-    Optional<SieveInstruction> meaning =
+    SieveArguments arguments = new SieveArguments(command, context);
+    Optional<SieveInstruction> compiled =
         switch (command.name()) {
           case "elsif", "else" -> throw arguments.syntaxError("must follow the block of an 'if'");
           case "require" -> throw arguments.syntaxError("must come before all other commands");
@@ -127,7 +127,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
           case "error" -> Optional.of(ControlCommands.error(arguments));
           default -> SieveActionCommands.of(command.name(), arguments);
         };
-    if (meaning.isEmpty()) {
+    if (compiled.isEmpty()) {
       throw arguments.syntaxError("is not a known command");
     }
     arguments.end();
@@ -135,7 +135,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
     if (command.block().isPresent()) {
       throw arguments.syntaxError("does not accept a block in '{' and '}'");
     }
-    return meaning.get();
+    return compiled.get();
   }
 
   @Override

@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 /**
  * The syntax of a command or test (RFC 5228 8.2), not yet interpreted.
  *
- * @param at where in the script it begins
+ * @param at the offset in the script where it starts
  * @param name lower-case
- * @param tests what stands between arguments and block
- * @param block empty: it ends with a semicolon, or is a test
+ * @param tests the tests between the arguments and the block
+ * @param block empty for a test, or for a command that ends with a semicolon
  */
 record SieveCommand(
     int at,
@@ -24,7 +24,7 @@ record SieveCommand(
     block = block.map(List::copyOf);
   }
 
-  /** The names of the commands, tests and tags in it, including its own. */
+  /** The names of this command and of all commands, tests and tags inside it. */
   Stream<String> words() {
     Stream<String> tags =
         arguments.stream()
@@ -35,26 +35,26 @@ record SieveCommand(
     return Stream.concat(Stream.concat(Stream.of(name), tags), inner.flatMap(SieveCommand::words));
   }
 
-  /** An argument. */
+  /** A tag, number or string list argument. */
   sealed interface Argument {
-    /** Where in the script it begins. */
+    /** The offset in the script where the argument starts. */
     int at();
   }
 
   /**
-   * Names what follows, or stands for itself.
+   * A tag such as {@code :copy}, which may be followed by a value.
    *
    * @param name lower-case, with its colon
    */
   record Tag(int at, String name) implements Argument {}
 
-  /** With its quantifier in it. */
+  /** A number, already multiplied by its K, M or G quantifier. */
   record NumberArgument(int at, long value) implements Argument {}
 
   /**
-   * One text or several; a single one means the same with brackets and without.
+   * A string list; a single string is equivalent to a list of one.
    *
-   * @param texts as octets, without escapes and stuffed dots
+   * @param texts as octets, with escapes and dot-stuffing removed
    */
   record StringList(int at, List<String> texts) implements Argument {
     StringList {

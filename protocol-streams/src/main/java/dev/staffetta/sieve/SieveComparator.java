@@ -9,39 +9,42 @@ enum SieveComparator {
   OCTET("i;octet", Optional.empty()),
   ASCII_CASEMAP("i;ascii-casemap", Optional.empty()),
   UNICODE_CASEMAP("i;unicode-casemap", Optional.of(SieveExtension.UNICODE_CASEMAP)),
-  /** Numbers at the beginning of texts; those without are larger than all (RFC 4790 9.1.1). */
+  /**
+   * Compares the leading digits as numbers; a string without any is larger than all numbers (RFC
+   * 4790 9.1.1).
+   */
   ASCII_NUMERIC("i;ascii-numeric", Optional.of(SieveExtension.ASCII_NUMERIC));
 
-  private final String comparator;
+  private final String comparatorName;
   private final Optional<SieveExtension> extension;
 
-  SieveComparator(String comparator, Optional<SieveExtension> extension) {
-    this.comparator = comparator;
+  SieveComparator(String comparatorName, Optional<SieveExtension> extension) {
+    this.comparatorName = comparatorName;
     this.extension = extension;
   }
 
-  /** The one that a script names. */
-  static Optional<SieveComparator> named(String comparator) {
+  /** Looks up a comparator by name, ignoring case. */
+  static Optional<SieveComparator> named(String comparatorName) {
     return Arrays.stream(values())
-        .filter(c -> c.comparator.equalsIgnoreCase(comparator))
+        .filter(c -> c.comparatorName.equalsIgnoreCase(comparatorName))
         .findFirst();
   }
 
   String comparator() {
-    return comparator;
+    return comparatorName;
   }
 
-  /** What must have been required for it. */
+  /** The extension that a script must require to use this comparator, if any. */
   Optional<SieveExtension> extension() {
     return extension;
   }
 
-  /** Whether one text can be looked for in another by it. */
+  /** Whether this comparator supports substring matching. */
   boolean supportsSubstring() {
     return this != ASCII_NUMERIC;
   }
 
-  /** The text so that equal ones have equal octets. */
+  /** Normalizes a string so that strings that compare equal have equal octets. */
   CaseFoldedText fold(String octets) {
     return switch (this) {
       case OCTET -> CaseFoldedText.same(octets);
@@ -51,7 +54,7 @@ enum SieveComparator {
     };
   }
 
-  /** Which of two folded texts comes first. */
+  /** Orders two folded strings. */
   int compare(CaseFoldedText one, CaseFoldedText other) {
     if (this != ASCII_NUMERIC) {
       return one.text().compareTo(other.text());
@@ -76,7 +79,7 @@ enum SieveComparator {
     return upper == null ? octets : new String(upper);
   }
 
-  /** The digits at the beginning, without zeros before them; empty: there are none. */
+  /** The leading digits without leading zeros; empty if there are none. */
   private static String digits(String octets) {
     int end = 0;
     while (end < octets.length() && octets.charAt(end) >= '0' && octets.charAt(end) <= '9') {
@@ -89,7 +92,7 @@ enum SieveComparator {
     return octets.substring(start, end);
   }
 
-  /** Each character in title case, then decomposed (RFC 5051 2). */
+  /** Converts each character to title case and decomposes it (RFC 5051 2). */
   private static CaseFoldedText unicode(String octets) {
     StringBuilder text = new StringBuilder(octets.length());
     int[] origins = new int[octets.length() + 1];
@@ -112,7 +115,7 @@ enum SieveComparator {
     return new CaseFoldedText(text.toString(), Optional.of(origins));
   }
 
-  /** Once more in title case, as a ligature decomposes to small letters. */
+  /** Title case is applied again because a ligature decomposes to lower-case letters. */
   private static String folded(String octets) {
     String title = titleCase(OctetStrings.text(octets));
     return OctetStrings.of(titleCase(Normalizer.normalize(title, Normalizer.Form.NFKD)));

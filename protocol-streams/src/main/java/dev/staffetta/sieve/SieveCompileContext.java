@@ -14,22 +14,23 @@ import java.util.TreeSet;
  * Filled from top to bottom during compilation, by one thread.
  */
 final class SieveCompileContext {
-  private final Set<SieveExtension> required = EnumSet.noneOf(SieveExtension.class);
+  private final Set<SieveExtension> requiredExtensions = EnumSet.noneOf(SieveExtension.class);
   private final Set<String> newExtensions = new TreeSet<>();
   private final Set<String> variables = new HashSet<>();
   private final List<SieveSyntaxException> warnings = new ArrayList<>();
 
-  private final Set<String> globals = new HashSet<>();
+  private final Set<String> globalVariables = new HashSet<>();
   private final Set<ScriptReference> includes = new HashSet<>();
-  private final List<Optional<String>> loops = new ArrayList<>();
+  private final List<Optional<String>> enclosingLoopNames = new ArrayList<>();
   private boolean hasMissingExtension;
 
-  /** The size of all regular expressions. */
-  private int expressions;
+  /** The total size of the script's regular expressions so far. */
+  private int totalRegexSize;
 
-  /** Carries out a {@code require} (RFC 5228 3.2). */
+  /** Processes a {@code require} command (RFC 5228 3.2). */
   void require(SieveCommand command) throws SieveSyntaxException {
-    // What is required has no influence on how these texts are read (RFC 5229 1).
+    // Use a fresh context: required extensions do not affect how these strings are parsed (RFC 5229
+    // 1).
     SieveArguments arguments = new SieveArguments(command, new SieveCompileContext());
     for (SieveString capability : arguments.nextTexts("extension names")) {
       require(command.at(), arguments.constant(capability, "extensions"));
@@ -38,7 +39,7 @@ final class SieveCompileContext {
     arguments.endTests();
   }
 
-  private void require(int at, String capability) throws SieveSyntaxException {
+  private void require(int offset, String capability) throws SieveSyntaxException {
     if (SieveExtension.isBuiltIn(capability)) {
       return;
     }
@@ -47,7 +48,8 @@ final class SieveCompileContext {
     }
     if (SieveExtension.isTolerated(capability)) {
       warn(
-          at, "the extension '" + capability + "' is not supported, and is not used by the script");
+          offset,
+          "the extension '" + capability + "' is not supported, and is not used by the script");
       return;
     }
     SieveExtension extension =
@@ -55,16 +57,16 @@ final class SieveCompileContext {
             .orElseThrow(
                 () ->
                     new SieveSyntaxException(
-                        at, "unsupported extension '" + OctetStrings.text(capability) + "'"));
+                        offset, "unsupported extension '" + OctetStrings.text(capability) + "'"));
     enable(extension);
   }
 
   void enable(SieveExtension extension) {
-    required.add(extension);
-    required.add(extension.base());
+    requiredExtensions.add(extension);
+    requiredExtensions.add(extension.base());
   }
 
-  /** Notes that the script tests for an extension that this server lacks. */
+  /** Records that the script tests for an extension that this server lacks. */
   void recordMissingExtension() {
     hasMissingExtension = true;
   }
@@ -84,7 +86,7 @@ final class SieveCompileContext {
 
   /** Makes a variable global for the rest of the script; false if it is local already. */
   boolean declareGlobal(String name) {
-    globals.add(name);
+    globalVariables.add(name);
     return !variables.contains(name);
   }
 
@@ -92,9 +94,9 @@ final class SieveCompileContext {
   Optional<String> variableKey(String written) {
     String name = written.toLowerCase(Locale.ROOT);
     if (SieveVariableNames.isIdentifier(name)) {
-      return Optional.of(globals.contains(name) ? SieveVariableNames.GLOBAL + name : name);
+      return Optional.of(globalVariables.contains(name) ? SieveVariableNames.GLOBAL + name : name);
     }
-    // RFC 6609 3.4.2.
+    // Explicit use of the "global." namespace (RFC 6609 3.4.2).
     return Optional.of(name)
         .filter(
             key ->
@@ -112,45 +114,49 @@ final class SieveCompileContext {
     return Set.copyOf(includes);
   }
 
-  /** The names of the loops around the current command, outermost first; to be changed by loops. */
+  /**
+   * The names of the loops around the current command, outermost first. The loop compiler modifies
+   * this list.
+   */
   List<Optional<String>> loops() {
-    return loops;
+    return enclosingLoopNames;
   }
 
   boolean has(SieveExtension extension) {
-    return required.contains(extension);
+    return requiredExtensions.contains(extension);
   }
 
-  /** Lets the reading go on only if an extension was required. */
-  void requireExtension(SieveExtension extension, int at, String what) throws SieveSyntaxException {
+  /** Throws unless the extension has been required. */
+  void requireExtension(SieveExtension extension, int offset, String feature)
+      throws SieveSyntaxException {
     if (!has(extension)) {
       throw new SieveSyntaxException(
-          at,
-          "'" + what + "' needs 'require \"" + extension.capability() + "\";' at the beginning");
+          offset,
+          "'" + feature + "' needs 'require \"" + extension.capability() + "\";' at the beginning");
     }
   }
 
-  /** Notes that a variable is set, by its name in lower case. */
-  void recordVariable(int at, String variable) throws SieveSyntaxException {
+  /** Records that a variable, named in lower case, is set. Throws if there are too many. */
+  void recordVariable(int offset, String variable) throws SieveSyntaxException {
     variables.add(variable);
     if (variables.size() > SieveLimits.MAX_VARIABLES) {
       throw new SieveSyntaxException(
-          at, "the script has more than " + SieveLimits.MAX_VARIABLES + " variables");
+          offset, "the script has more than " + SieveLimits.MAX_VARIABLES + " variables");
     }
   }
 
-  /** Notes that there is a regular expression of that size. */
-  void recordRegex(int at, int size) throws SieveSyntaxException {
-    expressions += size;
-    if (expressions > SieveLimits.MAX_TOTAL_REGEX_SIZE) {
+  /** Counts a regular expression of the given size. Throws if the total is too large. */
+  void recordRegex(int offset, int size) throws SieveSyntaxException {
+    totalRegexSize += size;
+    if (totalRegexSize > SieveLimits.MAX_TOTAL_REGEX_SIZE) {
       throw new SieveSyntaxException(
-          at, "the script has too many regular expressions, or too large ones");
+          offset, "the script has too many regular expressions, or too large ones");
     }
   }
 
-  /** Notes what is allowed, but hardly what its writer wants. */
-  void warn(int at, String why) {
-    warnings.add(new SieveSyntaxException(at, why));
+  /** Records a warning about something that is valid but probably a mistake. */
+  void warn(int offset, String message) {
+    warnings.add(new SieveSyntaxException(offset, message));
   }
 
   /** The required extensions that release 0.2.0 does not know. */

@@ -8,51 +8,51 @@ import java.util.Optional;
 final class SieveConditionCompiler {
   private SieveConditionCompiler() {}
 
-  /** The one test that a command, or a {@code not}, must have. */
-  static SieveCondition only(SieveCommand command, SieveCompileContext dialect)
+  /** Compiles the single test that a command or {@code not} requires. */
+  static SieveCondition only(SieveCommand command, SieveCompileContext context)
       throws SieveSyntaxException {
     if (command.tests().size() != 1) {
       throw new SieveSyntaxException(
           command.at(), "'" + command.name() + "' requires exactly one test");
     }
-    return of(command.tests().get(0), dialect);
+    return of(command.tests().get(0), context);
   }
 
-  private static SieveCondition of(SieveCommand test, SieveCompileContext dialect)
+  private static SieveCondition of(SieveCommand test, SieveCompileContext context)
       throws SieveSyntaxException {
     try {
-      SieveCondition condition = compile(test, dialect);
+      SieveCondition condition = compile(test, context);
       return run -> {
         run.chargeOctets(1);
         return condition.evaluate(run);
       };
     } catch (SieveSyntaxException e) {
-      String error = dialect.defer(e);
+      String error = context.defer(e);
       return run -> {
         throw new SieveRuntimeException(error);
       };
     }
   }
 
-  private static SieveCondition compile(SieveCommand test, SieveCompileContext dialect)
+  private static SieveCondition compile(SieveCommand test, SieveCompileContext context)
       throws SieveSyntaxException {
-    SieveArguments arguments = new SieveArguments(test, dialect);
-    SieveCondition meaning =
+    SieveArguments arguments = new SieveArguments(test, context);
+    SieveCondition compiled =
         switch (test.name()) {
-          case "allof" -> all(several(test, dialect));
-          case "anyof" -> any(several(test, dialect));
-          case "not" -> not(only(test, dialect));
+          case "allof" -> all(compileTestList(test, context));
+          case "anyof" -> any(compileTestList(test, context));
+          case "not" -> not(only(test, context));
           default -> {
             arguments.endTests();
-            yield plain(test.name(), arguments)
+            yield compileSimpleTest(test.name(), arguments)
                 .orElseThrow(() -> arguments.syntaxError("is not a known test"));
           }
         };
     arguments.end();
-    return meaning;
+    return compiled;
   }
 
-  private static Optional<SieveCondition> plain(String name, SieveArguments arguments)
+  private static Optional<SieveCondition> compileSimpleTest(String name, SieveArguments arguments)
       throws SieveSyntaxException {
     return switch (name) {
       case "true" -> Optional.of(run -> true);
@@ -84,8 +84,8 @@ final class SieveConditionCompiler {
     };
   }
 
-  private static List<SieveCondition> several(SieveCommand command, SieveCompileContext dialect)
-      throws SieveSyntaxException {
+  private static List<SieveCondition> compileTestList(
+      SieveCommand command, SieveCompileContext context) throws SieveSyntaxException {
     if (command.tests().isEmpty()) {
       throw new SieveSyntaxException(
           command.at(),
@@ -93,7 +93,7 @@ final class SieveConditionCompiler {
     }
     List<SieveCondition> conditions = new ArrayList<>();
     for (SieveCommand test : command.tests()) {
-      conditions.add(of(test, dialect));
+      conditions.add(of(test, context));
     }
     return List.copyOf(conditions);
   }
@@ -124,7 +124,7 @@ final class SieveConditionCompiler {
     return run -> !condition.evaluate(run);
   }
 
-  /** RFC 5228 5.9. */
+  /** Compiles {@code size} (RFC 5228 5.9). */
   private static SieveCondition size(SieveArguments arguments) throws SieveSyntaxException {
     boolean isOver =
         arguments

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** The state of one execution of a {@link SieveProgram} on one message. Not thread-safe. */
 final class SieveExecution {
-  private static final int EFFORT_PER_FIELD_NAME = 8;
+  private static final int COST_PER_FIELD_NAME = 8;
 
   /** Why commands are being skipped. */
   private enum Exit {
@@ -23,20 +23,20 @@ final class SieveExecution {
     STOP
   }
 
-  /** What each script has for itself (RFC 6609 3.4). */
+  /** The state that is local to each script (RFC 6609 3.4). */
   private static final class Scope {
     private final ScriptReference script;
     private final Map<String, String> variables = new HashMap<>();
 
-    /** What the last pattern matched, then what its wildcards stood for (RFC 5229 3.2). */
-    private List<String> matched = List.of();
+    /** The text of the last match, followed by its wildcard captures (RFC 5229 3.2). */
+    private List<String> matchVariables = List.of();
 
     private Scope(ScriptReference script) {
       this.script = script;
     }
   }
 
-  private final SieveMessage mail;
+  private final SieveMessage message;
   private final SieveProgram program;
   private final EditableHeader header;
   private final MatchCache matchCache = new MatchCache();
@@ -46,40 +46,40 @@ final class SieveExecution {
   /** The running script first, then those that included it. */
   private final Deque<Scope> scopes = new ArrayDeque<>();
 
-  /** The parts that loops are at, the innermost first. */
-  private final Deque<SievePart> parts = new ArrayDeque<>();
+  /** The current part of each enclosing {@code foreverypart} loop, innermost first. */
+  private final Deque<SievePart> loopParts = new ArrayDeque<>();
 
-  private final Set<ScriptReference> included = new HashSet<>();
-  private final Map<String, String> globals = new HashMap<>();
-  private SieveActionCollector decisions;
-  private String flags = "";
-  private int includes;
-  private long effort;
-  private Exit exit = Exit.NONE;
+  private final Set<ScriptReference> includedScripts = new HashSet<>();
+  private final Map<String, String> globalVariables = new HashMap<>();
+  private SieveActionCollector actionCollector;
+  private String internalFlags = "";
+  private int includeCount;
+  private long chargedOctets;
+  private Exit pendingExit = Exit.NONE;
   private int loopsToLeave;
 
-  SieveExecution(SieveMessage mail, SieveProgram program) {
-    this.mail = mail;
+  SieveExecution(SieveMessage message, SieveProgram program) {
+    this.message = message;
     this.program = program;
-    this.header = new EditableHeader(mail.deliveryFields(), mail.header());
-    this.decisions = new SieveActionCollector(header);
+    this.header = new EditableHeader(message.deliveryFields(), message.header());
+    this.actionCollector = new SieveActionCollector(header);
   }
 
   /** Runs a script of the sequence, and returns its actions. */
   Map<SieveAction, HeaderEdits> runTopLevel(SieveProgram.NamedScript next)
       throws SieveRuntimeException {
-    decisions = new SieveActionCollector(header);
-    exit = Exit.NONE;
-    included.clear();
-    globals.clear();
+    actionCollector = new SieveActionCollector(header);
+    pendingExit = Exit.NONE;
+    includedScripts.clear();
+    globalVariables.clear();
     run(next.name(), next.script());
-    return decisions.all(SieveFlagLists.ofMail(Optional.empty(), this));
+    return actionCollector.all(SieveFlagLists.ofMail(Optional.empty(), this));
   }
 
-  /** RFC 6609 3.2. */
+  /** Executes {@code include} (RFC 6609 3.2). */
   void include(ScriptReference name, boolean isOnce, boolean isOptional)
       throws SieveRuntimeException {
-    if (isOnce && included.contains(name)) {
+    if (isOnce && includedScripts.contains(name)) {
       return;
     }
     Optional<CompiledSieveScript> script = program.find(name);
@@ -92,7 +92,8 @@ final class SieveExecution {
     if (scopes.stream().anyMatch(scope -> scope.script.equals(name))) {
       throw new SieveRuntimeException("the " + name + " includes itself");
     }
-    if (scopes.size() > SieveLimits.MAX_INCLUDE_DEPTH || ++includes > SieveLimits.MAX_INCLUDES) {
+    if (scopes.size() > SieveLimits.MAX_INCLUDE_DEPTH
+        || ++includeCount > SieveLimits.MAX_INCLUDES) {
       throw new SieveRuntimeException(
           "scripts are included more than "
               + SieveLimits.MAX_INCLUDES
@@ -104,41 +105,41 @@ final class SieveExecution {
   }
 
   private void run(ScriptReference name, CompiledSieveScript script) throws SieveRuntimeException {
-    included.add(name);
+    includedScripts.add(name);
     scopes.push(new Scope(name));
     script.block().run(this);
     scopes.pop();
-    if (exit == Exit.RETURN) {
-      exit = Exit.NONE;
+    if (pendingExit == Exit.RETURN) {
+      pendingExit = Exit.NONE;
     }
   }
 
   /** Runs a block for each part below the current one, or for all parts (RFC 5703 3). */
   void forEveryPart(SieveBlock block) throws SieveRuntimeException {
     List<SievePart> all = part().withDescendants();
-    chargeOctets(EFFORT_PER_FIELD_NAME * all.size());
-    for (int i = parts.isEmpty() ? 0 : 1; i < all.size() && exit == Exit.NONE; i++) {
-      parts.push(all.get(i));
+    chargeOctets(COST_PER_FIELD_NAME * all.size());
+    for (int i = loopParts.isEmpty() ? 0 : 1; i < all.size() && pendingExit == Exit.NONE; i++) {
+      loopParts.push(all.get(i));
       block.run(this);
-      parts.pop();
+      loopParts.pop();
     }
-    if (exit == Exit.BREAK && --loopsToLeave == 0) {
-      exit = Exit.NONE;
+    if (pendingExit == Exit.BREAK && --loopsToLeave == 0) {
+      pendingExit = Exit.NONE;
     }
   }
 
-  /** The part that the innermost loop is at, or the whole message. */
+  /** The current part of the innermost loop, or the whole message outside loops. */
   SievePart part() {
-    return parts.isEmpty() ? mail.structure() : parts.element();
+    return loopParts.isEmpty() ? message.structure() : loopParts.element();
   }
 
   /** Whether the current part is the whole message, whose header scripts can edit. */
   boolean isAtTopLevelPart() {
-    return parts.isEmpty() || parts.element().isWholeMessage();
+    return loopParts.isEmpty() || loopParts.element().isWholeMessage();
   }
 
   SieveMessage mail() {
-    return mail;
+    return message;
   }
 
   EditableHeader editableHeader() {
@@ -151,7 +152,7 @@ final class SieveExecution {
   }
 
   SieveActionCollector decisions() {
-    return decisions;
+    return actionCollector;
   }
 
   MatchCache matchCache() {
@@ -164,19 +165,19 @@ final class SieveExecution {
 
   /** Whether the rest of the current block is skipped. */
   boolean isStopped() {
-    return exit != Exit.NONE;
+    return pendingExit != Exit.NONE;
   }
 
   void stop() {
-    exit = Exit.STOP;
+    pendingExit = Exit.STOP;
   }
 
   void leaveScript() {
-    exit = Exit.RETURN;
+    pendingExit = Exit.RETURN;
   }
 
   void leaveLoops(int count) {
-    exit = Exit.BREAK;
+    pendingExit = Exit.BREAK;
     loopsToLeave = count;
   }
 
@@ -192,23 +193,25 @@ final class SieveExecution {
     return List.copyOf(trackedIds.values());
   }
 
-  /** Counts octets that are compared; too many are a runtime error. */
+  /** Charges the cost of comparing this many octets; exceeding the budget is a runtime error. */
   void chargeOctets(int octets) throws SieveRuntimeException {
-    effort += octets;
-    if (effort > SieveLimits.MAX_SCANNED_OCTETS) {
+    chargedOctets += octets;
+    if (chargedOctets > SieveLimits.MAX_SCANNED_OCTETS) {
       throw new SieveRuntimeException(
           "the script exceeds the limit on comparisons for one message");
     }
   }
 
-  /** Counts one search for a name among header fields. */
+  /** Charges the cost of one search for a name among header fields. */
   void chargeFieldSearch(List<Field> fields) throws SieveRuntimeException {
-    chargeOctets(EFFORT_PER_FIELD_NAME * (fields.size() + 1));
+    chargeOctets(COST_PER_FIELD_NAME * (fields.size() + 1));
   }
 
   /** The value for a {@link SieveCompileContext#variableKey}; empty if it was never set. */
   String variable(String key) {
-    return key.equals(SieveFlagLists.INTERNAL) ? flags : variablesOf(key).getOrDefault(key, "");
+    return key.equals(SieveFlagLists.INTERNAL)
+        ? internalFlags
+        : variablesOf(key).getOrDefault(key, "");
   }
 
   /** Sets a variable; a value that is too long is truncated (RFC 5229 6). */
@@ -216,27 +219,27 @@ final class SieveExecution {
     String truncated = OctetStrings.truncate(value, SieveLimits.MAX_VARIABLE_OCTETS);
     chargeOctets(value.length());
     if (key.equals(SieveFlagLists.INTERNAL)) {
-      flags = truncated;
+      internalFlags = truncated;
     } else {
       variablesOf(key).put(key, truncated);
     }
-    if (globals.size() > SieveLimits.MAX_VARIABLES) {
+    if (globalVariables.size() > SieveLimits.MAX_VARIABLES) {
       throw new SieveRuntimeException(
           "the scripts set more than " + SieveLimits.MAX_VARIABLES + " global variables");
     }
   }
 
   private Map<String, String> variablesOf(String key) {
-    return key.startsWith(SieveVariableNames.GLOBAL) ? globals : scopes.element().variables;
+    return key.startsWith(SieveVariableNames.GLOBAL) ? globalVariables : scopes.element().variables;
   }
 
-  /** What a wildcard of the last match stood for; empty if there was no such wildcard. */
+  /** Returns a capture of the last match; empty if there was no such wildcard. */
   String matched(int wildcard) {
-    List<String> matched = scopes.element().matched;
-    return wildcard < matched.size() ? matched.get(wildcard) : "";
+    List<String> matchVariables = scopes.element().matchVariables;
+    return wildcard < matchVariables.size() ? matchVariables.get(wildcard) : "";
   }
 
   void setMatchVariables(List<String> match) {
-    scopes.element().matched = match;
+    scopes.element().matchVariables = match;
   }
 }

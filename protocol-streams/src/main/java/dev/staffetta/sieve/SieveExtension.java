@@ -62,7 +62,7 @@ enum SieveExtension {
    * Fastmail requires these in every script, used or not. They may be required, with a warning;
    * their commands and tests are errors.
    */
-  private static final Set<String> TOLERATED =
+  private static final Set<String> TOLERATED_CAPABILITIES =
       Set.of(
           "vnd.cyrus.jmapquery",
           "vnd.cyrus.snooze",
@@ -74,8 +74,8 @@ enum SieveExtension {
   private static final Set<SieveExtension> NEW_IN_0_3 =
       EnumSet.of(MBOXMETADATA, SERVERMETADATA, FCC, CYRUS_LOG);
 
-  /** What every script may use, and may require all the same (RFC 5228 6.1). */
-  private static final List<String> ALWAYS =
+  /** Capabilities that are always available but may still be required (RFC 5228 6.1). */
+  private static final List<String> BUILT_IN_CAPABILITIES =
       List.of("comparator-i;octet", "comparator-i;ascii-casemap");
 
   private final String capability;
@@ -84,7 +84,7 @@ enum SieveExtension {
     this.capability = capability;
   }
 
-  /** As {@code require} names it. */
+  /** The name used in {@code require}. */
   String capability() {
     return capability;
   }
@@ -107,22 +107,22 @@ enum SieveExtension {
         .toList();
   }
 
-  /** The extension of that name, which is case-sensitive (RFC 5228 6); empty: there is none. */
+  /** Looks up an extension by its case-sensitive name (RFC 5228 6). */
   static Optional<SieveExtension> named(String capability) {
     return Arrays.stream(values()).filter(e -> e.capability.equals(capability)).findFirst();
   }
 
   /** Whether a name may be required, although the extension is not supported. */
   static boolean isTolerated(String capability) {
-    return TOLERATED.contains(capability);
+    return TOLERATED_CAPABILITIES.contains(capability);
   }
 
   static boolean isNewInRelease03(String capability) {
     return isTolerated(capability) || named(capability).filter(NEW_IN_0_3::contains).isPresent();
   }
 
-  /** Whether a name may be required and changes nothing. */
+  /** Whether a capability is always available, so that requiring it has no effect. */
   static boolean isBuiltIn(String capability) {
-    return ALWAYS.contains(capability);
+    return BUILT_IN_CAPABILITIES.contains(capability);
   }
 }

@@ -32,9 +32,9 @@ final class SieveFlagCommands {
     return change(
         arguments,
         (flags, named) -> {
-          TreeSet<String> gone = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-          gone.addAll(named);
-          return flags.stream().filter(flag -> !gone.contains(flag)).toList();
+          TreeSet<String> removed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+          removed.addAll(named);
+          return flags.stream().filter(flag -> !removed.contains(flag)).toList();
         });
   }
 
@@ -71,10 +71,13 @@ final class SieveFlagCommands {
     };
   }
 
-  /** RFC 5232 4: each flag of the variables is compared with each that is named. */
+  /**
+   * Compiles {@code hasflag} (RFC 5232 4), which compares each flag in the variables with each
+   * listed flag.
+   */
   static SieveCondition hasFlag(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.IMAP4FLAGS, "hasflag");
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     List<String> variables = new ArrayList<>();
     if (arguments.size() > 1) {
       arguments.requireExtension(SieveExtension.VARIABLES, "flags in a variable");
@@ -91,12 +94,11 @@ final class SieveFlagCommands {
       for (String variable : variables) {
         flags.addAll(SieveFlagLists.of(List.of(run.variable(variable)), run));
       }
-      return matching.matchesAny(
-          flags, SieveFlagLists.of(SieveString.expand(run, named), run), run);
+      return matcher.matchesAny(flags, SieveFlagLists.of(SieveString.expand(run, named), run), run);
     };
   }
 
-  /** Takes {@code :flags} of an action that files a mail (RFC 5232 5). */
+  /** Consumes the {@code :flags} argument of an action that files a message (RFC 5232 5). */
   static Optional<List<SieveString>> ofAction(SieveArguments arguments)
       throws SieveSyntaxException {
     arguments.requireExtension(":flags", SieveExtension.IMAP4FLAGS);

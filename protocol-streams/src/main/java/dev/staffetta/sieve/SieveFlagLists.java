@@ -10,27 +10,31 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Lists of flags as scripts write them: names with spaces between, in one text or in several (RFC
- * 5232 2).
+ * Parses flag lists as scripts write them: space-separated names in one or more strings (RFC 5232
+ * 2).
  */
 final class SieveFlagLists {
-  /** The variable whose flags a mail gets if nothing else is said; no script can name it. */
+  /**
+   * The key of the internal variable that holds a message's default flags. No script can name it.
+   */
   static final String INTERNAL = "";
 
   /** Splitting and sorting an octet costs about as much as comparing this many. */
-  private static final int EFFORT_PER_OCTET = 100;
+  private static final int COST_PER_OCTET = 100;
 
   private SieveFlagLists() {}
 
-  /** Each flag once, in the order in which they were named. */
+  /** Splits the strings into distinct flags, in order of first occurrence, and charges the cost. */
   static List<String> of(List<String> texts, SieveExecution run) throws SieveRuntimeException {
     for (String text : texts) {
-      run.chargeOctets(EFFORT_PER_OCTET * text.length());
+      run.chargeOctets(COST_PER_OCTET * text.length());
     }
     return of(texts);
   }
 
-  /** The same without counting effort, for flags that were counted. */
+  /**
+   * Splits the strings into distinct flags without charging; for flags that were already charged.
+   */
   static List<String> of(List<String> texts) {
     TreeSet<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     List<String> flags = new ArrayList<>();
@@ -42,7 +46,7 @@ final class SieveFlagLists {
     return flags;
   }
 
-  /** Those that a message can have; the others are passed over (RFC 5232 2). */
+  /** Keeps the valid IMAP flags and ignores the rest (RFC 5232 2). */
   static FlagSet set(List<String> flags) {
     return FlagSet.of(flags.stream().filter(SieveFlagLists::isFlag).toList());
   }
@@ -53,7 +57,10 @@ final class SieveFlagLists {
             && flag.chars().allMatch(c -> c > ' ' && c < 0x7f && "(){%*\"\\]".indexOf(c) < 0));
   }
 
-  /** The flags of a mail that is filed: those named there, else those of the internal variable. */
+  /**
+   * The flags for a filed message: those given with {@code :flags}, otherwise those in the internal
+   * variable.
+   */
   static FlagSet ofMail(Optional<List<SieveString>> named, SieveExecution run)
       throws SieveRuntimeException {
     return set(

@@ -21,12 +21,12 @@ final class SieveHeaderCollector implements HeaderReader.Listener {
   private final List<Field> fields = new ArrayList<>();
   private final ByteArrayOutputStream value = new ByteArrayOutputStream();
 
-  /** Of the current field; empty if the line is not a field. */
+  /** The name of the current field; empty if the line is not a field. */
   private String name = "";
 
   private long octetsLeft;
 
-  /** Fields beyond {@code maxOctets} are left out. */
+  /** Creates a collector that drops the fields beyond the first {@code maxOctets}. */
   SieveHeaderCollector(int maxOctets) {
     this.octetsLeft = maxOctets;
   }
@@ -40,7 +40,7 @@ final class SieveHeaderCollector implements HeaderReader.Listener {
     return reader.isInBody();
   }
 
-  /** The fields, once all of the header was offered. */
+  /** Returns the fields; call after the whole header has been offered. */
   List<Field> finish() {
     reader.finish();
     endField();

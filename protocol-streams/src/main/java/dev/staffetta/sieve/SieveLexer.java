@@ -10,20 +10,22 @@ import java.util.Locale;
 final class SieveLexer {
   private static final String SEPARATORS = "()[]{},;";
 
-  /** Times G, it still fits a long. */
+  /** The largest number that still fits in a long when multiplied by the G quantifier. */
   private static final long MAX_NUMBER = (1L << 33) - 1;
 
   private final String script;
   private int position;
 
   /**
-   * @param script octets, each line with CRLF
+   * Creates a lexer.
+   *
+   * @param script one char per octet, with CRLF line ends
    */
   SieveLexer(String script) {
     this.script = script;
   }
 
-  /** The next token; at the end again and again {@link Kind#END}. */
+  /** Returns the next token; at the end of the script, {@link Kind#END} on every call. */
   SieveToken next() throws SieveSyntaxException {
     skipSpace();
     int at = position;
@@ -68,7 +70,7 @@ final class SieveLexer {
         + " is not allowed outside strings and comments";
   }
 
-  /** The next character; NUL at the end, which no script has. */
+  /** The next character; NUL at the end, since a script cannot contain NUL. */
   private char peek() {
     return position < script.length() ? script.charAt(position) : 0;
   }
@@ -129,7 +131,9 @@ final class SieveLexer {
     return new SieveSyntaxException(at, "the number is larger than " + MAX_NUMBER);
   }
 
-  /** A backslash takes the meaning from the next character, whatever it is (RFC 5228 2.4.2). */
+  /**
+   * Reads a quoted string. A backslash escapes the next character, whatever it is (RFC 5228 2.4.2).
+   */
   private String quoted() throws SieveSyntaxException {
     int at = position++;
     StringBuilder text = new StringBuilder();
@@ -160,7 +164,7 @@ final class SieveLexer {
       int start = position;
       skipLine();
       String line = script.substring(start, position);
-      // The last line of a script may lack its end.
+      // The last line of a script may lack its line end.
       if (line.equals(".\r\n") || line.equals(".")) {
         return text.toString();
       }

@@ -20,7 +20,7 @@ final class SieveMatcher {
     COUNT
   }
 
-  /** RFC 5231 4. */
+  /** The relational operators of RFC 5231 4. */
   private enum Relation {
     GT,
     GE,
@@ -43,22 +43,22 @@ final class SieveMatcher {
 
   private final Type type;
   private final Relation relation;
-  private final SieveComparator collation;
+  private final SieveComparator comparator;
 
-  /** Whether what wildcards stand for can be asked afterwards. */
-  private final boolean isRemembered;
+  /** Whether a successful match stores its captures in the match variables. */
+  private final boolean setsMatchVariables;
 
   private SieveMatcher(
-      Type type, Relation relation, SieveComparator collation, boolean isRemembered) {
+      Type type, Relation relation, SieveComparator comparator, boolean setsMatchVariables) {
     this.type = type;
     this.relation = relation;
-    this.collation = collation;
-    this.isRemembered = isRemembered;
+    this.comparator = comparator;
+    this.setsMatchVariables = setsMatchVariables;
   }
 
-  /** Takes a test's match type and comparator from its arguments. */
+  /** Consumes a test's match type and comparator arguments. */
   static SieveMatcher of(SieveArguments arguments) throws SieveSyntaxException {
-    SieveComparator collation = collation(arguments);
+    SieveComparator comparator = collation(arguments);
     arguments.requireExtension(":regex", SieveExtension.REGEX);
     Optional<String> plain = arguments.oneOf(":is", ":contains", ":matches", ":regex");
     Optional<Relation> value = relation(":value", arguments);
@@ -74,14 +74,14 @@ final class SieveMatcher {
           case ":regex" -> Type.REGEX;
           default -> value.isPresent() ? Type.VALUE : count.isPresent() ? Type.COUNT : Type.IS;
         };
-    if (!collation.supportsSubstring() && plain.filter(tag -> !tag.equals(":is")).isPresent()) {
+    if (!comparator.supportsSubstring() && plain.filter(tag -> !tag.equals(":is")).isPresent()) {
       throw arguments.syntaxError(
-          "cannot use " + plain.orElseThrow() + " with the comparator " + collation.comparator());
+          "cannot use " + plain.orElseThrow() + " with the comparator " + comparator.comparator());
     }
     return new SieveMatcher(
         type,
         value.or(() -> count).orElse(Relation.EQ),
-        collation,
+        comparator,
         arguments.context().has(SieveExtension.VARIABLES));
   }
 
@@ -90,16 +90,16 @@ final class SieveMatcher {
     if (name.isEmpty()) {
       return SieveComparator.ASCII_CASEMAP;
     }
-    SieveComparator collation =
+    SieveComparator comparator =
         SieveComparator.named(name.get())
             .orElseThrow(
                 () ->
                     arguments.syntaxError(
                         "uses an unsupported comparator: " + OctetStrings.text(name.get())));
-    if (collation.extension().isPresent()) {
-      arguments.requireExtension(collation.extension().get(), collation.comparator());
+    if (comparator.extension().isPresent()) {
+      arguments.requireExtension(comparator.extension().get(), comparator.comparator());
     }
-    return collation;
+    return comparator;
   }
 
   private static Optional<Relation> relation(String tag, SieveArguments arguments)
@@ -119,7 +119,7 @@ final class SieveMatcher {
     return relation;
   }
 
-  /** Takes what is looked for, which must fit the match type. */
+  /** Consumes the key list, and validates constant keys if the match type is {@code :regex}. */
   List<SieveString> keys(SieveArguments arguments) throws SieveSyntaxException {
     List<SieveString> keys = arguments.nextTexts("a key list to match");
     if (type == Type.REGEX) {
@@ -135,19 +135,19 @@ final class SieveMatcher {
 
   private void check(String expression, SieveArguments arguments) throws SieveSyntaxException {
     try {
-      arguments.recordRegex(SieveRegex.of(expression, collation).size());
+      arguments.recordRegex(SieveRegex.of(expression, comparator).size());
     } catch (PatternSyntaxException e) {
       throw arguments.syntaxError(
           "cannot use '" + OctetStrings.text(expression) + "': " + e.getDescription());
     }
   }
 
-  /** The same, but what wildcards stand for is not remembered. */
+  /** Returns a copy of this matcher that does not set match variables. */
   SieveMatcher withoutCaptures() {
-    return new SieveMatcher(type, relation, collation, false);
+    return new SieveMatcher(type, relation, comparator, false);
   }
 
-  /** Whether only their number is looked at, not the values. */
+  /** Whether the match type is {@code :count}, which compares only the number of values. */
   boolean isCounting() {
     return type == Type.COUNT;
   }
@@ -158,7 +158,7 @@ final class SieveMatcher {
     List<String> compared = type == Type.COUNT ? List.of(Integer.toString(values.size())) : values;
     List<CaseFoldedText> folded = new ArrayList<>(compared.size());
     for (String value : compared) {
-      folded.add(run.matchCache().fold(value, collation, run));
+      folded.add(run.matchCache().fold(value, comparator, run));
     }
     for (String key : keys) {
       run.chargeOctets(key.length() + 1);
@@ -173,15 +173,17 @@ final class SieveMatcher {
       List<String> values, List<CaseFoldedText> folded, String key, SieveExecution run)
       throws SieveRuntimeException {
     return switch (type) {
-      case IS, VALUE, COUNT -> anyCompares(folded, collation.fold(key), run);
+      case IS, VALUE, COUNT -> anyCompares(folded, comparator.fold(key), run);
       case CONTAINS ->
-          anyFits(values, folded, WildcardPattern.containing(key, collation), run).isPresent();
+          firstWildcardMatch(values, folded, WildcardPattern.containing(key, comparator), run)
+              .isPresent();
       case MATCHES ->
-          remembered(anyFits(values, folded, WildcardPattern.of(key, collation), run), run);
+          recordMatch(
+              firstWildcardMatch(values, folded, WildcardPattern.of(key, comparator), run), run);
       case REGEX -> {
-        SieveRegex expression = SieveRegex.of(key, collation, run);
+        SieveRegex expression = SieveRegex.of(key, comparator, run);
         for (String value : values) {
-          if (remembered(expression.match(value, isRemembered, run), run)) {
+          if (recordMatch(expression.match(value, setsMatchVariables, run), run)) {
             yield true;
           }
         }
@@ -195,14 +197,14 @@ final class SieveMatcher {
       throws SieveRuntimeException {
     for (CaseFoldedText value : values) {
       run.chargeOctets(1);
-      if (relation.holds(collation.compare(value, wanted))) {
+      if (relation.holds(comparator.compare(value, wanted))) {
         return true;
       }
     }
     return false;
   }
 
-  private static Optional<List<String>> anyFits(
+  private static Optional<List<String>> firstWildcardMatch(
       List<String> values, List<CaseFoldedText> folded, WildcardPattern pattern, SieveExecution run)
       throws SieveRuntimeException {
     for (int i = 0; i < values.size(); i++) {
@@ -214,9 +216,9 @@ final class SieveMatcher {
     return Optional.empty();
   }
 
-  /** Keeps what a pattern has found for who asks; whether it has found anything. */
-  private boolean remembered(Optional<List<String>> found, SieveExecution run) {
-    if (isRemembered) {
+  /** Stores the captures of a match if required, and returns whether there was a match. */
+  private boolean recordMatch(Optional<List<String>> found, SieveExecution run) {
+    if (setsMatchVariables) {
       found.ifPresent(run::setMatchVariables);
     }
     return found.isPresent();

@@ -18,74 +18,74 @@ public interface SieveMessage {
   /** Fields that other servers add at delivery. Scripts see them above the header. */
   List<Field> deliveryFields();
 
-  /** Asked only if {@link SieveProgram#needsParts()}. */
+  /** The tree of MIME parts. Called only if {@link SieveProgram#needsParts()}. */
   SievePart structure();
 
   SpamStatus spamStatus();
 
   /**
-   * Whether an earlier message had this {@link SieveResult.TrackedId#id()}. Asked only if {@link
+   * Whether an earlier message had this {@link SieveResult.TrackedId#id()}. Called only if {@link
    * SieveProgram#needsDuplicates()}.
    */
   boolean isDuplicate(long id);
 
   /**
-   * Whether a mailbox has this id (RFC 8474). Asked only if {@link SieveProgram#needsMailboxes()}.
+   * Whether a mailbox has this id (RFC 8474). Called only if {@link SieveProgram#needsMailboxes()}.
    */
   boolean hasMailboxId(String id);
 
-  /** Who sent it by the envelope; empty: the null reverse-path. */
+  /** The envelope sender; empty for the null reverse-path. */
   Optional<MailAddress> sender();
 
-  /** For whom it is, as the sender wrote it: with a detail, if there was one. */
+  /** The envelope recipient as the sender wrote it, including any subaddress. */
   MailAddress recipient();
 
   long sizeInBytes();
 
-  /** When it came, in the time zone of the server. */
+  /** The arrival time, in the server's time zone. */
   ZonedDateTime arrival();
 
-  /** Asked only if {@link SieveProgram#needsBody()}. */
+  /** The message body. Called only if {@link SieveProgram#needsBody()}. */
   SieveMessageBody body();
 
   /**
-   * Whether the account can file into this mailbox. Asked only if {@link
+   * Whether the account can file into this mailbox. Called only if {@link
    * SieveProgram#needsMailboxes()}.
    */
   boolean hasMailbox(String name);
 
   /**
-   * Whether a mailbox is for that. Asked only if {@link SieveProgram#needsMailboxes()}.
+   * Whether a mailbox has this special use. Called only if {@link SieveProgram#needsMailboxes()}.
    *
-   * @param name empty: any mailbox
+   * @param name the mailbox to check; empty for any mailbox
    */
   boolean hasMailbox(Optional<String> name, SpecialUse use);
 
   /**
-   * The value of an annotation that the account may read (RFC 5464). Asked only if {@link
+   * The value of an annotation that the account may read (RFC 5464). Called only if {@link
    * SieveProgram#needsAnnotations()}.
    *
-   * @param mailbox empty: the server
+   * @param mailbox empty for a server annotation
    * @param entry in lower case
    */
   default Optional<ByteString> annotation(Optional<String> mailbox, String entry) {
     return Optional.empty();
   }
 
-  /** What is known of where the script runs (RFC 5183 4.1); empty: nothing under this name. */
+  /** The value of an environment item (RFC 5183 4.1); empty if the item is unknown. */
   default Optional<String> environment(String item) {
     return Optional.empty();
   }
 
   /**
-   * A field of the header.
+   * A header field.
    *
-   * @param name in any case
-   * @param value unfolded, a char an octet; encoded words as they are
+   * @param name not case-normalized
+   * @param value unfolded, one char per octet; encoded words are not decoded
    */
   record Field(String name, String value) {}
 
-  /** What the spam checks found. */
+  /** The result of the spam checks. */
   enum SpamStatus {
     UNTESTED,
     CLEAN,

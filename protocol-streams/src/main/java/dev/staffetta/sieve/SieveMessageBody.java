@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The body of a mail, as far as scripts look at it (RFC 5173).
+ * The body of a message as the {@code body} test sees it (RFC 5173).
  *
- * @param raw as it came, without the header; a char an octet. Empty: there is no body, not even an
- *     empty one (RFC 5173 4)
- * @param parts in order
- * @param texts what a reader sees of it: its texts, without markup
+ * @param raw the undecoded body, one char per octet; empty if there is no body, not even an empty
+ *     one (RFC 5173 4)
+ * @param parts in message order
+ * @param texts the text parts as a user sees them, without markup
  */
 public record SieveMessageBody(Optional<String> raw, List<Part> parts, List<String> texts) {
-  /** Of a mail that is only a header, without the empty line behind it. */
+  /** The body of a message that has only a header, without the empty line after it. */
   public static final SieveMessageBody NONE =
       new SieveMessageBody(Optional.empty(), List.of(), List.of());
 
@@ -22,11 +22,11 @@ public record SieveMessageBody(Optional<String> raw, List<Part> parts, List<Stri
   }
 
   /**
-   * What a script may look at of a part (RFC 5173 5.2).
+   * The searchable content of a part (RFC 5173 5.2).
    *
-   * @param type {@code text/plain}, lower-case
-   * @param text decoded; of a message within the mail its header. A multipart is here twice, with
-   *     what stands before its parts, and with what stands behind them.
+   * @param type lower-case, such as {@code text/plain}
+   * @param text the decoded content; for an embedded message, its header. A multipart appears
+   *     twice, with its preamble and with its epilogue.
    */
   public record Part(String type, String text) {}
 }

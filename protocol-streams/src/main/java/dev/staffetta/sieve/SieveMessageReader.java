@@ -23,10 +23,10 @@ import org.apache.pekko.util.ByteString;
  * one instance per message.
  */
 public final class SieveMessageReader {
-  private static final Set<String> WITH_MARKUP = Set.of("text/html", "application/xhtml+xml");
+  private static final Set<String> MARKUP_TYPES = Set.of("text/html", "application/xhtml+xml");
 
   private final MessageSummary message;
-  private final long bodyWanted;
+  private final long maxBodyBytes;
   private final SieveHeaderCollector header = new SieveHeaderCollector(SieveLimits.MAX_HEADER_SIZE);
   private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
@@ -34,24 +34,26 @@ public final class SieveMessageReader {
   private final Map<Long, SieveHeaderCollector> partHeaders = new HashMap<>();
 
   /** The parts whose headers have not been read to their end, in order. */
-  private final Deque<BodyPart> unread = new ArrayDeque<>();
+  private final Deque<BodyPart> partsAwaitingHeader = new ArrayDeque<>();
 
-  /** Of the next byte. */
+  /** The message offset of the next byte. */
   private long position;
 
   /**
+   * Creates a reader for one message.
+   *
    * @param withBody see {@link SieveProgram#needsBody()}
    * @param withParts see {@link SieveProgram#needsParts()}
    */
   public SieveMessageReader(MessageSummary message, boolean withBody, boolean withParts) {
     this.message = message;
-    this.bodyWanted = withBody ? SieveLimits.MAX_BODY_SIZE : 0;
+    this.maxBodyBytes = withBody ? SieveLimits.MAX_BODY_SIZE : 0;
     if (withParts) {
       addDescendants(message.body());
     }
-    // Each part gets a share, so that large headers cannot hide the parts behind them.
-    int share = SieveLimits.MAX_PART_HEADERS_SIZE / Math.max(1, unread.size());
-    unread.forEach(
+    // Each part gets a share, so that large headers cannot hide later parts.
+    int share = SieveLimits.MAX_PART_HEADERS_SIZE / Math.max(1, partsAwaitingHeader.size());
+    partsAwaitingHeader.forEach(
         part ->
             partHeaders.put(
                 part.headerOffset(),
@@ -60,7 +62,7 @@ public final class SieveMessageReader {
 
   private void addDescendants(BodyPart part) {
     for (BodyPart child : children(part)) {
-      unread.add(child);
+      partsAwaitingHeader.add(child);
       addDescendants(child);
     }
   }
@@ -71,38 +73,38 @@ public final class SieveMessageReader {
         : part.parts();
   }
 
-  /** Whether what follows is of any interest. */
+  /** Whether more of the message needs to be read. */
   public boolean wantsMore() {
-    return (position < message.headerSize() + bodyWanted || !unread.isEmpty())
+    return (position < message.headerSize() + maxBodyBytes || !partsAwaitingHeader.isEmpty())
         && position < message.size();
   }
 
-  /** Takes the next chunk of the message. */
+  /** Reads the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
-    int ofHeader = indexOf(message.headerSize(), bytes);
-    header.offer(bytes, 0, ofHeader);
-    int ofBody = (int) Math.min(bytes.length - ofHeader, bodyWanted - body.size());
-    body.write(bytes, ofHeader, ofBody);
-    while (!unread.isEmpty()) {
-      BodyPart part = unread.element();
+    int headerCount = indexOf(message.headerSize(), bytes);
+    header.offer(bytes, 0, headerCount);
+    int bodyCount = (int) Math.min(bytes.length - headerCount, maxBodyBytes - body.size());
+    body.write(bytes, headerCount, bodyCount);
+    while (!partsAwaitingHeader.isEmpty()) {
+      BodyPart part = partsAwaitingHeader.element();
       partHeaders
           .get(part.headerOffset())
           .offer(bytes, indexOf(part.headerOffset(), bytes), indexOf(part.bodyOffset(), bytes));
       if (part.bodyOffset() > position + bytes.length) {
         break;
       }
-      unread.remove();
+      partsAwaitingHeader.remove();
     }
     position += bytes.length;
   }
 
-  /** Where an offset of the message lies in the current chunk, or the nearest end of the chunk. */
+  /** Converts a message offset to an index in the current chunk, clamped to the chunk's bounds. */
   private int indexOf(long offset, byte[] chunk) {
     return (int) Math.max(0, Math.min(chunk.length, offset - position));
   }
 
-  /** The header; the message has ended, or nothing more is wanted. */
+  /** The header fields. Call once the message has ended or {@link #wantsMore} is false. */
   public List<Field> header() {
     return header.finish();
   }
@@ -112,89 +114,91 @@ public final class SieveMessageReader {
     return structure(message.body(), true, body.toByteArray());
   }
 
-  private SievePart structure(BodyPart part, boolean isWholeMessage, byte[] taken) {
+  private SievePart structure(BodyPart part, boolean isWholeMessage, byte[] bodyBytes) {
     List<SievePart> children =
-        children(part).stream().map(child -> structure(child, false, taken)).toList();
+        children(part).stream().map(child -> structure(child, false, bodyBytes)).toList();
     String type = part.type().type() + "/" + part.type().subtype();
     return new SievePart(
         isWholeMessage,
         Optional.ofNullable(partHeaders.get(part.headerOffset()))
             .map(SieveHeaderCollector::finish)
             .orElse(List.of()),
-        isText(type) ? shown(new SieveMessageBody.Part(type, decode(part, taken))) : "",
+        isText(type) ? visibleText(new SieveMessageBody.Part(type, decode(part, bodyBytes))) : "",
         children);
   }
 
   private static boolean isText(String type) {
-    return type.startsWith("text/") || WITH_MARKUP.contains(type);
+    return type.startsWith("text/") || MARKUP_TYPES.contains(type);
   }
 
-  private String decode(BodyPart part, byte[] taken) {
+  private String decode(BodyPart part, byte[] bodyBytes) {
     TextDecoder decoder = TextDecoder.of(part);
-    int from = within(taken, part.bodyOffset());
+    int from = bodyIndex(bodyBytes, part.bodyOffset());
     return decoder.decode(
-            taken, from, Math.max(from, within(taken, part.bodyOffset() + part.bodySize())))
+            bodyBytes,
+            from,
+            Math.max(from, bodyIndex(bodyBytes, part.bodyOffset() + part.bodySize())))
         + decoder.finish();
   }
 
-  /** The body, as far as it was taken. */
+  /** The body, as far as it was buffered. */
   public SieveMessageBody body() {
     if (!header.isComplete() && message.headerSize() == message.size()) {
       return SieveMessageBody.NONE;
     }
-    byte[] taken = body.toByteArray();
+    byte[] bodyBytes = body.toByteArray();
     List<SieveMessageBody.Part> parts = new ArrayList<>();
-    collect(message.body(), taken, parts);
+    collect(message.body(), bodyBytes, parts);
     return new SieveMessageBody(
-        Optional.of(new String(taken, StandardCharsets.ISO_8859_1)),
+        Optional.of(new String(bodyBytes, StandardCharsets.ISO_8859_1)),
         parts,
-        parts.stream().filter(part -> isText(part.type())).map(this::shown).toList());
+        parts.stream().filter(part -> isText(part.type())).map(this::visibleText).toList());
   }
 
-  private String shown(SieveMessageBody.Part part) {
-    return WITH_MARKUP.contains(part.type()) ? HtmlTextExtractor.of(part.text()) : part.text();
+  private String visibleText(SieveMessageBody.Part part) {
+    return MARKUP_TYPES.contains(part.type()) ? HtmlTextExtractor.of(part.text()) : part.text();
   }
 
-  /** Parts nest as deep as the parser of messages lets them. */
-  private void collect(BodyPart part, byte[] taken, List<SieveMessageBody.Part> found) {
+  /** Collects the searchable parts. Recursion is bounded by the MIME parser's depth limit. */
+  private void collect(BodyPart part, byte[] bodyBytes, List<SieveMessageBody.Part> found) {
     String type = part.type().type() + "/" + part.type().subtype();
     long end = part.bodyOffset() + part.bodySize();
     if (!part.parts().isEmpty()) {
       BodyPart first = part.parts().get(0);
       BodyPart last = part.parts().get(part.parts().size() - 1);
-      String before = octets(taken, part.bodyOffset(), first.headerOffset());
-      String behind = octets(taken, last.bodyOffset() + last.bodySize(), end);
+      String before = octets(bodyBytes, part.bodyOffset(), first.headerOffset());
+      String after = octets(bodyBytes, last.bodyOffset() + last.bodySize(), end);
       found.add(new SieveMessageBody.Part(type, withoutLastLine(before)));
-      found.add(new SieveMessageBody.Part(type, withoutDelimiter(behind)));
-      part.parts().forEach(inner -> collect(inner, taken, found));
+      found.add(new SieveMessageBody.Part(type, withoutDelimiter(after)));
+      part.parts().forEach(inner -> collect(inner, bodyBytes, found));
     } else if (part.message().isPresent() && !part.hasEncodedMessage()) {
       BodyPart inner = part.message().get().body();
-      // The empty line behind a header does not belong to it.
-      String innerHeader = octets(taken, part.bodyOffset(), inner.bodyOffset());
+      // The empty line after a header is not part of it.
+      String innerHeader = octets(bodyBytes, part.bodyOffset(), inner.bodyOffset());
       found.add(new SieveMessageBody.Part(type, innerHeader.replaceFirst("(?<=\n)\r?\n$", "")));
-      collect(inner, taken, found);
+      collect(inner, bodyBytes, found);
     } else {
-      found.add(new SieveMessageBody.Part(type, decode(part, taken)));
+      found.add(new SieveMessageBody.Part(type, decode(part, bodyBytes)));
     }
   }
 
-  /** Where an offset of the message lies in what was taken of its body. */
-  private int within(byte[] taken, long offset) {
-    return (int) Math.max(0, Math.min(taken.length, offset - message.headerSize()));
+  /** Converts a message offset to an index in the buffered body, clamped to its bounds. */
+  private int bodyIndex(byte[] bodyBytes, long offset) {
+    return (int) Math.max(0, Math.min(bodyBytes.length, offset - message.headerSize()));
   }
 
-  private String octets(byte[] taken, long start, long end) {
-    int from = within(taken, start);
-    int length = Math.max(0, within(taken, end) - from);
-    return new String(taken, from, length, StandardCharsets.UTF_8);
+  private String octets(byte[] bodyBytes, long start, long end) {
+    int from = bodyIndex(bodyBytes, start);
+    int length = Math.max(0, bodyIndex(bodyBytes, end) - from);
+    return new String(bodyBytes, from, length, StandardCharsets.UTF_8);
   }
 
-  /** What stands before the first part, without the delimiter that begins it. */
+  /** Returns the preamble without the delimiter line that follows it. */
   private static String withoutLastLine(String text) {
     return text.substring(0, text.lastIndexOf('\n', text.length() - 2) + 1);
   }
 
-  /** What stands behind the last part, without the delimiter that ends it. */
+  /** Returns the epilogue without the close delimiter line that precedes it. */
   private static String withoutDelimiter(String text) {
     int delimiter = text.indexOf("--");
     int end = delimiter < 0 ? -1 : text.indexOf('\n', delimiter);

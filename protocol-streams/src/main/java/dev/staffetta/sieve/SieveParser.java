@@ -9,42 +9,42 @@ import java.util.Optional;
 /** Parses tokens into commands (RFC 5228 8.2). Used within one compilation. */
 final class SieveParser {
   private final SieveLexer lexer;
-  private SieveToken next;
+  private SieveToken lookahead;
 
   private SieveParser(SieveLexer lexer) throws SieveSyntaxException {
     this.lexer = lexer;
-    this.next = lexer.next();
+    this.lookahead = lexer.next();
   }
 
   /** All commands of a script. */
   static List<SieveCommand> parse(String script) throws SieveSyntaxException {
     SieveParser parser = new SieveParser(new SieveLexer(script));
     List<SieveCommand> commands = parser.commands(0);
-    if (parser.next.kind() != Kind.END) {
+    if (parser.lookahead.kind() != Kind.END) {
       throw new SieveSyntaxException(
-          parser.next.at(), parser.next.describe() + " has no matching opening bracket");
+          parser.lookahead.at(), parser.lookahead.describe() + " has no matching opening bracket");
     }
     return commands;
   }
 
   private SieveToken take() throws SieveSyntaxException {
-    SieveToken taken = next;
-    next = lexer.next();
+    SieveToken taken = lookahead;
+    lookahead = lexer.next();
     return taken;
   }
 
   private boolean skip(char separator) throws SieveSyntaxException {
-    if (!next.is(separator)) {
+    if (!lookahead.is(separator)) {
       return false;
     }
     take();
     return true;
   }
 
-  /** Up to what closes them. */
+  /** Parses commands up to a closing brace or the end of the script. */
   private List<SieveCommand> commands(int depth) throws SieveSyntaxException {
     List<SieveCommand> commands = new ArrayList<>();
-    while (next.kind() != Kind.END && !next.is('}')) {
+    while (lookahead.kind() != Kind.END && !lookahead.is('}')) {
       commands.add(command(depth));
     }
     return commands;
@@ -55,11 +55,11 @@ final class SieveParser {
     if (skip(';')) {
       return start;
     }
-    int at = next.at();
+    int at = lookahead.at();
     if (!skip('{')) {
       throw new SieveSyntaxException(
           start.at(),
-          "'" + start.name() + "' must end with ';' or a block, not with " + next.describe());
+          "'" + start.name() + "' must end with ';' or a block, not with " + lookahead.describe());
     }
     List<SieveCommand> block = commands(deeper(depth, at));
     if (!skip('}')) {
@@ -77,24 +77,28 @@ final class SieveParser {
     return depth + 1;
   }
 
-  /** A command up to its block or semicolon, which is the form of a test. */
-  private SieveCommand withArguments(String what, int depth) throws SieveSyntaxException {
-    if (next.kind() != Kind.IDENTIFIER) {
-      throw new SieveSyntaxException(next.at(), what + " is expected here, not " + next.describe());
+  /**
+   * Parses a name with its arguments and tests: a whole test, or a command up to its block or
+   * semicolon.
+   */
+  private SieveCommand withArguments(String expected, int depth) throws SieveSyntaxException {
+    if (lookahead.kind() != Kind.IDENTIFIER) {
+      throw new SieveSyntaxException(
+          lookahead.at(), expected + " is expected here, not " + lookahead.describe());
     }
     SieveToken name = take();
     List<Argument> arguments = arguments(name.text());
     List<SieveCommand> tests = new ArrayList<>();
-    if (next.kind() == Kind.IDENTIFIER) {
-      tests.add(withArguments("a test", deeper(depth, next.at())));
-    } else if (next.is('(')) {
+    if (lookahead.kind() == Kind.IDENTIFIER) {
+      tests.add(withArguments("a test", deeper(depth, lookahead.at())));
+    } else if (lookahead.is('(')) {
       int inner = deeper(depth, take().at());
       do {
         tests.add(withArguments("a test", inner));
       } while (skip(','));
       if (!skip(')')) {
         throw new SieveSyntaxException(
-            next.at(), "expected ',' or ')' after a test, not " + next.describe());
+            lookahead.at(), "expected ',' or ')' after a test, not " + lookahead.describe());
       }
     }
     return new SieveCommand(name.at(), name.text(), arguments, tests, Optional.empty());
@@ -103,12 +107,12 @@ final class SieveParser {
   private List<Argument> arguments(String command) throws SieveSyntaxException {
     List<Argument> arguments = new ArrayList<>();
     while (true) {
-      int at = next.at();
-      if (next.kind() == Kind.TAG) {
+      int at = lookahead.at();
+      if (lookahead.kind() == Kind.TAG) {
         arguments.add(new SieveCommand.Tag(at, take().text()));
-      } else if (next.kind() == Kind.NUMBER) {
+      } else if (lookahead.kind() == Kind.NUMBER) {
         arguments.add(new SieveCommand.NumberArgument(at, take().number()));
-      } else if (next.kind() == Kind.STRING) {
+      } else if (lookahead.kind() == Kind.STRING) {
         arguments.add(new SieveCommand.StringList(at, List.of(take().text())));
       } else if (skip('[')) {
         arguments.add(list(at));
@@ -124,15 +128,15 @@ final class SieveParser {
   private Argument list(int at) throws SieveSyntaxException {
     List<String> texts = new ArrayList<>();
     do {
-      if (next.kind() != Kind.STRING) {
+      if (lookahead.kind() != Kind.STRING) {
         throw new SieveSyntaxException(
-            next.at(), "expected a string in the list, not " + next.describe());
+            lookahead.at(), "expected a string in the list, not " + lookahead.describe());
       }
       texts.add(take().text());
     } while (skip(','));
     if (!skip(']')) {
       throw new SieveSyntaxException(
-          next.at(), "expected ',' or ']' after a string, not " + next.describe());
+          lookahead.at(), "expected ',' or ']' after a string, not " + lookahead.describe());
     }
     return new SieveCommand.StringList(at, texts);
   }

@@ -8,12 +8,12 @@ import java.util.List;
  * A MIME part as scripts see it (RFC 5703).
  *
  * @param header unused for the whole message, whose header scripts can edit
- * @param text decoded, and without markup; empty if the part is not text, or no script asks
- * @param children the parts of a multipart, or the message within a message/rfc822
+ * @param text decoded and without markup; empty if the part is not text or no script needs it
+ * @param children the parts of a multipart, or the message inside a message/rfc822
  */
 public record SievePart(
     boolean isWholeMessage, List<Field> header, String text, List<SievePart> children) {
-  /** Stands for a message whose parts no script asks for. */
+  /** A placeholder for a message whose parts no script needs. */
   public static final SievePart NONE = new SievePart(true, List.of(), "", List.of());
 
   public SievePart {

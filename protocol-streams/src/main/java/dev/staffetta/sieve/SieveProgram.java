@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  */
 public final class SieveProgram {
   private final List<NamedScript> sequence;
-  private final Map<ScriptReference, CompiledSieveScript> included = new HashMap<>();
+  private final Map<ScriptReference, CompiledSieveScript> includedScripts = new HashMap<>();
 
-  /** Why an included script does not compile. */
-  private final Map<ScriptReference, String> errors = new HashMap<>();
+  /** The compile error of each included script that is invalid. */
+  private final Map<ScriptReference, String> includeErrors = new HashMap<>();
 
   /** A script of the sequence. */
   public record NamedScript(ScriptReference name, CompiledSieveScript script) {}
@@ -37,49 +37,49 @@ public final class SieveProgram {
   /** Resolves all includes. One that cannot be resolved is an error only when it is reached. */
   public SieveProgram(List<NamedScript> sequence, Library library) {
     this.sequence = List.copyOf(sequence);
-    Deque<ScriptReference> open = new ArrayDeque<>();
-    sequence.forEach(first -> open.addAll(first.script().includes()));
+    Deque<ScriptReference> pending = new ArrayDeque<>();
+    sequence.forEach(first -> pending.addAll(first.script().includes()));
     Set<ScriptReference> seen = new HashSet<>();
-    while (!open.isEmpty()) {
-      ScriptReference name = open.remove();
+    while (!pending.isEmpty()) {
+      ScriptReference name = pending.remove();
       try {
         if (seen.add(name)) {
           library
               .find(name)
               .ifPresent(
                   script -> {
-                    included.put(name, script);
-                    open.addAll(script.includes());
+                    includedScripts.put(name, script);
+                    pending.addAll(script.includes());
                   });
         }
       } catch (InvalidScriptException e) {
-        errors.put(name, e.messageWithPosition());
+        includeErrors.put(name, e.messageWithPosition());
       }
     }
   }
 
-  /** Whether {@link #run} asks for the message's body. */
+  /** Whether {@link #run} needs the message body. */
   public boolean needsBody() {
     return uses("body", "extracttext");
   }
 
-  /** Whether {@link #run} asks for the message's MIME parts. */
+  /** Whether {@link #run} needs the message's MIME parts. */
   public boolean needsParts() {
     return uses("foreverypart", ":anychild");
   }
 
-  /** Whether {@link #run} asks which mailboxes there are. */
+  /** Whether {@link #run} needs the account's mailbox list. */
   public boolean needsMailboxes() {
     return uses(
         "mailboxexists", "specialuse_exists", "mailboxidexists", "metadata", "metadataexists");
   }
 
-  /** Whether {@link #run} asks for annotations. */
+  /** Whether {@link #run} needs mailbox or server annotations. */
   public boolean needsAnnotations() {
     return uses("metadata", "metadataexists", "servermetadata", "servermetadataexists");
   }
 
-  /** Whether {@link #run} asks which IDs were seen before. */
+  /** Whether {@link #run} needs the IDs tracked for {@code duplicate}. */
   public boolean needsDuplicates() {
     return uses("duplicate");
   }
@@ -89,14 +89,14 @@ public final class SieveProgram {
     return needsBody() || needsParts() || uses(":regex");
   }
 
-  /** Whether it may send mail in the account's name. */
+  /** Whether the scripts may send mail on behalf of the account. */
   public boolean sendsMail() {
     return uses("redirect", "vacation", "notify");
   }
 
-  /** Whether it may run a script. */
+  /** Whether the named script is in the sequence or may be included. */
   public boolean contains(ScriptReference name) {
-    return included.containsKey(name)
+    return includedScripts.containsKey(name)
         || sequence.stream().anyMatch(each -> each.name().equals(name));
   }
 
@@ -108,18 +108,18 @@ public final class SieveProgram {
     actions.put(keep, HeaderEdits.NONE);
     for (NamedScript next : sequence) {
       HeaderEdits editsBefore = actions.remove(keep);
-      Map<SieveAction, HeaderEdits> own;
+      Map<SieveAction, HeaderEdits> scriptActions;
       try {
-        own = run.runTopLevel(next);
+        scriptActions = run.runTopLevel(next);
       } catch (SieveRuntimeException e) {
         actions.put(keep, editsBefore);
-        String place =
+        String prefix =
             next.name().location() == ScriptReference.Location.GLOBAL ? next.name() + ": " : "";
-        return result(actions, Optional.of(place + e.getMessage()), List.of());
+        return result(actions, Optional.of(prefix + e.getMessage()), List.of());
       }
-      actions.putAll(own);
+      actions.putAll(scriptActions);
       Optional<SieveAction> kept =
-          own.keySet().stream()
+          scriptActions.keySet().stream()
               .filter(action -> action instanceof SieveAction.Keep plain && !plain.isFiled())
               .findFirst();
       if (kept.isEmpty()) {
@@ -132,21 +132,22 @@ public final class SieveProgram {
 
   /** An included script; empty if there is none of that name. */
   Optional<CompiledSieveScript> find(ScriptReference name) throws SieveRuntimeException {
-    if (errors.containsKey(name)) {
-      throw new SieveRuntimeException("the " + name + " is invalid: " + errors.get(name));
+    if (includeErrors.containsKey(name)) {
+      throw new SieveRuntimeException("the " + name + " is invalid: " + includeErrors.get(name));
     }
-    return Optional.ofNullable(included.get(name));
+    return Optional.ofNullable(includedScripts.get(name));
   }
 
   private static SieveResult result(
       Map<SieveAction, HeaderEdits> actions,
-      Optional<String> fault,
+      Optional<String> error,
       List<SieveResult.TrackedId> ids) {
-    return new SieveResult(List.copyOf(actions.keySet()), fault, actions, ids);
+    return new SieveResult(List.copyOf(actions.keySet()), error, actions, ids);
   }
 
   private boolean uses(String... words) {
-    return Stream.concat(sequence.stream().map(NamedScript::script), included.values().stream())
+    return Stream.concat(
+            sequence.stream().map(NamedScript::script), includedScripts.values().stream())
         .anyMatch(script -> Arrays.stream(words).anyMatch(script::uses));
   }
 }

@@ -19,22 +19,22 @@ record SieveRegex(Pattern pattern, int size) {
   /** What it costs to compile an expression of size 1, in compared octets. */
   private static final int COMPILE_COST = 50;
 
-  /** This many characters of ranges cost as much to compile as an expression of size 1. */
-  private static final int FOLDED_PER_SIZE = 100;
+  /** Case-folding this many range characters costs as much as compiling an expression of size 1. */
+  private static final int FOLDED_CHARS_PER_SIZE_UNIT = 100;
 
-  /** A shorter text is matched at once. */
+  /** Shorter texts are matched directly, without first searching for required literals. */
   private static final int MIN_PREFILTERED_LENGTH = 4096;
 
   /**
-   * Compiles an expression. A backslash in brackets escapes, as most authors intend; if the
-   * expression is invalid that way, it is a literal backslash, as POSIX has it.
+   * Compiles an expression. A backslash in brackets is an escape, as most authors intend; if that
+   * makes the expression invalid, it is a literal backslash, as in POSIX.
    */
   static SieveRegex of(String written, SieveComparator comparator) throws PatternSyntaxException {
     String expression = OctetStrings.text(written);
-    RegexTranslator.Translation usual = RegexTranslator.translate(expression, true);
-    int size = checkedSize(usual, comparator);
+    RegexTranslator.Translation withEscapes = RegexTranslator.translate(expression, true);
+    int size = checkedSize(withEscapes, comparator);
     try {
-      return new SieveRegex(compile(usual, comparator), size);
+      return new SieveRegex(compile(withEscapes, comparator), size);
     } catch (PatternSyntaxException e) {
       try {
         RegexTranslator.Translation posix = RegexTranslator.translate(expression, false);
@@ -46,7 +46,7 @@ record SieveRegex(Pattern pattern, int size) {
     }
   }
 
-  /** The same while a script runs. */
+  /** Compiles an expression at run time and charges the cost to the execution. */
   static SieveRegex of(String written, SieveComparator comparator, SieveExecution run)
       throws SieveRuntimeException {
     try {
@@ -68,7 +68,7 @@ record SieveRegex(Pattern pattern, int size) {
       throw new PatternSyntaxException(
           "U+1C80 to U+1C88, also within a range, need the comparator i;octet");
     }
-    int size = translation.size() + folding.rangeWidth() / FOLDED_PER_SIZE;
+    int size = translation.size() + folding.rangeWidth() / FOLDED_CHARS_PER_SIZE_UNIT;
     if (size > RegexTranslator.MAX_SIZE) {
       throw RegexTranslator.tooLarge();
     }

@@ -11,10 +11,16 @@ final class SieveRuntimeException extends Exception {
   private static final int MAX_LENGTH = 500;
 
   /**
-   * @param why a sentence without capital and full stop
+   * Creates a runtime error.
+   *
+   * @param message a sentence without a leading capital or full stop
    */
-  SieveRuntimeException(String why) {
-    // Scripts and messages supply parts of it, and it is logged.
-    super(Ascii.truncate(why, MAX_LENGTH, "...").replaceAll("\\p{Cntrl}", " "), null, false, false);
+  SieveRuntimeException(String message) {
+    // Truncate and sanitize: the text contains script and message data, and is logged.
+    super(
+        Ascii.truncate(message, MAX_LENGTH, "...").replaceAll("\\p{Cntrl}", " "),
+        null,
+        false,
+        false);
   }
 }

@@ -8,60 +8,62 @@ import java.util.Optional;
  * A string in a script, which may reference variables (RFC 5229 3). Immutable; its value is octets.
  */
 final class SieveString {
-  /** A stretch of it. */
+  /** A literal or a variable reference within the string. */
   private sealed interface Segment {}
 
   private record Constant(String text) implements Segment {}
 
-  /** The value of a variable by its name in lower case. */
+  /** A reference to a variable, named in lower case. */
   private record Variable(String name) implements Segment {}
 
-  /** What a wildcard of the last match stood for, from 1; 0: all of it. */
+  /** A reference to a capture of the last match, numbered from 1; 0 is the whole match. */
   private record MatchVariable(int wildcard) implements Segment {}
 
-  private final List<Segment> pieces;
+  private final List<Segment> segments;
 
-  private SieveString(List<Segment> pieces) {
-    this.pieces = List.copyOf(pieces);
+  private SieveString(List<Segment> segments) {
+    this.segments = List.copyOf(segments);
   }
 
   /**
-   * A text as the script's dialect understands it.
+   * Parses a string according to the extensions that the script has required.
    *
-   * @param at where it stands
+   * @param offset the offset of the string in the script
    */
-  static SieveString of(String written, int at, SieveCompileContext dialect)
+  static SieveString of(String written, int offset, SieveCompileContext context)
       throws SieveSyntaxException {
     String text =
-        dialect.has(SieveExtension.ENCODED_CHARACTER)
-            ? EncodedCharacterDecoder.decode(written, at)
+        context.has(SieveExtension.ENCODED_CHARACTER)
+            ? EncodedCharacterDecoder.decode(written, offset)
             : written;
-    return dialect.has(SieveExtension.VARIABLES)
-        ? new SieveString(withVariables(text, at, dialect))
+    return context.has(SieveExtension.VARIABLES)
+        ? new SieveString(withVariables(text, offset, context))
         : new SieveString(List.of(new Constant(text)));
   }
 
-  /** What has the form of a reference and is none stays as it is. */
-  private static List<Segment> withVariables(String text, int at, SieveCompileContext dialect)
+  /**
+   * Splits a string at its variable references. Text that only resembles a reference stays literal.
+   */
+  private static List<Segment> withVariables(String text, int offset, SieveCompileContext context)
       throws SieveSyntaxException {
-    List<Segment> pieces = new ArrayList<>();
+    List<Segment> segments = new ArrayList<>();
     int rest = 0;
     int start = text.indexOf("${");
     while (start >= 0) {
       int end = endOfName(text, start + 2);
       if (end > start + 2 && text.startsWith("}", end)) {
         if (start > rest) {
-          pieces.add(new Constant(text.substring(rest, start)));
+          segments.add(new Constant(text.substring(rest, start)));
         }
-        pieces.add(reference(text.substring(start + 2, end), at, dialect));
+        segments.add(reference(text.substring(start + 2, end), offset, context));
         rest = end + 1;
       }
       start = text.indexOf("${", Math.max(end, start + 2));
     }
     if (rest < text.length()) {
-      pieces.add(new Constant(text.substring(rest)));
+      segments.add(new Constant(text.substring(rest)));
     }
-    return pieces;
+    return segments;
   }
 
   private static int endOfName(String text, int from) {
@@ -76,29 +78,29 @@ final class SieveString {
     return SieveVariableNames.isWord(c) || c == '.';
   }
 
-  private static Segment reference(String name, int at, SieveCompileContext dialect)
+  private static Segment reference(String name, int offset, SieveCompileContext context)
       throws SieveSyntaxException {
     if (SieveVariableNames.isNumber(name)) {
       String digits = name.replaceFirst("^0+(?=.)", "");
       // No pattern has more wildcards than a script has octets.
       return new MatchVariable(digits.length() > 8 ? Integer.MAX_VALUE : Integer.parseInt(digits));
     }
-    Optional<String> key = dialect.variableKey(name);
+    Optional<String> key = context.variableKey(name);
     if (key.isPresent()) {
       return new Variable(key.get());
     }
     if (SieveVariableNames.hasNamespace(name)) {
       // RFC 5229 3: namespaces belong to extensions, which must have been required.
-      throw new SieveSyntaxException(at, "unsupported variable namespace in '${" + name + "}'");
+      throw new SieveSyntaxException(offset, "unsupported variable namespace in '${" + name + "}'");
     }
     return new Constant("${" + name + "}");
   }
 
-  /** What it is whatever the mail; empty: that depends. */
+  /** The value if the string has no variable references; otherwise empty. */
   Optional<String> constant() {
     StringBuilder text = new StringBuilder();
-    for (Segment piece : pieces) {
-      if (!(piece instanceof Constant constant)) {
+    for (Segment segment : segments) {
+      if (!(segment instanceof Constant constant)) {
         return Optional.empty();
       }
       text.append(constant.text());
@@ -106,20 +108,20 @@ final class SieveString {
     return Optional.of(text.toString());
   }
 
-  /** What it is now. */
+  /** Returns the value with variables expanded. */
   String expand(SieveExecution run) throws SieveRuntimeException {
-    if (pieces.size() == 1 && pieces.get(0) instanceof Constant constant) {
+    if (segments.size() == 1 && segments.get(0) instanceof Constant constant) {
       return constant.text();
     }
     StringBuilder text = new StringBuilder();
-    for (Segment piece : pieces) {
+    for (Segment segment : segments) {
       String value;
-      if (piece instanceof Constant constant) {
+      if (segment instanceof Constant constant) {
         value = constant.text();
-      } else if (piece instanceof Variable variable) {
+      } else if (segment instanceof Variable variable) {
         value = run.variable(variable.name());
       } else {
-        value = run.matched(((MatchVariable) piece).wildcard());
+        value = run.matched(((MatchVariable) segment).wildcard());
       }
       run.chargeOctets(value.length());
       text.append(value);
@@ -141,7 +143,7 @@ final class SieveString {
         : Optional.empty();
   }
 
-  /** What several are now. */
+  /** Expands the variables in a list of strings. */
   static List<String> expand(SieveExecution run, List<SieveString> texts)
       throws SieveRuntimeException {
     List<String> values = new ArrayList<>(texts.size());

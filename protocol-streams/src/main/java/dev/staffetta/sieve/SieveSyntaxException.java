@@ -4,18 +4,20 @@ package dev.staffetta.sieve;
 final class SieveSyntaxException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final int at;
+  private final int offset;
 
   /**
-   * @param at which octet of the script is wrong
-   * @param why a sentence without capital and full stop
+   * Creates a syntax error.
+   *
+   * @param offset the offset of the error in the script, in octets
+   * @param message a sentence without a leading capital or full stop
    */
-  SieveSyntaxException(int at, String why) {
-    super(why, null, false, false);
-    this.at = at;
+  SieveSyntaxException(int offset, String message) {
+    super(message, null, false, false);
+    this.offset = offset;
   }
 
   int at() {
-    return at;
+    return offset;
   }
 }

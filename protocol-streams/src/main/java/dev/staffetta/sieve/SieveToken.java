@@ -3,10 +3,10 @@ package dev.staffetta.sieve;
 /**
  * A lexical token of a script (RFC 5228 8.1).
  *
- * @param at where in the script it begins
- * @param text of an identifier and a tag in lower case, the tag's with its colon; of a string
- *     without quotes, escapes and stuffed dots
- * @param number what a number stands for; else 0
+ * @param at the offset in the script where it starts
+ * @param text an identifier or tag in lower case, a tag with its colon; a string without quotes,
+ *     escapes and dot-stuffing
+ * @param number the value of a number token; otherwise 0
  */
 record SieveToken(int at, Kind kind, String text, long number) {
   enum Kind {
@@ -23,7 +23,7 @@ record SieveToken(int at, Kind kind, String text, long number) {
     return kind == Kind.SEPARATOR && text.charAt(0) == separator;
   }
 
-  /** As it is named to who wrote it. */
+  /** Describes the token for an error message. */
   String describe() {
     return switch (kind) {
       case IDENTIFIER, TAG, SEPARATOR -> "'" + text + "'";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Variables: how they are set, and tested (RFC 5229 4 and 5). */
+/** The {@code set} command and the {@code string} test (RFC 5229 4 and 5). */
 final class SieveVariableCommands {
   private SieveVariableCommands() {}
 
@@ -19,18 +19,21 @@ final class SieveVariableCommands {
         run.variable(name, OctetStrings.of(modifiers.apply(OctetStrings.text(value.expand(run)))));
   }
 
-  /** Takes the modifiers of an assignment, which apply in order of precedence (RFC 5229 4.1). */
+  /** Consumes the modifiers of an assignment, which apply in order of precedence (RFC 5229 4.1). */
   static UnaryOperator<String> modifiers(SieveArguments arguments) throws SieveSyntaxException {
     List<UnaryOperator<String>> steps = new ArrayList<>();
-    arguments.oneOf(":lower", ":upper").map(SieveVariableCommands::letters).ifPresent(steps::add);
+    arguments
+        .oneOf(":lower", ":upper")
+        .map(SieveVariableCommands::caseModifier)
+        .ifPresent(steps::add);
     arguments
         .oneOf(":lowerfirst", ":upperfirst")
-        .map(SieveVariableCommands::first)
+        .map(SieveVariableCommands::firstLetterModifier)
         .ifPresent(steps::add);
     arguments.requireExtension(":quoteregex", SieveExtension.REGEX);
     arguments
         .oneOf(":quotewildcard", ":quoteregex")
-        .map(SieveVariableCommands::quoted)
+        .map(SieveVariableCommands::quoteModifier)
         .ifPresent(steps::add);
     if (arguments.flag(":encodeurl", SieveExtension.ENOTIFY)) {
       steps.add(MailtoUri::encode);
@@ -47,25 +50,25 @@ final class SieveVariableCommands {
     };
   }
 
-  private static UnaryOperator<String> letters(String modifier) {
+  private static UnaryOperator<String> caseModifier(String modifier) {
     return modifier.equals(":lower") ? Unicode::toLowerCase : Unicode::toUpperCase;
   }
 
-  private static UnaryOperator<String> first(String modifier) {
+  private static UnaryOperator<String> firstLetterModifier(String modifier) {
     return text -> {
       int end = text.isEmpty() ? 0 : text.offsetByCodePoints(0, 1);
       String letter = text.substring(0, end);
-      return letters(modifier.replace("first", "")).apply(letter) + text.substring(end);
+      return caseModifier(modifier.replace("first", "")).apply(letter) + text.substring(end);
     };
   }
 
-  /** With a backslash before all that means something in a pattern. */
-  private static UnaryOperator<String> quoted(String modifier) {
+  /** Returns a modifier that escapes pattern metacharacters with a backslash. */
+  private static UnaryOperator<String> quoteModifier(String modifier) {
     String special = modifier.equals(":quoteregex") ? "[\\\\*?+.|^$(){}\\[\\]]" : "[\\\\*?]";
     return text -> text.replaceAll(special, "\\\\$0");
   }
 
-  /** Takes the name of a variable that is set; gives it in lower case. */
+  /** Consumes the name of a variable being set and returns its lower-case key. */
   static String name(SieveArguments arguments) throws SieveSyntaxException {
     String name = arguments.constant(arguments.nextText("a variable name"), "names");
     Optional<String> key = arguments.context().variableKey(name);
@@ -81,16 +84,16 @@ final class SieveVariableCommands {
 
   static SieveCondition string(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.VARIABLES, "string");
-    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveMatcher matcher = SieveMatcher.of(arguments);
     List<SieveString> values = arguments.nextTexts("texts");
-    List<SieveString> keys = matching.keys(arguments);
+    List<SieveString> keys = matcher.keys(arguments);
     return run -> {
       List<String> found = SieveString.expand(run, values);
-      if (matching.isCounting()) {
-        // RFC 5229 5: an empty text counts for none.
+      if (matcher.isCounting()) {
+        // RFC 5229 5: an empty string is not counted.
         found = found.stream().filter(text -> !text.isEmpty()).toList();
       }
-      return matching.matchesAny(found, SieveString.expand(run, keys), run);
+      return matcher.matchesAny(found, SieveString.expand(run, keys), run);
     };
   }
 }

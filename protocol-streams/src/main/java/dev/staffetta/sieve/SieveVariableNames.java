@@ -17,19 +17,19 @@ final class SieveVariableNames {
     return c >= '0' && c <= '9';
   }
 
-  /** Whether it stands for a part of the last match. */
+  /** Whether the name is a number, which denotes a match variable. */
   static boolean isNumber(String name) {
     return !name.isEmpty() && name.chars().allMatch(c -> isDigit((char) c));
   }
 
-  /** Whether a script may set it. */
+  /** Whether the name is an identifier, which a script may set. */
   static boolean isIdentifier(String name) {
     return !name.isEmpty()
         && !isDigit(name.charAt(0))
         && name.chars().allMatch(c -> isWord((char) c));
   }
 
-  /** Whether it is one of an extension: {@code namespace.name}. */
+  /** Whether the name has the form {@code namespace.name}, which belongs to an extension. */
   static boolean hasNamespace(String name) {
     String[] words = name.split("\\.", -1);
     return words.length > 1

@@ -2,7 +2,7 @@ package dev.staffetta.sieve;
 
 import java.util.List;
 
-/** Tests of what the spam and virus checks found (RFC 5235). */
+/** The {@code spamtest} and {@code virustest} tests (RFC 5235). */
 final class SpamConditions {
   private SpamConditions() {}
 

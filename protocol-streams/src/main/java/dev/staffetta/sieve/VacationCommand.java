@@ -15,7 +15,7 @@ import java.util.Optional;
 final class VacationCommand {
   private static final Duration DEFAULT_INTERVAL = Duration.ofDays(7);
 
-  /** RFC 5230 4.1: what is beyond these limits counts as the limit. */
+  /** RFC 5230 4.1: a longer interval is reduced to this maximum. */
   private static final long MAX_DAYS = 365;
 
   private VacationCommand() {}
@@ -36,26 +36,30 @@ final class VacationCommand {
       throw arguments.syntaxError("requires a valid address after ':from'");
     }
     return run -> {
-      Optional<String> itsSubject = text(subject, run);
-      Optional<Author> itsFrom =
+      Optional<String> expandedSubject = text(subject, run);
+      Optional<Author> expandedFrom =
           from.isPresent() ? Optional.of(author(from.get(), run)) : Optional.empty();
-      String itsReason = OctetStrings.text(reason.expand(run));
-      // RFC 5230 4.3: without a handle, answers that say the same are the same.
-      String named =
+      String expandedReason = OctetStrings.text(reason.expand(run));
+      // RFC 5230 4.3: without a handle, auto-replies with the same content count as the same.
+      String identity =
           handle.isPresent()
               ? "handle " + handle.get().expand(run)
               : String.join(
-                  "\0", "text", itsSubject.toString(), itsFrom.toString(), isMime + itsReason);
+                  "\0",
+                  "text",
+                  expandedSubject.toString(),
+                  expandedFrom.toString(),
+                  isMime + expandedReason);
       run.decisions()
           .vacation(
               new Vacation(
-                  Hashing.sha256().hashString(named, StandardCharsets.UTF_8).toString(),
+                  Hashing.sha256().hashString(identity, StandardCharsets.UTF_8).toString(),
                   interval,
-                  itsSubject,
-                  itsFrom,
+                  expandedSubject,
+                  expandedFrom,
                   SieveString.expand(run, addresses).stream().map(OctetStrings::text).toList(),
                   isMime,
-                  itsReason,
+                  expandedReason,
                   copy.target(run)));
     };
   }
@@ -86,10 +90,10 @@ final class VacationCommand {
     if (days.isPresent() && seconds.isPresent()) {
       throw arguments.syntaxError("accepts only one of ':days' and ':seconds'");
     }
-    Duration most = Duration.ofDays(MAX_DAYS);
+    Duration maxInterval = Duration.ofDays(MAX_DAYS);
     if (seconds.isPresent()) {
-      Duration wanted = Duration.ofSeconds(seconds.get());
-      return wanted.compareTo(most) > 0 ? most : wanted;
+      Duration requested = Duration.ofSeconds(seconds.get());
+      return requested.compareTo(maxInterval) > 0 ? maxInterval : requested;
     }
     return days.map(d -> Duration.ofDays(Math.max(1, Math.min(MAX_DAYS, d))))
         .orElse(DEFAULT_INTERVAL);

@@ -13,15 +13,18 @@ import java.util.Optional;
  * by what {@link SieveExecution#chargeOctets} allows.
  */
 final class WildcardPattern {
-  /** Instead of an octet. */
-  private static final int ANY = -1;
+  /** The pattern element that stands for {@code *}; non-negative elements are literal octets. */
+  private static final int ANY_SEQUENCE = -1;
 
-  private static final int ONE = -2;
+  private static final int ANY_CHARACTER = -2;
 
   /** Searching this many octets for a short literal costs about as much as one step of matching. */
   static final int OCTETS_PER_SEARCH_STEP = 16;
 
-  /** Searched for at once; a longer literal would make the search slow on repetitive text. */
+  /**
+   * The length of the literal prefix that is searched for directly; a longer one would be slow on
+   * repetitive text.
+   */
   private static final int SEARCH_PREFIX_LENGTH = 4;
 
   private final int[] pattern;
@@ -30,47 +33,48 @@ final class WildcardPattern {
     this.pattern = pattern.stream().mapToInt(Integer::intValue).toArray();
   }
 
-  /** A pattern as a script has it; a backslash takes the meaning from what follows. */
-  static WildcardPattern of(String written, SieveComparator collation) {
+  /** Parses a pattern as written in a script; a backslash escapes the next character. */
+  static WildcardPattern of(String written, SieveComparator comparator) {
     List<Integer> pattern = new ArrayList<>();
-    StringBuilder plain = new StringBuilder();
+    StringBuilder literal = new StringBuilder();
     for (int i = 0; i < written.length(); i++) {
       char c = written.charAt(i);
       if (c == '*' || c == '?') {
-        add(plain, collation, pattern);
-        pattern.add(c == '*' ? ANY : ONE);
+        add(literal, comparator, pattern);
+        pattern.add(c == '*' ? ANY_SEQUENCE : ANY_CHARACTER);
       } else {
         boolean isEscape = c == '\\' && i + 1 < written.length();
-        plain.append(isEscape ? written.charAt(++i) : c);
+        literal.append(isEscape ? written.charAt(++i) : c);
       }
     }
-    add(plain, collation, pattern);
+    add(literal, comparator, pattern);
     return new WildcardPattern(pattern);
   }
 
-  /** What matches every text that has this in it. */
-  static WildcardPattern containing(String part, SieveComparator collation) {
+  /** Returns a pattern that matches any text containing {@code part}. */
+  static WildcardPattern containing(String part, SieveComparator comparator) {
     List<Integer> pattern = new ArrayList<>();
-    pattern.add(ANY);
-    add(new StringBuilder(part), collation, pattern);
-    pattern.add(ANY);
+    pattern.add(ANY_SEQUENCE);
+    add(new StringBuilder(part), comparator, pattern);
+    pattern.add(ANY_SEQUENCE);
     return new WildcardPattern(pattern);
   }
 
-  private static void add(StringBuilder plain, SieveComparator collation, List<Integer> pattern) {
-    collation.fold(plain.toString()).text().chars().forEach(pattern::add);
-    plain.setLength(0);
+  private static void add(
+      StringBuilder literal, SieveComparator comparator, List<Integer> pattern) {
+    comparator.fold(literal.toString()).text().chars().forEach(pattern::add);
+    literal.setLength(0);
   }
 
   /**
-   * Compares a whole text.
+   * Matches the whole text.
    *
-   * @return the text, then what each wildcard stands for; empty: it does not match
+   * @return the text followed by each wildcard's capture; empty if it does not match
    */
   Optional<List<String>> match(String octets, CaseFoldedText text, SieveExecution run)
       throws SieveRuntimeException {
     int length = text.text().length();
-    // Where what stands for each element of the pattern begins and ends.
+    // The start and end offsets of the text matched by each pattern element.
     int[] from = new int[pattern.length];
     int[] to = new int[pattern.length];
     int element = 0;
@@ -79,7 +83,7 @@ final class WildcardPattern {
     String afterAny = "";
     while (element < pattern.length || at < length) {
       run.chargeOctets(1);
-      if (element < pattern.length && pattern[element] == ANY) {
+      if (element < pattern.length && pattern[element] == ANY_SEQUENCE) {
         from[element] = at;
         if (element == pattern.length - 1) {
           at = length;
@@ -87,7 +91,7 @@ final class WildcardPattern {
         to[element] = at;
         lastAny = element++;
         afterAny = literalPrefix(element);
-      } else if (element < pattern.length && at < length && pattern[element] == ONE) {
+      } else if (element < pattern.length && at < length && pattern[element] == ANY_CHARACTER) {
         from[element] = at;
         at = text.afterCharacter(at);
         to[element++] = at;
@@ -121,7 +125,7 @@ final class WildcardPattern {
     return Optional.of(found);
   }
 
-  /** The first octets from an element on, up to a wildcard. */
+  /** The first literal octets from an element onward, stopping at a wildcard. */
   private String literalPrefix(int from) {
     StringBuilder prefix = new StringBuilder();
     for (int i = from;
