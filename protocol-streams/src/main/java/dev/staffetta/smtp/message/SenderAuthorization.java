@@ -13,22 +13,26 @@ import java.util.concurrent.CompletionStage;
 public final class SenderAuthorization {
   private SenderAuthorization() {}
 
-  /** The account's very address. A plus-address may be another account or an alias. */
+  /**
+   * Whether the sender is exactly the account's address. A plus-address does not count, since it
+   * may be another account or an alias.
+   */
   public static boolean isExactlyOwn(MailAddress sender, AccountId account) {
     return sender.domain().equals(account.domain())
         && AccountId.fold(sender.localPart()).equals(account.localPart());
   }
 
-  /** The account's address, a plus-address of it included. */
+  /** Whether the sender is the account's address, with or without a +tag. */
   public static boolean isOwn(MailAddress sender, AccountId account) {
     String localPart = AccountId.fold(sender.localPart());
     int plus = localPart.indexOf('+');
-    String own = account.localPart();
+    String accountLocalPart = account.localPart();
     return sender.domain().equals(account.domain())
-        && (own.equals(localPart) || (plus > 0 && own.equals(localPart.substring(0, plus))));
+        && (accountLocalPart.equals(localPart)
+            || (plus > 0 && accountLocalPart.equals(localPart.substring(0, plus))));
   }
 
-  /** Whether the account may send under the address: its own, or an alias that leads to it. */
+  /** Whether the account may send from the address: its own, or an alias that resolves to it. */
   public static CompletionStage<Boolean> mayUse(
       MailAddress address, AccountId account, Directory directory) {
     return isExactlyOwn(address, account)
@@ -37,7 +41,8 @@ public final class SenderAuthorization {
   }
 
   /**
-   * As the other {@code mayUse}, or the address is that of a team which the account may send as.
+   * Whether the account may send from the address: its own, an alias, or that of a team it may send
+   * as.
    */
   public static CompletionStage<Boolean> mayUse(
       MailAddress address, AccountId account, Directory directory, SendAs sendAs) {
@@ -45,7 +50,8 @@ public final class SenderAuthorization {
   }
 
   /**
-   * As whom an account sends with an address: itself if it can, otherwise a team; empty: nobody.
+   * The identity under which an account may use an address: itself if possible, otherwise a team;
+   * empty if it may not use it.
    */
   static CompletionStage<Optional<AccountId>> identityOf(
       MailAddress address, AccountId account, Directory directory, SendAs sendAs) {
@@ -56,10 +62,10 @@ public final class SenderAuthorization {
                     ? CompletableFuture.completedStage(Optional.of(account))
                     : sendAs
                         .teamsOf(account)
-                        .thenCompose(teams -> firstUser(address, teams, directory)));
+                        .thenCompose(teams -> firstTeamOwning(address, teams, directory)));
   }
 
-  private static CompletionStage<Optional<AccountId>> firstUser(
+  private static CompletionStage<Optional<AccountId>> firstTeamOwning(
       MailAddress address, List<AccountId> teams, Directory directory) {
     CompletionStage<Optional<AccountId>> first =
         CompletableFuture.completedStage(

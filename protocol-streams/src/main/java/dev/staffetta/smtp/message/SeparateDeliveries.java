@@ -16,46 +16,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers one message to each of its recipients separately, for LMTP. An account that two of them
- * lead to gets it once, because its mailbox recognizes the content id. Thread-safe.
+ * Delivers one message to each of its recipients separately, for LMTP. An account that two
+ * recipients resolve to gets one copy, because its mailbox recognizes the content id. Thread-safe.
  */
 final class SeparateDeliveries {
   private static final Logger LOG = LoggerFactory.getLogger(SeparateDeliveries.class);
-  private static final int PARALLEL = 16;
+  private static final int PARALLELISM = 16;
 
-  private final String id;
-  private final BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> action;
-  private final Map<MailAddress, Refusal> refused = new ConcurrentHashMap<>();
-  private final Set<MailAddress> delivered = ConcurrentHashMap.newKeySet();
+  private final String logId;
+  private final BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> deliveryAction;
+  private final Map<MailAddress, Refusal> refusals = new ConcurrentHashMap<>();
+  private final Set<MailAddress> deliveredRecipients = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param id names the message in the log
+   * Creates the deliveries of one message.
+   *
+   * @param logId identifies the message in the log
    */
   SeparateDeliveries(
-      String id, BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> action) {
-    this.id = id;
-    this.action = action;
+      String logId, BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> deliveryAction) {
+    this.logId = logId;
+    this.deliveryAction = deliveryAction;
   }
 
-  /** Fails only if no recipient got it. */
+  /** Delivers to every recipient, and fails only if all deliveries fail. */
   CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
     List<MailAddress> recipients = envelope.recipients();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (int from = 0; from < recipients.size(); from += PARALLEL) {
-      List<MailAddress> some =
-          recipients.subList(from, Math.min(from + PARALLEL, recipients.size()));
+    for (int from = 0; from < recipients.size(); from += PARALLELISM) {
+      List<MailAddress> batch =
+          recipients.subList(from, Math.min(from + PARALLELISM, recipients.size()));
       all =
           all.thenCompose(
               done ->
                   CompletableFuture.allOf(
-                      some.stream()
-                          .map(one -> deliverTo(one, envelope, message))
+                      batch.stream()
+                          .map(recipient -> deliverTo(recipient, envelope, message))
                           .toArray(CompletableFuture[]::new)));
     }
     return all.thenRun(
         () -> {
-          if (delivered.isEmpty()) {
-            throw refused.get(recipients.get(0));
+          if (deliveredRecipients.isEmpty()) {
+            throw refusals.get(recipients.get(0));
           }
         });
   }
@@ -68,16 +70,16 @@ final class SeparateDeliveries {
             List.of(recipient),
             envelope.options().with(Map.of(recipient, envelope.options().of(recipient))));
     return CompletableFuture.completedFuture(single)
-        .thenCompose(one -> action.apply(one, message))
+        .thenCompose(singleEnvelope -> deliveryAction.apply(singleEnvelope, message))
         .handle(
             (done, failure) -> {
               if (failure == null) {
-                delivered.add(recipient);
+                deliveredRecipients.add(recipient);
               } else {
-                refused.put(recipient, Refusal.of(failure));
+                refusals.put(recipient, Refusal.of(failure));
                 LOG.debug(
                     "{}: not delivered to {} ({})",
-                    id,
+                    logId,
                     recipient,
                     Refusal.of(failure).getMessage());
               }
@@ -85,15 +87,18 @@ final class SeparateDeliveries {
             });
   }
 
-  /** Takes the outcome of the whole, as {@link CompletionStage#handle} passes it. */
+  /**
+   * Combines the per-recipient refusals with the overall outcome, as passed by {@link
+   * CompletionStage#handle}.
+   */
   RecipientResults results(SmtpReply reply, Throwable failure) {
     if (failure == null) {
-      return new RecipientResults(reply, Map.copyOf(refused));
+      return new RecipientResults(reply, Map.copyOf(refusals));
     }
-    if (refused.isEmpty()) {
+    if (refusals.isEmpty()) {
       throw Refusal.of(failure);
     }
     return new RecipientResults(
-        SmtpReply.of(451, "4.3.0", "cannot deliver now, try again later"), Map.copyOf(refused));
+        SmtpReply.of(451, "4.3.0", "cannot deliver now, try again later"), Map.copyOf(refusals));
   }
 }

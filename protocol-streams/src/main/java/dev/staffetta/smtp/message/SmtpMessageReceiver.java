@@ -31,22 +31,22 @@ import org.slf4j.LoggerFactory;
 public final class SmtpMessageReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SmtpMessageReceiver.class);
 
-  private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
+  private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedStage(null);
 
   private final Spool spool;
   private final DeliveryService deliveries;
-  private final AuthorVerifier authorCheck;
-  private final SubmissionFinalizer submission;
+  private final AuthorVerifier authorVerifier;
+  private final SubmissionFinalizer submissionFinalizer;
   private final SmtpSettings settings;
 
-  /** What was received and is neither delivered nor given up. */
-  private Optional<SpoolingState> intake = Optional.empty();
+  /** The message being spooled, until it is delivered or discarded. */
+  private Optional<SpoolingState> currentMessage = Optional.empty();
 
-  private final Optional<InboundChecker> examiner;
-  private final MessageIdSniffer sniffer = new MessageIdSniffer();
+  private final Optional<InboundChecker> inboundChecker;
+  private final MessageIdSniffer messageIdSniffer = new MessageIdSniffer();
 
   /** The client's IP address. */
-  private String client = "";
+  private String clientAddress = "";
 
   private record Delivery(
       String id,
@@ -54,121 +54,138 @@ public final class SmtpMessageReceiver {
       BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> action) {}
 
   private record SpoolingState(
-      Spool.Writer writer, IncomingHeaderFilter header, Optional<MessageCheck> examination) {}
+      Spool.Writer writer,
+      IncomingHeaderFilter headerFilter,
+      Optional<MessageCheck> inboundCheck) {}
 
   public SmtpMessageReceiver(SmtpService service) {
     this.spool = service.spool();
     this.deliveries = service.deliveries();
-    this.authorCheck =
+    this.authorVerifier =
         new AuthorVerifier(service.directory(), service.deliveries(), service.sendAs());
-    this.submission = new SubmissionFinalizer(service);
+    this.submissionFinalizer = new SubmissionFinalizer(service);
     this.settings = service.settings();
-    this.examiner = service.examiner();
+    this.inboundChecker = service.examiner();
   }
 
   /**
-   * Begins a message with our own trace fields.
+   * Starts a message with this server's trace fields.
    *
-   * @param missing what it is given if it lacks it; empty: it comes from another server
+   * @param defaultFields the fields to add if the message lacks them; empty for inbound mail
    */
   public CompletionStage<Done> open(
-      ByteString trace, InboundChecker.Arrival arrival, Optional<DefaultHeaderFields> missing) {
+      ByteString trace,
+      InboundChecker.Arrival arrival,
+      Optional<DefaultHeaderFields> defaultFields) {
     discard();
-    sniffer.clear();
-    client = arrival.client().getHostAddress();
+    messageIdSniffer.clear();
+    clientAddress = arrival.client().getHostAddress();
     int maxHops = settings.maxReceivedFields();
-    IncomingHeaderFilter header =
-        missing
+    IncomingHeaderFilter headerFilter =
+        defaultFields
             .<IncomingHeaderFilter>map(fields -> new SubmissionHeaderFilter(fields, maxHops))
             .orElseGet(() -> new InboundHeaderFilter(maxHops));
     Spool.Writer writer =
-        spool.openMail(missing.isPresent() ? BinaryPolicy.SUBMITTED : BinaryPolicy.FORWARDABLE);
-    intake =
+        spool.openMail(
+            defaultFields.isPresent() ? BinaryPolicy.SUBMITTED : BinaryPolicy.FORWARDABLE);
+    currentMessage =
         Optional.of(
             new SpoolingState(
                 writer,
-                header,
-                examiner.filter(judge -> missing.isEmpty()).map(judge -> judge.begin(arrival))));
-    return taken(writer.append(trace));
+                headerFilter,
+                inboundChecker
+                    .filter(checker -> defaultFields.isEmpty())
+                    .map(checker -> checker.begin(arrival))));
+    return toDone(writer.append(trace));
   }
 
-  /** The answer says that the next octets may come. */
+  /** Appends octets to the spool. The stage completes when more may be appended. */
   public CompletionStage<Done> append(ByteString octets) {
-    SpoolingState to = intake.orElseThrow();
-    sniffer.offer(octets);
-    ByteString known = checked(to, to.header.take(octets));
-    return taken(known.isEmpty() ? NOTHING : to.writer.append(known));
+    SpoolingState current = currentMessage.orElseThrow();
+    messageIdSniffer.offer(octets);
+    ByteString filtered = applyInboundCheck(current, current.headerFilter.take(octets));
+    return toDone(filtered.isEmpty() ? COMPLETED : current.writer.append(filtered));
   }
 
   /**
-   * The checks see the header end where it ends for the user. Otherwise text that was added below a
-   * signed header would become the first paragraph of a message that passes DKIM.
+   * Passes the already filtered octets to the checks, so that they see the header end where the
+   * user does. Otherwise text added below a signed header would become the first paragraph of a
+   * message that passes DKIM.
    */
-  private static ByteString checked(SpoolingState message, ByteString octets) {
+  private static ByteString applyInboundCheck(SpoolingState message, ByteString octets) {
     return octets.isEmpty()
         ? octets
-        : message.examination.map(check -> check.take(octets)).orElse(octets);
+        : message.inboundCheck.map(check -> check.take(octets)).orElse(octets);
   }
 
-  private static CompletionStage<Done> taken(CompletionStage<Void> appended) {
+  private static CompletionStage<Done> toDone(CompletionStage<Void> appended) {
     return appended.thenApply(taken -> Done.done());
   }
 
-  /** The Message-ID of the last message that was begun; empty if it is not known. */
+  /** The Message-ID of the most recently started message; empty if it is not known. */
   public String messageId() {
-    return sniffer.messageId();
+    return messageIdSniffer.messageId();
   }
 
-  /** Frees what was received. */
+  /** Discards the message being spooled, if any. */
   public void discard() {
-    intake.ifPresent(given -> given.writer.discard());
-    intake = Optional.empty();
+    currentMessage.ifPresent(current -> current.writer.discard());
+    currentMessage = Optional.empty();
   }
 
   /**
-   * Delivers the message. From here on it is not the connection's any more: a client that goes away
-   * before it has its reply has sent the message all the same. One whose timeout would end before
-   * the delivery does is told to come again, whatever becomes of that.
+   * Delivers the message, independently of the connection: a client that disconnects before the
+   * reply has still sent it. If the delivery timeout expires first, the client gets a temporary
+   * failure, although the delivery may still succeed.
    *
-   * @param id names the message in the log
+   * @param id identifies the message in the log
    */
   public CompletionStage<SmtpReply> deliver(String id, Envelope envelope) {
     return finishAndDeliver(new Delivery(id, envelope, deliveryFor(id)));
   }
 
-  /** The same, but to each recipient separately, so that one can fail while others succeed. */
+  /**
+   * Delivers the message to each recipient separately, so that one can fail while others succeed.
+   */
   public CompletionStage<RecipientResults> deliverEach(String id, Envelope envelope) {
-    SeparateDeliveries each = new SeparateDeliveries(id, deliveryFor(id));
-    return finishAndDeliver(new Delivery(id, envelope, each::deliver)).handle(each::results);
+    SeparateDeliveries separate = new SeparateDeliveries(id, deliveryFor(id));
+    return finishAndDeliver(new Delivery(id, envelope, separate::deliver))
+        .handle(separate::results);
   }
 
   private BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> deliveryFor(String id) {
-    MailClient from = new MailClient(client, id);
-    return (envelope, message) -> deliveries.deliver(envelope, message, from);
+    MailClient mailClient = new MailClient(clientAddress, id);
+    return (envelope, message) -> deliveries.deliver(envelope, message, mailClient);
   }
 
   private CompletionStage<SmtpReply> finishAndDeliver(Delivery delivery) {
-    SpoolingState whole = intake.orElseThrow();
-    intake = Optional.empty();
+    SpoolingState complete = currentMessage.orElseThrow();
+    currentMessage = Optional.empty();
     ByteString rest =
-        checked(whole, whole.header.finish())
+        applyInboundCheck(complete, complete.headerFilter.finish())
             .concat(
-                whole.examination.map(MessageCheck::finish).orElse(ByteString.emptyByteString()));
-    Optional<SmtpReply> fault = whole.header.rejection();
-    if (fault.isPresent()) {
-      whole.writer.discard();
+                complete
+                    .inboundCheck
+                    .map(MessageCheck::finish)
+                    .orElse(ByteString.emptyByteString()));
+    Optional<SmtpReply> rejection = complete.headerFilter.rejection();
+    if (rejection.isPresent()) {
+      complete.writer.discard();
 
-      return CompletableFuture.completedStage(fault.get());
+      return CompletableFuture.completedStage(rejection.get());
     }
-    return finish(whole.writer, rest)
+    return finish(complete.writer, rest)
         .handle(
             (message, failure) ->
                 failure != null
                     ? notSpooled(failure)
-                    : whole
-                        .examination
-                        .map(examination -> judge(delivery, whole.header, examination, message))
-                        .orElseGet(() -> deliver(delivery, whole.header, message)))
+                    : complete
+                        .inboundCheck
+                        .map(
+                            inboundCheck ->
+                                checkAndDeliver(
+                                    delivery, complete.headerFilter, inboundCheck, message))
+                        .orElseGet(() -> deliver(delivery, complete.headerFilter, message)))
         .thenCompose(reply -> reply)
         .toCompletableFuture()
         .copy()
@@ -182,33 +199,35 @@ public final class SmtpMessageReceiver {
         : CompletableFuture.failedStage(failure);
   }
 
-  private CompletionStage<SmtpReply> judge(
+  private CompletionStage<SmtpReply> checkAndDeliver(
       Delivery delivery,
-      IncomingHeaderFilter header,
-      MessageCheck examination,
+      IncomingHeaderFilter headerFilter,
+      MessageCheck inboundCheck,
       SpooledMessage message) {
-    return examination
+    return inboundCheck
         .evaluate(delivery.envelope(), message)
         .thenCompose(
-            judgement -> {
-              if (judgement.refusal().isPresent()) {
+            checkResult -> {
+              if (checkResult.refusal().isPresent()) {
                 message.release();
                 return CompletableFuture.completedStage(
-                    CheckedInboundMessage.reply(judgement.refusal().get()));
+                    CheckedInboundMessage.reply(checkResult.refusal().get()));
               }
-              CheckedInboundMessage admission = new CheckedInboundMessage(judgement);
+              CheckedInboundMessage checkedMessage = new CheckedInboundMessage(checkResult);
               return deliver(
                   new Delivery(
-                      delivery.id(), admission.envelope(delivery.envelope()), delivery.action()),
-                  header,
-                  admission.message(delivery.envelope(), message));
+                      delivery.id(),
+                      checkedMessage.envelope(delivery.envelope()),
+                      delivery.action()),
+                  headerFilter,
+                  checkedMessage.message(delivery.envelope(), message));
             });
   }
 
   private static CompletionStage<SpooledMessage> finish(Spool.Writer writer, ByteString rest) {
-    // Inside a stage, so that whatever is thrown is a failed answer and frees the spool too.
-    return NOTHING
-        .thenCompose(start -> rest.isEmpty() ? NOTHING : writer.append(rest))
+    // Run inside a stage, so that any exception fails the stage and also discards the spooled data.
+    return COMPLETED
+        .thenCompose(start -> rest.isEmpty() ? COMPLETED : writer.append(rest))
         .thenCompose(taken -> writer.finish())
         .whenComplete(
             (message, failure) -> {
@@ -219,19 +238,20 @@ public final class SmtpMessageReceiver {
   }
 
   private CompletionStage<SmtpReply> deliver(
-      Delivery delivery, IncomingHeaderFilter header, SpooledMessage message) {
-    return NOTHING
+      Delivery delivery, IncomingHeaderFilter headerFilter, SpooledMessage message) {
+    return COMPLETED
         .thenCompose(
             start ->
-                authorCheck.require(
+                authorVerifier.require(
                     delivery
                         .envelope()
                         .options()
                         .submitter()
                         .filter(account -> !settings.submissionFromAnyAuthor()),
-                    header.authors()))
-        .thenCompose(allowed -> submission.teamOf(delivery.envelope(), header.authors()))
-        .thenCompose(team -> send(delivery, header, message, team))
+                    headerFilter.authors()))
+        .thenCompose(
+            allowed -> submissionFinalizer.teamOf(delivery.envelope(), headerFilter.authors()))
+        .thenCompose(team -> send(delivery, headerFilter, message, team))
         .thenRun(() -> log(delivery, message))
         .whenComplete((done, failure) -> message.release())
         .thenApply(done -> SmtpReply.of(250, "2.0.0", "ok: accepted " + message.content()));
@@ -239,12 +259,12 @@ public final class SmtpMessageReceiver {
 
   private CompletionStage<Void> send(
       Delivery delivery,
-      IncomingHeaderFilter header,
+      IncomingHeaderFilter headerFilter,
       SpooledMessage message,
       Optional<AccountId> team) {
     Envelope envelope = delivery.envelope();
-    return submission
-        .prepare(envelope, header.authors(), message)
+    return submissionFinalizer
+        .prepare(envelope, headerFilter.authors(), message)
         .thenCompose(
             finished ->
                 delivery
@@ -252,8 +272,11 @@ public final class SmtpMessageReceiver {
                     .apply(envelope, finished)
                     .thenCompose(
                         sent ->
-                            team.map(as -> submission.sentAs(as, delivery.id(), envelope, finished))
-                                .orElse(NOTHING))
+                            team.map(
+                                    teamId ->
+                                        submissionFinalizer.sentAs(
+                                            teamId, delivery.id(), envelope, finished))
+                                .orElse(COMPLETED))
                     .whenComplete((done, failure) -> finished.release()));
   }
 

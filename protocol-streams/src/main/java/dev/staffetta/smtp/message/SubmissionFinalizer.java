@@ -28,10 +28,10 @@ final class SubmissionFinalizer {
   }
 
   /**
-   * The message as it is to be delivered, to be released by whoever asks; as it is where it comes
-   * from another server.
+   * Returns the message to deliver, which the caller must release. Inbound mail is returned
+   * unchanged.
    *
-   * @param authors by each field that names some, From first
+   * @param authors the author fields, From first
    */
   CompletionStage<SpooledMessage> prepare(
       Envelope envelope, List<AuthorField> authors, SpooledMessage message) {
@@ -42,7 +42,7 @@ final class SubmissionFinalizer {
     return LongLineEncoder.encodeIfNeeded(message, service.spool())
         .thenCompose(
             sent ->
-                signed(domain, envelope, sent)
+                sign(domain, envelope, sent)
                     .whenComplete(
                         (signed, failure) -> {
                           if (failure != null) {
@@ -51,7 +51,7 @@ final class SubmissionFinalizer {
                         }));
   }
 
-  /** The team in whose name a message is submitted, by its From field. */
+  /** The team that the message is sent as, according to its From field. */
   CompletionStage<Optional<AccountId>> teamOf(Envelope envelope, List<AuthorField> authors) {
     Optional<AccountId> submitter = envelope.options().submitter();
     return submitter.isEmpty()
@@ -64,15 +64,15 @@ final class SubmissionFinalizer {
             .thenApply(identity -> identity.equals(submitter) ? Optional.empty() : identity);
   }
 
-  /** Logs who has sent a message as a team, and files the team's copy. */
+  /** Logs who sent a message as a team, and files the team's copy. */
   CompletionStage<Void> sentAs(
       AccountId team, String id, Envelope envelope, SpooledMessage message) {
     LOG.info("{}: {} sent as {}", id, envelope.options().submitter().orElseThrow(), team);
     return service.sendAs().fileCopy(team, message);
   }
 
-  /** The signature stands behind Return-Path, which does not go on and so cannot be signed. */
-  private CompletionStage<SpooledMessage> signed(
+  /** Adds the DKIM signature after Return-Path, which is not relayed and so must not be signed. */
+  private CompletionStage<SpooledMessage> sign(
       String domain, Envelope envelope, SpooledMessage message) {
     ByteString returnPath =
         ByteString.fromString(

@@ -16,18 +16,21 @@ import org.apache.pekko.util.ByteString;
  * complete.
  */
 final class SubmissionHeaderFilter extends IncomingHeaderFilter {
-  /** RFC 5322 3.6.3, 3.6.6. */
-  private static final Set<String> BLIND = Set.of("bcc", "resent-bcc");
+  /** The blind-copy fields, which are removed (RFC 5322 3.6.3, 3.6.6). */
+  private static final Set<String> BCC_FIELDS = Set.of("bcc", "resent-bcc");
 
   static final Set<String> AUTHORS = Set.of("from", "sender", "resent-from", "resent-sender");
 
-  /** Far above what programs write; a longer field names nobody who can be checked. */
+  /**
+   * The maximum size of an author field, far above what mail clients write; a longer field is
+   * rejected as unverifiable.
+   */
   private static final int MAX_AUTHORS_IN_OCTETS = 32 * 1024;
 
-  /** A message is sent again a few times at most (RFC 5322 3.6.6). */
+  /** The maximum number of author fields; a message is resent only a few times (RFC 5322 3.6.6). */
   private static final int MAX_AUTHOR_FIELDS = 50;
 
-  private static final SmtpReply MANY_FROM =
+  private static final SmtpReply MULTIPLE_FROM =
       SmtpReply.of(554, "5.6.0", "the message has more than one From field (RFC 5322 3.6)");
 
   private static final SmtpReply TOO_LONG =
@@ -36,25 +39,25 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
   private static final SmtpReply BARE_CR =
       SmtpReply.of(554, "5.6.0", "the header has a CR without an LF (RFC 5322 2.2)");
 
-  private final DefaultHeaderFields missing;
-  private final HeaderFolder folder = new HeaderFolder();
+  private final DefaultHeaderFields defaultFields;
+  private final HeaderFolder headerFolder = new HeaderFolder();
   private final List<AuthorField> authors = new ArrayList<>();
   private boolean hasDate;
   private boolean hasMessageId;
-  private Optional<SmtpReply> fault = Optional.empty();
+  private Optional<SmtpReply> rejectionReply = Optional.empty();
 
-  /** Of the field at hand. */
-  private String name = "";
+  /** The name of the current field. */
+  private String currentFieldName = "";
 
-  /** The field at hand, if it names authors. */
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+  /** Buffers the current field if it is an author field. */
+  private final ByteArrayOutputStream authorFieldBuffer = new ByteArrayOutputStream();
 
   private byte lastOctet = '\n';
   private boolean isAfterCr;
 
-  SubmissionHeaderFilter(DefaultHeaderFields missing, int maxReceivedFields) {
+  SubmissionHeaderFilter(DefaultHeaderFields defaultFields, int maxReceivedFields) {
     super(maxReceivedFields);
-    this.missing = missing;
+    this.defaultFields = defaultFields;
   }
 
   @Override
@@ -64,7 +67,7 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
 
   @Override
   Optional<SmtpReply> rejection() {
-    return fault;
+    return rejectionReply;
   }
 
   @Override
@@ -72,13 +75,13 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
     endField();
     countHop(next);
     if (next.isEmpty()) {
-      // Text: else a reader might find a field below that was not seen here.
-      complete();
+      // Start the body here; otherwise a mail client might find a field below that was not checked.
+      completeHeader();
       endHeader();
       body(bytes, from, to);
       return;
     }
-    name = next;
+    currentFieldName = next;
     hasDate |= next.equals("date");
     hasMessageId |= next.equals("message-id");
     more(bytes, from, to);
@@ -87,18 +90,22 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
   @Override
   public void more(byte[] bytes, int from, int to) {
     refuseBareCr(bytes, from, to);
-    if (AUTHORS.contains(name)) {
-      held.write(bytes, from, Math.min(to - from, MAX_AUTHORS_IN_OCTETS + 1 - held.size()));
-    } else if (!BLIND.contains(name)) {
+    if (AUTHORS.contains(currentFieldName)) {
+      authorFieldBuffer.write(
+          bytes, from, Math.min(to - from, MAX_AUTHORS_IN_OCTETS + 1 - authorFieldBuffer.size()));
+    } else if (!BCC_FIELDS.contains(currentFieldName)) {
       write(bytes, from, to);
     }
   }
 
-  /** The relay would send it as a line end, and so as the start of a field that was not checked. */
+  /**
+   * Rejects a bare CR, which downstream could become a line end and start a field that was not
+   * checked.
+   */
   private void refuseBareCr(byte[] bytes, int from, int to) {
     for (int i = from; i < to; i++) {
       if (isAfterCr && bytes[i] != '\n') {
-        fault = Optional.of(BARE_CR);
+        rejectionReply = Optional.of(BARE_CR);
       }
       isAfterCr = bytes[i] == '\r';
     }
@@ -106,7 +113,7 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
 
   private void write(byte[] bytes, int from, int to) {
     if (from < to) {
-      folder.write(bytes, from, to, out());
+      headerFolder.write(bytes, from, to, out());
       lastOctet = bytes[to - 1];
     }
   }
@@ -122,39 +129,42 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
   @Override
   public void end(byte[] bytes, int from, int to) {
     endField();
-    complete();
+    completeHeader();
   }
 
   @Override
   void finishHeader() {
     endField();
-    complete();
+    completeHeader();
   }
 
   private void endField() {
-    if (held.size() > 0) {
+    if (authorFieldBuffer.size() > 0) {
       Optional<AuthorField> field =
-          held.size() <= MAX_AUTHORS_IN_OCTETS && authors.size() < MAX_AUTHOR_FIELDS
+          authorFieldBuffer.size() <= MAX_AUTHORS_IN_OCTETS && authors.size() < MAX_AUTHOR_FIELDS
               ? AuthorField.read(
-                  name, ByteString.fromArrayUnsafe(held.toByteArray()), missing.author())
+                  currentFieldName,
+                  ByteString.fromArrayUnsafe(authorFieldBuffer.toByteArray()),
+                  defaultFields.author())
               : Optional.empty();
-      field.ifPresentOrElse(this::endAuthors, () -> fault = Optional.of(TOO_LONG));
+      field.ifPresentOrElse(this::addAuthorField, () -> rejectionReply = Optional.of(TOO_LONG));
     }
-    held.reset();
-    name = "";
+    authorFieldBuffer.reset();
+    currentFieldName = "";
   }
 
   /**
-   * Of several From fields some programs show one and some another (RFC 5322 3.6): so there is one.
-   * Others are left out if they name nobody else.
+   * Passes on an author field, keeping only the first From, since mail clients disagree on which of
+   * several to show (RFC 5322 3.6). A later From is dropped, or rejects the message if it names
+   * another address.
    */
-  private void endAuthors(AuthorField field) {
+  private void addAuthorField(AuthorField field) {
     boolean isFrom = field.name().equals("from");
     if (!isFrom || !hasFrom()) {
       authors.add(isFrom ? 0 : authors.size(), field);
       write(field.octets());
     } else if (!authors.get(0).addresses().containsAll(field.addresses())) {
-      fault = Optional.of(MANY_FROM);
+      rejectionReply = Optional.of(MULTIPLE_FROM);
     }
   }
 
@@ -162,19 +172,19 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
     return !authors.isEmpty() && authors.get(0).name().equals("from");
   }
 
-  /** Ends the header with what it lacks, and its empty line. */
-  private void complete() {
+  /** Ends the header: adds the missing fields and the empty line. */
+  private void completeHeader() {
     if (lastOctet != '\n') {
       write("\r\n");
     }
     if (!hasFrom()) {
-      AuthorField author = AuthorField.of(missing.author());
+      AuthorField author = AuthorField.of(defaultFields.author());
       authors.add(0, author);
       write(author.octets());
     }
-    write(hasDate ? "" : missing.date());
-    write(hasMessageId ? "" : missing.messageId());
+    write(hasDate ? "" : defaultFields.date());
+    write(hasMessageId ? "" : defaultFields.messageId());
     write("\r\n");
-    folder.finish(out());
+    headerFolder.finish(out());
   }
 }

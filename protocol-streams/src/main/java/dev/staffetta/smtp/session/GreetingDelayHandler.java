@@ -10,36 +10,36 @@ import dev.staffetta.smtp.grammar.SmtpReply;
  * recorded.
  */
 record GreetingDelayHandler() implements SmtpInputHandler {
-  /** Begins a session whose client has to wait, it may be for no time. */
-  static void begin(SmtpStepBuilder turn) {
-    turn.expect(new GreetingDelayHandler());
-    turn.ask(
-        new SmtpEffect.DelayGreeting(turn.state().connection().remote().getAddress()),
+  /** Starts a session by waiting for the greeting delay, which may be zero. */
+  static void begin(SmtpStepBuilder step) {
+    step.expect(new GreetingDelayHandler());
+    step.ask(
+        new SmtpEffect.DelayGreeting(step.state().connection().remote().getAddress()),
         (t, waited) -> greetUnlessGreeted(t),
         (t, refusal) -> greetUnlessGreeted(t));
   }
 
-  private static void greetUnlessGreeted(SmtpStepBuilder turn) {
-    if (turn.state().reading() instanceof GreetingDelayHandler) {
-      greet(turn);
+  private static void greetUnlessGreeted(SmtpStepBuilder step) {
+    if (step.state().reading() instanceof GreetingDelayHandler) {
+      greet(step);
     }
   }
 
-  /** RFC 5321 4.2. */
-  static void greet(SmtpStepBuilder turn) {
-    turn.emit(
+  /** Sends the 220 greeting (RFC 5321 4.2). */
+  static void greet(SmtpStepBuilder step) {
+    step.emit(
         SmtpReply.plain(
             220,
-            turn.rules().hostName() + (turn.rules().isLmtp() ? " LMTP" : " ESMTP") + " Staffetta"));
-    turn.expect(new SmtpCommandLineHandler());
+            step.rules().hostName() + (step.rules().isLmtp() ? " LMTP" : " ESMTP") + " Staffetta"));
+    step.expect(new SmtpCommandLineHandler());
   }
 
   @Override
-  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
-    turn.start(
+  public void on(SmtpStepBuilder step, SmtpFrame frame) {
+    step.start(
         new SmtpEffect.RecordOffence(
-            turn.state().connection().remote().getAddress(), Offence.TALKS_BEFORE_GREETING));
-    greet(turn);
-    turn.state().reading().on(turn, frame);
+            step.state().connection().remote().getAddress(), Offence.TALKS_BEFORE_GREETING));
+    greet(step);
+    step.state().reading().on(step, frame);
   }
 }

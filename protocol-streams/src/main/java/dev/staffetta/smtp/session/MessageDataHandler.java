@@ -19,12 +19,12 @@ import org.apache.pekko.util.ByteString;
  * Writes message data to the spool, chunk by chunk. The next chunk is read only when the spool has
  * accepted the previous one.
  *
- * @param bdat the command whose octets these are; empty: DATA
+ * @param bdat the BDAT command being received; empty for DATA
  */
 record MessageDataHandler(
     SmtpTransaction transaction, ReceiveProgress intake, Optional<SmtpCommand.Bdat> bdat)
     implements SmtpInputHandler {
-  private static final SmtpReply NO_ROOM =
+  private static final SmtpReply INSUFFICIENT_STORAGE =
       SmtpReply.of(452, "4.3.1", "insufficient storage, try again later");
 
   private static final SmtpReply BARE_CR_OR_LF =
@@ -33,56 +33,59 @@ record MessageDataHandler(
       SmtpReply.of(554, "5.4.6", "too many hops, possible mail loop");
 
   /**
-   * Begins a message: the spool takes our trace fields first (RFC 5321 4.4), so that a client is
-   * told to send only what there is room for.
+   * Starts a message. The trace fields are spooled first (RFC 5321 4.4), so that the client is
+   * invited to send only if the spool has room.
    *
-   * @param bdat the command that brings it; empty: DATA
+   * @param bdat the first BDAT command; empty for DATA
    */
   static void begin(
-      SmtpStepBuilder turn, SmtpTransaction transaction, Optional<SmtpCommand.Bdat> bdat) {
-    turn.state(turn.state().messageBegun());
-    TraceFields trace = TraceFields.of(turn);
-    Optional<DefaultHeaderFields> missing =
-        turn.rules().role() == SmtpRole.SUBMISSION
+      SmtpStepBuilder step, SmtpTransaction transaction, Optional<SmtpCommand.Bdat> bdat) {
+    step.state(step.state().messageBegun());
+    TraceFields trace = TraceFields.of(step);
+    Optional<DefaultHeaderFields> defaultFields =
+        step.rules().role() == SmtpRole.SUBMISSION
             ? Optional.of(trace.missingFields(transaction))
             : Optional.empty();
-    turn.ask(
-        new SmtpEffect.OpenSpool(trace.fields(transaction), trace.arrival(transaction), missing),
-        (t, opened) -> opened(t, transaction, new ReceiveProgress(trace.id()), bdat),
+    step.ask(
+        new SmtpEffect.OpenSpool(
+            trace.fields(transaction), trace.arrival(transaction), defaultFields),
+        (t, opened) -> onSpoolOpened(t, transaction, new ReceiveProgress(trace.id()), bdat),
         (t, refusal) -> {
-          t.messageRefusal(transaction, false, NO_ROOM);
+          t.messageRefusal(transaction, false, INSUFFICIENT_STORAGE);
           t.abortTransaction();
-          bdat.ifPresentOrElse(b -> RejectedDataHandler.skip(t, b, NO_ROOM), () -> t.emit(NO_ROOM));
+          bdat.ifPresentOrElse(
+              b -> RejectedDataHandler.skip(t, b, INSUFFICIENT_STORAGE),
+              () -> t.emit(INSUFFICIENT_STORAGE));
         });
   }
 
-  private static void opened(
-      SmtpStepBuilder turn,
+  private static void onSpoolOpened(
+      SmtpStepBuilder step,
       SmtpTransaction transaction,
-      ReceiveProgress intake,
+      ReceiveProgress progress,
       Optional<SmtpCommand.Bdat> bdat) {
     if (bdat.isPresent()) {
-      resume(turn, transaction, intake, bdat.get());
+      resume(step, transaction, progress, bdat.get());
     } else {
-      turn.emit(SmtpReply.plain(354, "end the message with <CRLF>.<CRLF>"));
-      turn.receive(
-          turn.rules().isLmtp() ? new SmtpFramingMode.AcceptedData() : new SmtpFramingMode.Data());
-      turn.expect(new MessageDataHandler(transaction, intake, Optional.empty()));
+      step.emit(SmtpReply.plain(354, "end the message with <CRLF>.<CRLF>"));
+      step.receive(
+          step.rules().isLmtp() ? new SmtpFramingMode.AcceptedData() : new SmtpFramingMode.Data());
+      step.expect(new MessageDataHandler(transaction, progress, Optional.empty()));
     }
   }
 
-  /** Goes on with the octets of a BDAT. */
+  /** Continues the message with the octets of a BDAT. */
   static void resume(
-      SmtpStepBuilder turn,
+      SmtpStepBuilder step,
       SmtpTransaction transaction,
-      ReceiveProgress intake,
+      ReceiveProgress progress,
       SmtpCommand.Bdat bdat) {
-    MessageDataHandler receiving = new MessageDataHandler(transaction, intake, Optional.of(bdat));
+    MessageDataHandler receiving = new MessageDataHandler(transaction, progress, Optional.of(bdat));
     if (bdat.octets() == 0) {
-      receiving.end(turn, true);
+      receiving.end(step, true);
     } else {
-      turn.expect(receiving);
-      turn.receive(new SmtpFramingMode.BdatChunk(bdat.octets(), intake.afterCr()));
+      step.expect(receiving);
+      step.receive(new SmtpFramingMode.BdatChunk(bdat.octets(), progress.afterCr()));
     }
   }
 
@@ -92,66 +95,68 @@ record MessageDataHandler(
   }
 
   @Override
-  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+  public void on(SmtpStepBuilder step, SmtpFrame frame) {
     if (frame instanceof SmtpFrame.Chunk chunk) {
-      take(turn, chunk.octets());
+      appendChunk(step, chunk.octets());
     } else if (frame instanceof SmtpFrame.Dropped) {
-      refuse(turn, BARE_CR_OR_LF);
+      refuse(step, BARE_CR_OR_LF);
     } else if (frame instanceof SmtpFrame.End end) {
-      end(turn, end.clean());
+      end(step, end.clean());
     } else {
-      turn.unexpectedFrame();
+      step.unexpectedFrame();
     }
   }
 
-  private void take(SmtpStepBuilder turn, ByteString octets) {
+  private void appendChunk(SmtpStepBuilder step, ByteString octets) {
     ReceiveProgress next = intake.after(octets);
-    if (next.octets() > turn.rules().settings().maxMessageSizeInOctets()) {
-      refuse(turn, SmtpCommandHandler.tooBig(turn));
+    if (next.octets() > step.rules().settings().maxMessageSizeInOctets()) {
+      refuse(step, SmtpCommandHandler.tooBig(step));
     } else {
-      turn.expect(new MessageDataHandler(transaction, next, bdat));
-      turn.ask(new SmtpEffect.Append(octets), (t, taken) -> {}, this::notTaken);
+      step.expect(new MessageDataHandler(transaction, next, bdat));
+      step.ask(new SmtpEffect.Append(octets), (t, taken) -> {}, this::onAppendFailed);
     }
   }
 
-  private void notTaken(SmtpStepBuilder turn, Refusal refusal) {
+  private void onAppendFailed(SmtpStepBuilder step, Refusal refusal) {
     refuse(
-        turn,
+        step,
         switch (refusal.code()) {
-          case TOOBIG -> SmtpCommandHandler.tooBig(turn);
+          case TOOBIG -> SmtpCommandHandler.tooBig(step);
           case LOOP -> LOOP;
-          default -> NO_ROOM;
+          default -> INSUFFICIENT_STORAGE;
         });
   }
 
-  private void refuse(SmtpStepBuilder turn, SmtpReply reply) {
-    turn.messageRefusal(transaction, true, reply);
-    turn.abortTransaction();
-    turn.expect(new RejectedDataHandler(reply, transaction.finalReplies()));
+  private void refuse(SmtpStepBuilder step, SmtpReply reply) {
+    step.messageRefusal(transaction, true, reply);
+    step.abortTransaction();
+    step.expect(new RejectedDataHandler(reply, transaction.finalReplies()));
   }
 
-  private void end(SmtpStepBuilder turn, boolean clean) {
-    turn.expect(new SmtpCommandLineHandler());
-    boolean whole = bdat.isEmpty() || bdat.get().last();
-    if (!clean || (whole && intake.afterCr())) {
-      turn.abortTransaction();
-      replyForAll(turn, turn.messageRefusal(transaction, true, BARE_CR_OR_LF));
-    } else if (turn.rules().isLmtp()) {
-      deliverEach(turn);
-    } else if (whole) {
-      deliver(turn);
+  private void end(SmtpStepBuilder step, boolean clean) {
+    step.expect(new SmtpCommandLineHandler());
+    boolean isLastChunk = bdat.isEmpty() || bdat.get().last();
+    if (!clean || (isLastChunk && intake.afterCr())) {
+      step.abortTransaction();
+      replyForAll(step, step.messageRefusal(transaction, true, BARE_CR_OR_LF));
+    } else if (step.rules().isLmtp()) {
+      deliverEach(step);
+    } else if (isLastChunk) {
+      deliver(step);
     } else {
-      turn.state(turn.state().with(transaction.with(intake)));
-      turn.emit(SmtpReply.of(250, "2.0.0", bdat.get().octets() + " octets received"));
+      step.state(step.state().with(transaction.with(intake)));
+      step.emit(SmtpReply.of(250, "2.0.0", bdat.get().octets() + " octets received"));
     }
   }
 
-  /** The answer waits until the message is placed for every recipient (RFC 5321 6.1). */
-  private void deliver(SmtpStepBuilder turn) {
+  /**
+   * Delivers the message, and replies only once it is stored for every recipient (RFC 5321 6.1).
+   */
+  private void deliver(SmtpStepBuilder step) {
     SmtpEffect.Deliver delivery =
-        new SmtpEffect.Deliver(intake.id(), transaction.envelope(turn.state().account()));
-    turn.state(turn.state().withoutTransaction());
-    turn.ask(
+        new SmtpEffect.Deliver(intake.id(), transaction.envelope(step.state().account()));
+    step.state(step.state().withoutTransaction());
+    step.ask(
         delivery,
         (t, reply) -> {
           if (reply.isPositive()) {
@@ -164,10 +169,10 @@ record MessageDataHandler(
         (t, refusal) -> t.emit(t.messageRefusal(transaction, true, notDelivered(t, refusal))));
   }
 
-  /** RFC 2033 4.2: one reply for each accepted RCPT, in their order. */
-  private void deliverEach(SmtpStepBuilder turn) {
-    turn.state(turn.state().withoutTransaction());
-    turn.ask(
+  /** Delivers over LMTP, with one reply for each accepted RCPT, in order (RFC 2033 4.2). */
+  private void deliverEach(SmtpStepBuilder step) {
+    step.state(step.state().withoutTransaction());
+    step.ask(
         new SmtpEffect.DeliverEach(intake.id(), transaction.envelope(Optional.empty())),
         (t, results) -> {
           if (results.reply().isPositive()) {
@@ -186,17 +191,17 @@ record MessageDataHandler(
             replyForAll(t, t.messageRefusal(transaction, true, notDelivered(t, refusal))));
   }
 
-  private void replyForAll(SmtpStepBuilder turn, SmtpReply reply) {
-    Collections.nCopies(transaction.finalReplies(), reply).forEach(turn::emit);
+  private void replyForAll(SmtpStepBuilder step, SmtpReply reply) {
+    Collections.nCopies(transaction.finalReplies(), reply).forEach(step::emit);
   }
 
-  private static SmtpReply notDelivered(SmtpStepBuilder turn, Refusal refusal) {
+  private static SmtpReply notDelivered(SmtpStepBuilder step, Refusal refusal) {
     return switch (refusal.code()) {
       case UNAVAILABLE -> SmtpReply.of(451, "4.3.0", "cannot deliver now, try again later");
       case INUSE -> SmtpReply.of(450, "4.2.0", "a mailbox is in use, try again later");
       case NONEXISTENT -> SmtpReply.of(550, "5.1.1", "a recipient no longer exists");
       case OVERQUOTA, LIMIT -> SmtpReply.of(552, "5.2.2", "a recipient's mailbox is full");
-      case TOOBIG -> SmtpCommandHandler.tooBig(turn);
+      case TOOBIG -> SmtpCommandHandler.tooBig(step);
       case LOOP -> SmtpReply.of(554, "5.4.6", refusal.getMessage());
       case NOPERM -> SmtpReply.of(550, "5.7.1", refusal.getMessage());
       case CANNOT, ALREADYEXISTS -> SmtpReply.of(554, "5.3.0", "cannot be delivered");

@@ -14,8 +14,8 @@ import java.util.Optional;
 final class RcptHandler {
   static final SmtpReply ACCEPTED = SmtpReply.of(250, "2.1.5", "recipient ok");
 
-  /** For now: who has a full mailbox may tidy up before the sender gives up. */
-  private static final SmtpReply FULL =
+  /** A temporary failure, since the user may free space before the sender gives up. */
+  private static final SmtpReply MAILBOX_FULL =
       SmtpReply.of(452, "4.2.2", "the recipient's mailbox is full, try again later");
 
   /** RFC 3463 3.3: mailbox disabled, not accepting messages. */
@@ -26,56 +26,56 @@ final class RcptHandler {
   private static final SmtpReply RESTRICTED =
       SmtpReply.of(550, "5.7.1", "you may not post to this list");
 
-  private final SmtpStepBuilder turn;
+  private final SmtpStepBuilder step;
   private final SmtpTransaction transaction;
   private final MailAddress address;
   private final ForRecipient parameters;
 
   private RcptHandler(
-      SmtpStepBuilder turn,
+      SmtpStepBuilder step,
       SmtpTransaction transaction,
       MailAddress address,
       ForRecipient parameters) {
-    this.turn = turn;
+    this.step = step;
     this.transaction = transaction;
     this.address = address;
     this.parameters = parameters;
   }
 
   /**
-   * Answers the command.
+   * Replies to RCPT according to the lookup result.
    *
-   * @param parameters of the command
+   * @param parameters the parameters of RCPT
    */
   static void found(
-      SmtpStepBuilder turn,
+      SmtpStepBuilder step,
       SmtpTransaction transaction,
       RecipientLookup.Found found,
       ForRecipient parameters) {
-    RcptHandler taking = new RcptHandler(turn, transaction, found.address(), parameters);
+    RcptHandler handler = new RcptHandler(step, transaction, found.address(), parameters);
     switch (found.kind()) {
-      case LOCAL -> taking.take(transaction.hasAccount(found.address()));
-      case FULL -> turn.emit(taking.refusal(FULL));
-      case SUSPENDED -> turn.emit(taking.refusal(SUSPENDED));
-      case RESTRICTED -> turn.refuseRecipient(taking.refusal(RESTRICTED));
-      case RETURN -> taking.takeReturn();
-      case UNVERIFIED -> taking.takeOrDeferUnverified();
-      case UNKNOWN -> taking.refuseUnknown();
-      case REMOTE -> taking.takeOrRefuseRemote();
+      case LOCAL -> handler.accept(transaction.hasAccount(found.address()));
+      case FULL -> step.emit(handler.refusal(MAILBOX_FULL));
+      case SUSPENDED -> step.emit(handler.refusal(SUSPENDED));
+      case RESTRICTED -> step.refuseRecipient(handler.refusal(RESTRICTED));
+      case RETURN -> handler.acceptBounce();
+      case UNVERIFIED -> handler.acceptOrDeferUnverified();
+      case UNKNOWN -> handler.refuseUnknown();
+      case REMOTE -> handler.acceptOrRefuseRemote();
     }
   }
 
-  /** Who tries many names is let wait for each answer. */
+  /** Rejects an unknown recipient, and tarpits a client that tries many. */
   private void refuseUnknown() {
     SmtpReply reply = refusal(unknown(address));
-    if (turn.rules().isJudging()) {
-      turn.ask(
+    if (step.rules().isJudging()) {
+      step.ask(
           new SmtpEffect.RecordOffence(
-              turn.state().connection().remote().getAddress(), Offence.UNKNOWN_RECIPIENT),
+              step.state().connection().remote().getAddress(), Offence.UNKNOWN_RECIPIENT),
           (t, waited) -> t.refuseRecipient(reply),
           (t, refusal) -> t.refuseRecipient(reply));
     } else {
-      turn.refuseRecipient(reply);
+      step.refuseRecipient(reply);
     }
   }
 
@@ -91,7 +91,7 @@ final class RcptHandler {
   }
 
   private SmtpReply refusal(SmtpReply reply) {
-    return turn.recipientRefusal(transaction, Optional.of(address), reply);
+    return step.recipientRefusal(transaction, Optional.of(address), reply);
   }
 
   private static SmtpReply unknown(MailAddress address) {
@@ -100,48 +100,56 @@ final class RcptHandler {
         : SmtpReply.of(501, "5.1.3", "invalid local part");
   }
 
-  private void take(boolean isKnown) {
-    turn.emit(ACCEPTED);
-    SmtpTransaction now = isKnown ? transaction : transaction.with(address, parameters);
-    turn.state(turn.state().with(turn.rules().isLmtp() ? now.withLmtpReply(address) : now));
+  private void accept(boolean isDuplicate) {
+    step.emit(ACCEPTED);
+    SmtpTransaction updated = isDuplicate ? transaction : transaction.with(address, parameters);
+    step.state(step.state().with(step.rules().isLmtp() ? updated.withLmtpReply(address) : updated));
   }
 
-  /** A report has the null sender and one recipient (RFC 3461 6). */
-  private void takeReturn() {
+  /**
+   * Accepts a return address only for a bounce, which has the null sender and one recipient (RFC
+   * 3461 6).
+   */
+  private void acceptBounce() {
     if (transaction.sender().isPresent()) {
-      turn.refuseRecipient(
+      step.refuseRecipient(
           refusal(
               SmtpReply.of(
                   550, "5.7.1", "this address accepts only bounces, from the null sender")));
     } else if (transaction.asked().isEmpty() || transaction.hasAccount(address)) {
-      take(transaction.hasAccount(address));
+      accept(transaction.hasAccount(address));
     } else {
-      turn.emit(
+      step.emit(
           refusal(
               SmtpReply.of(
                   452, "4.5.3", "send the bounce for this recipient in a separate transaction")));
     }
   }
 
-  /** A bounce to our own user is harmless; one to a forged sender would be backscatter. */
-  private void takeOrDeferUnverified() {
-    if (turn.rules().role() == SmtpRole.SUBMISSION) {
-      take(transaction.hasAccount(address));
+  /**
+   * Accepts an unverified recipient only on submission: a bounce to a local user is harmless, but
+   * one to a forged sender would be backscatter.
+   */
+  private void acceptOrDeferUnverified() {
+    if (step.rules().role() == SmtpRole.SUBMISSION) {
+      accept(transaction.hasAccount(address));
     } else {
-      turn.emit(
+      step.emit(
           refusal(
               SmtpReply.of(451, "4.4.1", "the recipient cannot be verified now, try again later")));
     }
   }
 
-  /** Only the owner of an account may send to others; where there is no way, the mail waits. */
-  private void takeOrRefuseRemote() {
-    if (turn.rules().role() != SmtpRole.SUBMISSION) {
-      turn.refuseRecipient(refusal(SmtpReply.of(550, "5.7.1", "relaying denied")));
-    } else if (turn.rules().relays()) {
-      take(transaction.has(address));
+  /**
+   * Accepts a remote recipient only on submission, and defers it if outbound mail is unavailable.
+   */
+  private void acceptOrRefuseRemote() {
+    if (step.rules().role() != SmtpRole.SUBMISSION) {
+      step.refuseRecipient(refusal(SmtpReply.of(550, "5.7.1", "relaying denied")));
+    } else if (step.rules().relays()) {
+      accept(transaction.has(address));
     } else {
-      turn.emit(
+      step.emit(
           refusal(SmtpReply.of(451, "4.4.4", "outbound mail is not available on this server")));
     }
   }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /**
  * The effect that looks up the recipient of a RCPT (RFC 5321 4.1.1.3).
  *
- * @param address empty: this host's postmaster
- * @param sender empty: the null sender
- * @param account that is to send to it; empty: another server's
+ * @param address empty for this host's postmaster
+ * @param sender empty for the null sender
+ * @param account the submitting account; empty for inbound mail
  * @param isCounted whether the recipient counts against the account's sending limits
  */
 public record RecipientLookup(
@@ -28,22 +28,22 @@ public record RecipientLookup(
     Optional<AccountId> account,
     boolean isCounted)
     implements SmtpEffect<RecipientLookup.Found> {
-  /** Domains whose postmaster is looked for. */
+  /** The maximum number of domains searched for a postmaster. */
   private static final int MAX_POSTMASTERS = 10;
 
   /**
-   * Who it is.
+   * The result of the lookup.
    *
-   * @param address with the domain, where the client gave none
+   * @param address completed with a domain if the client gave none
    */
   public record Found(MailAddress address, DeliveryService.RecipientStatus kind) {}
 
   @Override
-  public CompletionStage<Found> run(SmtpEnvironment with) {
-    return lookUp(with.service());
+  public CompletionStage<Found> run(SmtpEnvironment environment) {
+    return lookUp(environment.service());
   }
 
-  /** Asks a service. */
+  /** Runs the lookup against a service. */
   public CompletionStage<Found> lookUp(SmtpService service) {
     CompletionStage<Found> found =
         address.isPresent()
@@ -54,7 +54,7 @@ public record RecipientLookup(
                             ? findPostmaster(service)
                             : CompletableFuture.completedStage(recipient))
             : findPostmaster(service);
-    return found.thenCompose(recipient -> counted(recipient, service));
+    return found.thenCompose(recipient -> countIfRemote(recipient, service));
   }
 
   private CompletionStage<Found> findPostmaster(SmtpService service) {
@@ -62,8 +62,8 @@ public record RecipientLookup(
   }
 
   /**
-   * Whether it is this host's postmaster by the host's name, which greetings and reports tell, or
-   * by the address at which another server found it (RFC 5321 4.5.1, 4.1.3).
+   * Whether the recipient is this host's postmaster, addressed by the host name shown in greetings
+   * and reports, or by an address literal (RFC 5321 4.5.1, 4.1.3).
    */
   private static boolean isPostmasterOfHost(Found recipient, SmtpService service) {
     String domain = recipient.address().domain();
@@ -73,8 +73,11 @@ public record RecipientLookup(
             || (service.role() == SmtpRole.RECEIVE && SmtpPathSyntax.isAddressLiteral(domain)));
   }
 
-  /** Only what leaves the cluster is limited: that is what a stolen password is wanted for. */
-  private CompletionStage<Found> counted(Found found, SmtpService service) {
+  /**
+   * Counts a remote recipient against the sending limits. Only outbound mail is limited, since that
+   * is what stolen passwords are used for.
+   */
+  private CompletionStage<Found> countIfRemote(Found found, SmtpService service) {
     return found.kind() == DeliveryService.RecipientStatus.REMOTE
             && account.isPresent()
             && isCounted
@@ -89,20 +92,22 @@ public record RecipientLookup(
         .thenApply(kind -> new Found(address, kind));
   }
 
-  /** The first that there is, or else the last. */
+  /** Returns the first address that exists, or else the result for the last. */
   private CompletionStage<Found> findFirst(
-      List<MailAddress> addresses, int at, SmtpService service) {
-    return find(addresses.get(at), service)
+      List<MailAddress> addresses, int index, SmtpService service) {
+    return find(addresses.get(index), service)
         .thenCompose(
             found ->
-                at + 1 < addresses.size() && found.kind() == DeliveryService.RecipientStatus.UNKNOWN
-                    ? findFirst(addresses, at + 1, service)
+                index + 1 < addresses.size()
+                        && found.kind() == DeliveryService.RecipientStatus.UNKNOWN
+                    ? findFirst(addresses, index + 1, service)
                     : CompletableFuture.completedStage(found));
   }
 
   /**
-   * The postmaster of the configured domain; else of the local domain that the host is in, or of
-   * the first ones (RFC 5321 4.5.1): a domain without accounts has none.
+   * The candidate postmasters: that of the configured domain if set, else those of the local
+   * domains, starting with any that contain the host (RFC 5321 4.5.1). There are several because a
+   * domain without accounts has no postmaster.
    */
   private static CompletionStage<List<MailAddress>> postmasters(SmtpService service) {
     String configured = service.settings().postmasterDomain();
@@ -116,12 +121,12 @@ public record RecipientLookup(
 
   private static List<MailAddress> postmasters(List<String> domains, String hostName) {
     String host = hostName.toLowerCase(Locale.ROOT);
-    Stream<String> own =
+    Stream<String> hostDomains =
         domains.stream()
             .filter(domain -> host.equals(domain) || host.endsWith("." + domain))
             .sorted(Comparator.comparingInt(String::length).reversed());
     List<MailAddress> all =
-        Stream.concat(own, domains.stream())
+        Stream.concat(hostDomains, domains.stream())
             .distinct()
             .limit(MAX_POSTMASTERS)
             .map(domain -> new MailAddress("postmaster", domain))

@@ -14,8 +14,8 @@ import org.apache.pekko.Done;
 /**
  * The effect that records a refused sender, recipient or message in the delivery log.
  *
- * @param recipients none: it was refused at MAIL
- * @param isOfMessage whether the message had begun, so that its Message-ID may be known
+ * @param recipients empty if MAIL was refused
+ * @param isOfMessage whether message data had begun, so that its Message-ID may be known
  */
 record RefusalRecord(
     MailClient client,
@@ -28,15 +28,16 @@ record RefusalRecord(
   private static final int FIRST_PERMANENT_CODE = 500;
 
   @Override
-  public CompletionStage<Done> run(SmtpEnvironment with) {
-    String messageId = isOfMessage ? with.message().messageId() : "";
+  public CompletionStage<Done> run(SmtpEnvironment environment) {
+    String messageId = isOfMessage ? environment.message().messageId() : "";
     String reason = reply.code() + " " + reply.status() + " " + String.join(" ", reply.lines());
     List<String> names =
         recipients.isEmpty()
             ? List.of("")
             : recipients.stream().map(MailAddress::toString).toList();
     for (String recipient : names) {
-      with.service()
+      environment
+          .service()
           .deliveries()
           .log()
           .record(

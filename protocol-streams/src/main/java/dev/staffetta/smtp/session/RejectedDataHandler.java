@@ -12,17 +12,17 @@ import java.util.Collections;
  * Discards the rest of a rejected message. The rejection is sent at the end of the data, when the
  * client reads replies again.
  *
- * @param times how often it is sent: in LMTP, once for each recipient
+ * @param times how often the reply is sent: in LMTP, once for each recipient
  */
 record RejectedDataHandler(SmtpReply reply, int times) implements SmtpInputHandler {
 
   /** Skips the octets of a BDAT, then refuses it. */
-  static void skip(SmtpStepBuilder turn, SmtpCommand.Bdat bdat, SmtpReply reply) {
+  static void skip(SmtpStepBuilder step, SmtpCommand.Bdat bdat, SmtpReply reply) {
     if (bdat.octets() == 0) {
-      turn.emit(reply);
+      step.emit(reply);
     } else {
-      turn.receive(new SmtpFramingMode.SkippedBdatChunk(bdat.octets()));
-      turn.expect(new RejectedDataHandler(reply, 1));
+      step.receive(new SmtpFramingMode.SkippedBdatChunk(bdat.octets()));
+      step.expect(new RejectedDataHandler(reply, 1));
     }
   }
 
@@ -32,10 +32,10 @@ record RejectedDataHandler(SmtpReply reply, int times) implements SmtpInputHandl
   }
 
   @Override
-  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+  public void on(SmtpStepBuilder step, SmtpFrame frame) {
     if (frame instanceof SmtpFrame.End) {
-      turn.expect(new SmtpCommandLineHandler());
-      Collections.nCopies(times, reply).forEach(turn::emit);
+      step.expect(new SmtpCommandLineHandler());
+      Collections.nCopies(times, reply).forEach(step::emit);
     }
   }
 }

@@ -18,41 +18,43 @@ import java.util.function.BiConsumer;
 /**
  * Handles the client's response to a SASL challenge (RFC 4954 4).
  *
- * @param mechanism how the response is to be read
- * @param user LOGIN's, once it is known
+ * @param user the user name of a LOGIN exchange, once it is known
  */
 record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpInputHandler {
   /** The mechanisms that EHLO offers. */
   enum Mechanism {
     /** RFC 4616. */
     PLAIN,
-    /** Never a standard, spoken by all: a user name, then a password. */
+    /** Never standardized, but widely supported: a user name, then a password. */
     LOGIN,
     /** See {@link BearerMechanism}. */
     OAUTHBEARER,
     XOAUTH2,
-    /** Not offered: the end of either, after its error challenge (RFC 7628 3.2.3). */
+    /**
+     * Not a real mechanism: the last step of OAUTHBEARER or XOAUTH2, after the error challenge (RFC
+     * 7628 3.2.3).
+     */
     REFUSED_TOKEN
   }
 
-  private static final String ASK_USER = base64("Username:");
-  private static final String ASK_PASSWORD = base64("Password:");
+  private static final String USERNAME_CHALLENGE = base64("Username:");
+  private static final String PASSWORD_CHALLENGE = base64("Password:");
 
   private static final SmtpReply MALFORMED =
       SmtpReply.of(501, "5.5.2", "cannot decode the response");
 
   /** Starts the exchange. */
-  static void begin(SmtpStepBuilder turn, SmtpCommand.Auth auth) {
-    boolean offersOAuth = turn.state().connection().offersOAuth();
+  static void begin(SmtpStepBuilder step, SmtpCommand.Auth auth) {
+    boolean offersOAuth = step.state().connection().offersOAuth();
     if (BearerMechanism.named(auth.mechanism(), offersOAuth).isPresent()) {
-      begin(turn, Mechanism.valueOf(auth.mechanism()), "", auth.initialResponse());
+      begin(step, Mechanism.valueOf(auth.mechanism()), "", auth.initialResponse());
       return;
     }
     switch (auth.mechanism()) {
-      case "PLAIN" -> begin(turn, Mechanism.PLAIN, "", auth.initialResponse());
-      case "LOGIN" -> begin(turn, Mechanism.LOGIN, ASK_USER, auth.initialResponse());
+      case "PLAIN" -> begin(step, Mechanism.PLAIN, "", auth.initialResponse());
+      case "LOGIN" -> begin(step, Mechanism.LOGIN, USERNAME_CHALLENGE, auth.initialResponse());
       default ->
-          turn.protocolError(
+          step.protocolError(
               SmtpReply.of(
                   504,
                   "5.5.4",
@@ -63,82 +65,82 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
   }
 
   private static void begin(
-      SmtpStepBuilder turn,
+      SmtpStepBuilder step,
       Mechanism mechanism,
       String firstChallenge,
       Optional<String> initialResponse) {
     SaslExchange exchange = new SaslExchange(mechanism, Optional.empty());
     if (initialResponse.isPresent()) {
-      exchange.response(turn, initialResponse.get());
+      exchange.response(step, initialResponse.get());
     } else {
-      exchange.challenge(turn, firstChallenge);
+      exchange.challenge(step, firstChallenge);
     }
   }
 
   @Override
-  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
-    turn.expect(new SmtpCommandLineHandler());
+  public void on(SmtpStepBuilder step, SmtpFrame frame) {
+    step.expect(new SmtpCommandLineHandler());
     if (frame instanceof SmtpFrame.Line line) {
-      // White space at the end of a line means nothing (RFC 5321 4.1.1).
+      // Trailing white space is ignored (RFC 5321 4.1.1).
       String response = line.text().decodeString(StandardCharsets.ISO_8859_1).stripTrailing();
       if (response.equals("*")) {
-        turn.protocolError(SmtpReply.of(501, "5.7.0", "authentication cancelled"));
+        step.protocolError(SmtpReply.of(501, "5.7.0", "authentication cancelled"));
       } else {
-        response(turn, response);
+        response(step, response);
       }
     } else if (frame instanceof SmtpFrame.BadLine bad) {
-      turn.protocolError(
+      step.protocolError(
           switch (bad.fault()) {
             case TOO_LONG -> SmtpReply.of(500, "5.5.6", "authentication exchange line is too long");
             case BARE_CR_OR_LF -> SmtpCommandLineHandler.BARE_CR_OR_LF;
           });
     } else {
-      turn.unexpectedFrame();
+      step.unexpectedFrame();
     }
   }
 
-  private void response(SmtpStepBuilder turn, String base64) {
+  private void response(SmtpStepBuilder step, String base64) {
     switch (mechanism) {
-      case PLAIN -> plain(turn, base64);
-      case LOGIN -> login(turn, base64);
-      case OAUTHBEARER -> bearer(turn, BearerMechanism.OAUTHBEARER, base64);
-      case XOAUTH2 -> bearer(turn, BearerMechanism.XOAUTH2, base64);
+      case PLAIN -> plain(step, base64);
+      case LOGIN -> login(step, base64);
+      case OAUTHBEARER -> bearer(step, BearerMechanism.OAUTHBEARER, base64);
+      case XOAUTH2 -> bearer(step, BearerMechanism.XOAUTH2, base64);
       case REFUSED_TOKEN ->
-          turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", BearerMechanism.REFUSED));
+          step.refuseAuthentication(SmtpReply.of(535, "5.7.8", BearerMechanism.REFUSED));
     }
   }
 
-  private static void plain(SmtpStepBuilder turn, String base64) {
+  private static void plain(SmtpStepBuilder step, String base64) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(base64);
     if (credentials.isEmpty()) {
-      turn.protocolError(MALFORMED);
+      step.protocolError(MALFORMED);
     } else if (credentials.get().isImpersonation()) {
-      turn.refuseAuthentication(
+      step.refuseAuthentication(
           SmtpReply.of(535, "5.7.8", "logging in as another user (authzid) is not permitted"));
     } else {
-      verify(turn, credentials.get().user(), credentials.get().password());
+      verify(step, credentials.get().user(), credentials.get().password());
     }
   }
 
-  private void login(SmtpStepBuilder turn, String base64) {
+  private void login(SmtpStepBuilder step, String base64) {
     Optional<String> text = decoded(base64);
     if (text.isEmpty()) {
-      turn.protocolError(MALFORMED);
+      step.protocolError(MALFORMED);
     } else if (user.isEmpty()) {
-      new SaslExchange(mechanism, text).challenge(turn, ASK_PASSWORD);
+      new SaslExchange(mechanism, text).challenge(step, PASSWORD_CHALLENGE);
     } else {
-      verify(turn, user.get(), text.get());
+      verify(step, user.get(), text.get());
     }
   }
 
-  private static void bearer(SmtpStepBuilder turn, BearerMechanism bearer, String base64) {
+  private static void bearer(SmtpStepBuilder step, BearerMechanism bearer, String base64) {
     Optional<BearerCredentials> credentials = bearer.parse(base64);
     if (credentials.isEmpty()) {
-      turn.protocolError(MALFORMED);
+      step.protocolError(MALFORMED);
       return;
     }
     verify(
-        turn,
+        step,
         credentials.get(),
         (t, refusal) -> {
           if (Accounts.isWrongCredentials(refusal)) {
@@ -150,16 +152,16 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
         });
   }
 
-  private static void verify(SmtpStepBuilder turn, String user, String password) {
-    verify(turn, new ClientCredentials.Password(user, password), SaslExchange::refused);
+  private static void verify(SmtpStepBuilder step, String user, String password) {
+    verify(step, new ClientCredentials.Password(user, password), SaslExchange::refused);
   }
 
   private static void verify(
-      SmtpStepBuilder turn,
+      SmtpStepBuilder step,
       ClientCredentials credentials,
       BiConsumer<SmtpStepBuilder, Refusal> onRefusal) {
-    turn.ask(
-        new SmtpEffect.LogIn(credentials, turn.state().connection().remote().getAddress()),
+    step.ask(
+        new SmtpEffect.LogIn(credentials, step.state().connection().remote().getAddress()),
         (t, login) -> {
           t.state(t.state().with(login));
           t.emit(SmtpReply.of(235, "2.7.0", "authentication succeeded"));
@@ -167,12 +169,12 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
         onRefusal::accept);
   }
 
-  /** RFC 4954 6. */
-  private static void refused(SmtpStepBuilder turn, Refusal refusal) {
+  /** Replies to a failed authentication (RFC 4954 6). */
+  private static void refused(SmtpStepBuilder step, Refusal refusal) {
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
-      turn.emit(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
+      step.emit(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
     } else {
-      turn.refuseAuthentication(
+      step.refuseAuthentication(
           SmtpReply.of(
               535,
               "5.7.8",
@@ -182,9 +184,9 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     }
   }
 
-  private void challenge(SmtpStepBuilder turn, String base64) {
-    turn.emit(SmtpReply.plain(334, base64));
-    turn.expect(this);
+  private void challenge(SmtpStepBuilder step, String base64) {
+    step.emit(SmtpReply.plain(334, base64));
+    step.expect(this);
   }
 
   private static Optional<String> decoded(String base64) {

@@ -22,57 +22,58 @@ import java.util.Optional;
 
 /** Executes SMTP commands. */
 final class SmtpCommandHandler implements SmtpCommand.Visitor {
-  private static final SmtpReply NO_MAIL = SmtpReply.of(503, "5.5.1", "send MAIL first");
+  private static final SmtpReply MAIL_REQUIRED = SmtpReply.of(503, "5.5.1", "send MAIL first");
   private static final SmtpReply NO_RECIPIENTS = SmtpReply.of(554, "5.5.1", "no valid recipients");
-  private static final SmtpReply UNDER_BDAT =
+  private static final SmtpReply BDAT_IN_PROGRESS =
       SmtpReply.of(503, "5.5.1", "BDAT transfer in progress; continue it or send RSET");
 
-  private final SmtpStepBuilder turn;
+  private final SmtpStepBuilder step;
   private final SmtpState state;
   private final Optional<SmtpTransaction> transaction;
 
-  SmtpCommandHandler(SmtpStepBuilder turn) {
-    this.turn = turn;
-    this.state = turn.state();
+  SmtpCommandHandler(SmtpStepBuilder step) {
+    this.step = step;
+    this.state = step.state();
     this.transaction = state.transaction();
   }
 
   /** RFC 5321 4.1.1.1; also ends a transaction, as RSET does (4.1.4). */
   @Override
   public void hello(Hello hello) {
-    if (hello.isLmtp() != turn.rules().isLmtp()) {
-      // RFC 2033 4.1: neither side may take the other for the wrong protocol.
-      turn.protocolError(
+    if (hello.isLmtp() != step.rules().isLmtp()) {
+      // RFC 2033 4.1: reject the other protocol's greeting, so that SMTP and LMTP cannot be
+      // confused.
+      step.protocolError(
           SmtpReply.of(
               500, "5.5.1", hello.isLmtp() ? "command not recognized" : "this is LMTP; send LHLO"));
       return;
     }
-    turn.endTransaction();
-    turn.state(turn.state().with(hello));
+    step.endTransaction();
+    step.state(step.state().with(hello));
     List<String> lines = new ArrayList<>();
-    lines.add(turn.rules().hostName() + " at your service");
+    lines.add(step.rules().hostName() + " at your service");
     if (hello.extended()) {
       lines.addAll(extensions());
     }
-    turn.emit(new SmtpReply(250, "", lines));
+    step.emit(new SmtpReply(250, "", lines));
   }
 
   private List<String> extensions() {
     List<String> keywords = new ArrayList<>();
     keywords.add("PIPELINING");
-    keywords.add("SIZE " + turn.rules().settings().maxMessageSizeInOctets());
+    keywords.add("SIZE " + step.rules().settings().maxMessageSizeInOctets());
     keywords.add("8BITMIME");
     keywords.add("ENHANCEDSTATUSCODES");
-    if (!turn.rules().isLmtp()) {
+    if (!step.rules().isLmtp()) {
       keywords.add("CHUNKING");
     }
     keywords.add("SMTPUTF8");
-    if (turn.rules().relays() && isSubmission()) {
-      // Elsewhere senders are not proven and get no reports of success: so the server that sends
-      // the mail here tells its sender that it was handed over (RFC 3461 5.2.2).
+    if (step.rules().relays() && isSubmission()) {
+      // DSN is offered only on submission. Other senders are unverified and get no success DSNs, so
+      // the previous server reports the message as relayed (RFC 3461 5.2.2).
       keywords.add("DSN");
     }
-    if (turn.rules().relays() && state.tls()) {
+    if (step.rules().relays() && state.tls()) {
       keywords.add("REQUIRETLS");
     }
     if (state.canStartTls()) {
@@ -87,51 +88,54 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void mail(Mail mail) {
     if (state.hello().isEmpty()) {
-      turn.protocolError(
+      step.protocolError(
           SmtpReply.of(
-              503, "5.5.1", turn.rules().isLmtp() ? "send LHLO first" : "send EHLO or HELO first"));
+              503, "5.5.1", step.rules().isLmtp() ? "send LHLO first" : "send EHLO or HELO first"));
     } else if (lacksAuthentication()) {
-      turn.protocolError(turn.senderRefusal(mail.sender(), authenticationRequired()));
+      step.protocolError(step.senderRefusal(mail.sender(), authenticationRequired()));
     } else if (transaction.isPresent()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "transaction in progress; send RSET first"));
+      step.protocolError(SmtpReply.of(503, "5.5.1", "transaction in progress; send RSET first"));
     } else if (needsUtf8(mail.sender()) && !mail.parameters().utf8()) {
-      turn.protocolError(
-          turn.senderRefusal(
+      step.protocolError(
+          step.senderRefusal(
               mail.sender(),
               SmtpReply.of(553, "5.6.7", "this sender address needs the parameter SMTPUTF8")));
     } else if (mail.parameters().requiresTls() && !state.tls()) {
-      // RFC 8689 3: it is offered under TLS only.
-      turn.protocolError(
-          turn.senderRefusal(
+      // RFC 8689 3: REQUIRETLS is offered only under TLS.
+      step.protocolError(
+          step.senderRefusal(
               mail.sender(),
               SmtpReply.of(530, "5.7.10", "REQUIRETLS needs TLS; send STARTTLS first")));
     } else if (mail.parameters().sizeInOctets().orElse(0)
-        > turn.rules().settings().maxMessageSizeInOctets()) {
+        > step.rules().settings().maxMessageSizeInOctets()) {
       // RFC 1870 6.1.
-      turn.emit(turn.senderRefusal(mail.sender(), tooBig(turn)));
+      step.emit(step.senderRefusal(mail.sender(), tooBig(step)));
     } else if (mail.sender().isPresent() && mustBeChecked(mail.sender().get())) {
       checkSender(mail, mail.sender().get(), state.account().get());
     } else {
-      begin(turn, mail);
+      begin(step, mail);
     }
   }
 
   /** Opens the transaction. */
-  private static void begin(SmtpStepBuilder turn, Mail mail) {
-    turn.emit(SmtpReply.of(250, "2.1.0", "sender ok"));
-    turn.state(turn.state().with(SmtpTransaction.from(mail)));
+  private static void begin(SmtpStepBuilder step, Mail mail) {
+    step.emit(SmtpReply.of(250, "2.1.0", "sender ok"));
+    step.state(step.state().with(SmtpTransaction.from(mail)));
   }
 
-  /** Nobody may send in another's name (RFC 6409 6.1). Port 25 knows nobody's name. */
+  /**
+   * Whether the sender's authorization must be looked up (RFC 6409 6.1). Applies only to
+   * submission; clients on port 25 are unauthenticated.
+   */
   private boolean mustBeChecked(MailAddress sender) {
     return isSubmission()
-        && !turn.rules().settings().submissionFromAnySender()
+        && !step.rules().settings().submissionFromAnySender()
         && !SenderAuthorization.isExactlyOwn(sender, state.account().get());
   }
 
-  private void checkSender(Mail mail, MailAddress sender, AccountId own) {
-    turn.ask(
-        new SmtpEffect.CheckSender(own, sender),
+  private void checkSender(Mail mail, MailAddress sender, AccountId account) {
+    step.ask(
+        new SmtpEffect.CheckSender(account, sender),
         (t, isAllowed) -> {
           if (isAllowed) {
             begin(t, mail);
@@ -142,7 +146,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
                     SmtpReply.of(
                         553,
                         "5.7.1",
-                        "the sender is <" + AuthorVerifier.notOwnedText(sender, own))));
+                        "the sender is <" + AuthorVerifier.notOwnedText(sender, account))));
           }
         },
         (t, refusal) ->
@@ -157,32 +161,32 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   public void rcpt(Rcpt rcpt) {
     Optional<MailAddress> recipient = rcpt.recipient();
     if (lacksAuthentication()) {
-      turn.protocolError(authenticationRequired());
+      step.protocolError(authenticationRequired());
     } else if (transaction.isEmpty()) {
-      turn.protocolError(NO_MAIL);
+      step.protocolError(MAIL_REQUIRED);
     } else if (transaction.get().intake().isPresent()) {
-      turn.protocolError(UNDER_BDAT);
+      step.protocolError(BDAT_IN_PROGRESS);
     } else if (needsUtf8(recipient) && !transaction.get().utf8()) {
-      turn.refuseRecipient(
-          turn.recipientRefusal(
+      step.refuseRecipient(
+          step.recipientRefusal(
               transaction.get(),
               recipient,
               SmtpReply.of(
                   553, "5.6.7", "this address needs the parameter SMTPUTF8 in the MAIL command")));
     } else if (recipient.isPresent()
         && transaction.get().has(recipient.get())
-        && !turn.rules().isLmtp()) {
-      turn.emit(RcptHandler.ACCEPTED);
-    } else if (!transaction.get().hasRoom(turn.rules().settings().maxRecipients())) {
+        && !step.rules().isLmtp()) {
+      step.emit(RcptHandler.ACCEPTED);
+    } else if (!transaction.get().hasRoom(step.rules().settings().maxRecipients())) {
       // RFC 5321 4.5.3.1.10.
-      turn.emit(
-          turn.recipientRefusal(
+      step.emit(
+          step.recipientRefusal(
               transaction.get(),
               recipient,
               SmtpReply.of(
                   452, "4.5.3", "too many recipients; send the rest in another transaction")));
     } else {
-      turn.ask(
+      step.ask(
           new RecipientLookup(recipient, transaction.get().sender(), state.account(), true),
           (t, found) -> RcptHandler.found(t, transaction.get(), found, rcpt.parameters()),
           (t, refusal) ->
@@ -195,82 +199,82 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void data() {
     if (lacksAuthentication()) {
-      turn.protocolError(authenticationRequired());
+      step.protocolError(authenticationRequired());
     } else if (transaction.isEmpty()) {
-      turn.protocolError(NO_MAIL);
+      step.protocolError(MAIL_REQUIRED);
     } else if (transaction.get().intake().isPresent()) {
-      // RFC 3030 2: DATA and BDAT do not go together.
-      turn.protocolError(UNDER_BDAT);
+      // RFC 3030 2: DATA and BDAT cannot be mixed.
+      step.protocolError(BDAT_IN_PROGRESS);
     } else if (transaction.get().recipients().isEmpty()) {
       // RFC 2033 4.2 prescribes 503.
-      turn.protocolError(
-          turn.rules().isLmtp()
+      step.protocolError(
+          step.rules().isLmtp()
               ? SmtpReply.of(503, "5.5.1", "no valid recipients")
               : NO_RECIPIENTS);
     } else {
-      MessageDataHandler.begin(turn, transaction.get(), Optional.empty());
+      MessageDataHandler.begin(step, transaction.get(), Optional.empty());
     }
   }
 
   /**
-   * RFC 3030 2. The octets are on their way whatever the answer is, so a refusal skips them first.
-   * It is not counted as a fault: a client that pipelines cannot know.
+   * RFC 3030 2. The octets follow whatever the reply is, so a rejection skips them first. It does
+   * not count as a protocol error, since a pipelining client cannot know the outcome in advance.
    */
   @Override
   public void bdat(Bdat bdat) {
-    long limit = turn.rules().settings().maxMessageSizeInOctets();
-    if (turn.rules().isLmtp()) {
-      RejectedDataHandler.skip(turn, bdat, SmtpReply.of(502, "5.5.1", "BDAT is not available"));
+    long limit = step.rules().settings().maxMessageSizeInOctets();
+    if (step.rules().isLmtp()) {
+      RejectedDataHandler.skip(step, bdat, SmtpReply.of(502, "5.5.1", "BDAT is not available"));
     } else if (lacksAuthentication()) {
-      RejectedDataHandler.skip(turn, bdat, authenticationRequired());
+      RejectedDataHandler.skip(step, bdat, authenticationRequired());
     } else if (transaction.isEmpty()) {
-      RejectedDataHandler.skip(turn, bdat, NO_MAIL);
+      RejectedDataHandler.skip(step, bdat, MAIL_REQUIRED);
     } else if (transaction.get().recipients().isEmpty()) {
-      RejectedDataHandler.skip(turn, bdat, NO_RECIPIENTS);
+      RejectedDataHandler.skip(step, bdat, NO_RECIPIENTS);
     } else if (bdat.octets()
         > limit - transaction.get().intake().map(ReceiveProgress::octets).orElse(0L)) {
-      turn.endTransaction();
+      step.endTransaction();
       RejectedDataHandler.skip(
-          turn,
+          step,
           bdat,
-          turn.messageRefusal(
-              transaction.get(), transaction.get().intake().isPresent(), tooBig(turn)));
+          step.messageRefusal(
+              transaction.get(), transaction.get().intake().isPresent(), tooBig(step)));
     } else if (transaction.get().intake().isPresent()) {
-      MessageDataHandler.resume(turn, transaction.get(), transaction.get().intake().get(), bdat);
+      MessageDataHandler.resume(step, transaction.get(), transaction.get().intake().get(), bdat);
     } else {
-      MessageDataHandler.begin(turn, transaction.get(), Optional.of(bdat));
+      MessageDataHandler.begin(step, transaction.get(), Optional.of(bdat));
     }
   }
 
   @Override
   public void rset() {
-    turn.endTransaction();
-    turn.emit(SmtpReply.of(250, "2.0.0", "ok"));
+    step.endTransaction();
+    step.emit(SmtpReply.of(250, "2.0.0", "ok"));
   }
 
   @Override
   public void noop() {
-    turn.emit(SmtpReply.of(250, "2.0.0", "ok"));
+    step.emit(SmtpReply.of(250, "2.0.0", "ok"));
   }
 
-  /** Tells nothing of who is here (RFC 5321 3.5.3, 7.3). */
+  /** Does not reveal whether a user exists (RFC 5321 3.5.3, 7.3). */
   @Override
   public void vrfy() {
     if (lacksAuthentication()) {
-      turn.protocolError(authenticationRequired());
+      step.protocolError(authenticationRequired());
     } else {
-      turn.emit(
+      step.emit(
           SmtpReply.of(252, "2.0.0", "cannot verify the user; send a message to attempt delivery"));
     }
   }
 
   @Override
   public void help() {
-    turn.emit(
+    step.emit(
         SmtpReply.of(
             214,
             "2.0.0",
-            (turn.rules().isLmtp() ? "LHLO MAIL RCPT DATA" : "EHLO HELO MAIL RCPT DATA BDAT")
+            (step.rules().isLmtp() ? "LHLO MAIL RCPT DATA" : "EHLO HELO MAIL RCPT DATA BDAT")
                 + " RSET NOOP VRFY HELP QUIT"
                 + (state.canStartTls() ? " STARTTLS" : "")
                 + (mayAuthenticate() ? " AUTH" : ""),
@@ -279,23 +283,23 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
 
   @Override
   public void quit() {
-    turn.endTransaction();
-    turn.close(221, "2.0.0", "closing connection");
+    step.endTransaction();
+    step.close(221, "2.0.0", "closing connection");
   }
 
-  /** RFC 3207 4: what was said before is forgotten, a transaction under way too. */
+  /** RFC 3207 4: discards what was learned in plain text, including any open transaction. */
   @Override
   public void startTls() {
     if (state.tls()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "TLS is already active"));
+      step.protocolError(SmtpReply.of(503, "5.5.1", "TLS is already active"));
     } else if (!state.canStartTls()) {
-      turn.protocolError(SmtpReply.of(502, "5.5.1", "STARTTLS is not available"));
+      step.protocolError(SmtpReply.of(502, "5.5.1", "STARTTLS is not available"));
     } else {
-      turn.endTransaction();
-      turn.emit(SmtpReply.of(220, "2.0.0", "ready to start TLS"));
-      turn.emit(new SmtpOutput.StartTls());
-      state.login().ifPresent(login -> turn.start(login.endEffect()));
-      turn.state(turn.state().secured());
+      step.endTransaction();
+      step.emit(SmtpReply.of(220, "2.0.0", "ready to start TLS"));
+      step.emit(new SmtpOutput.StartTls());
+      state.login().ifPresent(login -> step.start(login.endEffect()));
+      step.state(step.state().secured());
     }
   }
 
@@ -303,39 +307,39 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void auth(Auth auth) {
     if (!isSubmission()) {
-      turn.protocolError(
+      step.protocolError(
           SmtpReply.of(502, "5.5.1", "AUTH is not available; submit mail on port 587"));
     } else if (state.hello().filter(Hello::extended).isEmpty()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO first"));
+      step.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO first"));
     } else if (state.account().isPresent()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "already authenticated"));
+      step.protocolError(SmtpReply.of(503, "5.5.1", "already authenticated"));
     } else if (transaction.isPresent()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "AUTH is not allowed in a transaction"));
+      step.protocolError(SmtpReply.of(503, "5.5.1", "AUTH is not allowed in a transaction"));
     } else if (!state.isConfidential()) {
-      turn.protocolError(
+      step.protocolError(
           SmtpReply.of(
               538, "5.7.11", "encryption required for authentication; send STARTTLS first"));
     } else {
-      SaslExchange.begin(turn, auth);
+      SaslExchange.begin(step, auth);
     }
   }
 
   @Override
-  public void malformed(Malformed notUnderstood) {
-    turn.protocolError(notUnderstood.reply());
+  public void malformed(Malformed malformed) {
+    step.protocolError(malformed.reply());
   }
 
-  static SmtpReply tooBig(SmtpStepBuilder turn) {
+  static SmtpReply tooBig(SmtpStepBuilder step) {
     return SmtpReply.of(
         552,
         "5.3.4",
         "message too large: the limit is "
-            + turn.rules().settings().maxMessageSizeInOctets()
+            + step.rules().settings().maxMessageSizeInOctets()
             + " octets");
   }
 
   private boolean isSubmission() {
-    return turn.rules().role() == SmtpRole.SUBMISSION;
+    return step.rules().role() == SmtpRole.SUBMISSION;
   }
 
   private boolean mayAuthenticate() {
@@ -356,9 +360,12 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
             : "authentication required; send STARTTLS first");
   }
 
-  /** An MTA in front passes on an address as it came, also without SMTPUTF8. */
+  /**
+   * Whether the address requires SMTPUTF8. Never in LMTP: an upstream MTA passes addresses on
+   * unchanged, even without that parameter.
+   */
   private boolean needsUtf8(Optional<MailAddress> address) {
-    return !turn.rules().isLmtp()
+    return !step.rules().isLmtp()
         && address.isPresent()
         && !SmtpPathSyntax.isAscii(address.get().localPart());
   }

@@ -12,22 +12,22 @@ record SmtpCommandLineHandler() implements SmtpInputHandler {
       SmtpReply.of(500, "5.5.2", "lines must end with CRLF, not bare CR or LF");
 
   @Override
-  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+  public void on(SmtpStepBuilder step, SmtpFrame frame) {
     if (frame instanceof SmtpFrame.Line line) {
       SmtpCommand command =
-          turn.rules().isLmtp()
+          step.rules().isLmtp()
               ? LmtpCommandParser.parse(line.text())
               : SmtpCommandParser.parse(
-                  line.text(), turn.rules().settings().maxCommandLineInOctets());
-      command.accept(new SmtpCommandHandler(turn));
+                  line.text(), step.rules().settings().maxCommandLineInOctets());
+      command.accept(new SmtpCommandHandler(step));
     } else if (frame instanceof SmtpFrame.BadLine bad) {
-      turn.protocolError(
+      step.protocolError(
           switch (bad.fault()) {
             case TOO_LONG -> SmtpReply.of(500, "5.5.2", "line too long");
             case BARE_CR_OR_LF -> BARE_CR_OR_LF;
           });
     } else {
-      turn.unexpectedFrame();
+      step.unexpectedFrame();
     }
   }
 }

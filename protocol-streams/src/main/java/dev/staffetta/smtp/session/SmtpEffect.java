@@ -38,36 +38,38 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
         SmtpEffect.Deliver,
         SmtpEffect.DeliverEach {
 
-  /** May an account send under an address that is not its own? */
+  /** Checks whether an account may send from an address other than its own. */
   record CheckSender(AccountId account, MailAddress sender) implements SmtpEffect<Boolean> {
     @Override
-    public CompletionStage<Boolean> run(SmtpEnvironment with) {
+    public CompletionStage<Boolean> run(SmtpEnvironment environment) {
       return SenderAuthorization.mayUse(
-          sender, account, with.service().directory(), with.service().sendAs());
+          sender, account, environment.service().directory(), environment.service().sendAs());
     }
   }
 
-  /** Lets a client wait for its greeting as long as it deserves. */
+  /** Delays the greeting for as long as the inbound checker prescribes for this client. */
   record DelayGreeting(InetAddress client) implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpEnvironment with) {
-      return with.service()
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
+      return environment
+          .service()
           .examiner()
-          .map(judge -> judge.greetingDelay(client))
+          .map(checker -> checker.greetingDelay(client))
           .orElseGet(() -> CompletableFuture.completedStage(Duration.ZERO))
           .thenCompose(SmtpEffect::pause);
     }
   }
 
-  /** Remembers that a client behaves badly, and lets it wait for that. */
+  /** Records a client's misbehaviour, and tarpits the client for it. */
   record RecordOffence(InetAddress client, InboundChecker.Offence offence)
       implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpEnvironment with) {
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
       return pause(
-          with.service()
+          environment
+              .service()
               .examiner()
-              .map(judge -> judge.recordOffence(client, offence))
+              .map(checker -> checker.recordOffence(client, offence))
               .orElse(Duration.ZERO));
     }
   }
@@ -79,65 +81,65 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
         : done.completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Are these credentials valid? */
+  /** Authenticates the client. */
   record LogIn(ClientCredentials credentials, InetAddress client)
       implements SmtpEffect<ConnectionLogin> {
     @Override
-    public CompletionStage<ConnectionLogin> run(SmtpEnvironment with) {
+    public CompletionStage<ConnectionLogin> run(SmtpEnvironment environment) {
       return ConnectionLogin.authenticate(
-          with.service().accounts(), credentials, client, with.session());
+          environment.service().accounts(), credentials, client, environment.session());
     }
   }
 
   /**
-   * Opens the spool with the first octets of a message, our own trace fields.
+   * Opens the spool and writes this server's trace fields as the first octets.
    *
-   * @param missing what the message is given if it lacks it; empty: it comes from another server
+   * @param missing the fields to add if the message lacks them; empty for inbound mail
    */
   record OpenSpool(
       ByteString trace, InboundChecker.Arrival arrival, Optional<DefaultHeaderFields> missing)
       implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpEnvironment with) {
-      return with.message().open(trace, arrival, missing);
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
+      return environment.message().open(trace, arrival, missing);
     }
   }
 
-  /** Adds to the message in the spool. */
+  /** Appends octets to the spooled message. */
   record Append(ByteString octets) implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpEnvironment with) {
-      return with.message().append(octets);
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
+      return environment.message().append(octets);
     }
   }
 
-  /** Frees the spool; the message is not wanted any more. */
+  /** Discards the spooled message. */
   record DiscardSpool() implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpEnvironment with) {
-      with.message().discard();
+    public CompletionStage<Done> run(SmtpEnvironment environment) {
+      environment.message().discard();
       return CompletableFuture.completedStage(Done.done());
     }
   }
 
   /**
-   * Delivers the message in the spool, then frees it. Answered by the reply that it is in every
-   * recipient's mailbox, durably, or that it is not fit to be sent.
+   * Delivers the spooled message, then frees the spool. The result is the SMTP reply: success once
+   * the message is durably stored for every recipient, or a rejection.
    *
-   * @param id names the message in the log
+   * @param id identifies the message in the log
    */
   record Deliver(String id, Envelope envelope) implements SmtpEffect<SmtpReply> {
     @Override
-    public CompletionStage<SmtpReply> run(SmtpEnvironment with) {
-      return with.message().deliver(id, envelope);
+    public CompletionStage<SmtpReply> run(SmtpEnvironment environment) {
+      return environment.message().deliver(id, envelope);
     }
   }
 
-  /** As {@link Deliver}, but each recipient succeeds or fails by itself. */
+  /** Like {@link Deliver}, but each recipient succeeds or fails independently. */
   record DeliverEach(String id, Envelope envelope) implements SmtpEffect<RecipientResults> {
     @Override
-    public CompletionStage<RecipientResults> run(SmtpEnvironment with) {
-      return with.message().deliverEach(id, envelope);
+    public CompletionStage<RecipientResults> run(SmtpEnvironment environment) {
+      return environment.message().deliverEach(id, envelope);
     }
   }
 }

@@ -7,7 +7,7 @@ import dev.staffetta.wire.SessionBackchannel;
 /**
  * The dependencies with which an {@link SmtpEffect} is executed.
  *
- * @param message the connection's, if it sends one
+ * @param message receives the connection's current message
  */
 record SmtpEnvironment(
     SmtpService service, SmtpMessageReceiver message, SessionBackchannel<?> session) {}

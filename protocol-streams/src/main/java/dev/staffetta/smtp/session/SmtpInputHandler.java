@@ -12,17 +12,17 @@ sealed interface SmtpInputHandler
         RejectedDataHandler,
         GreetingDelayHandler,
         SmtpInputHandler.Closed {
-  /** How long the client may be silent before it. */
+  /** How long to wait for the next frame. */
   default Duration timeout(SmtpSettings settings) {
     return settings.commandTimeout();
   }
 
-  /** Takes the frame, which is one that the framer can give by its mode. */
-  void on(SmtpStepBuilder turn, SmtpFrame frame);
+  /** Handles a frame of a kind that the framer's current mode produces. */
+  void on(SmtpStepBuilder step, SmtpFrame frame);
 
-  /** The farewell is said; nobody listens any more. */
+  /** Ignores all input after the final reply. */
   record Closed() implements SmtpInputHandler {
     @Override
-    public void on(SmtpStepBuilder turn, SmtpFrame frame) {}
+    public void on(SmtpStepBuilder step, SmtpFrame frame) {}
   }
 }

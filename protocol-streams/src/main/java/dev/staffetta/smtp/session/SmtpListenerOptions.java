@@ -7,12 +7,12 @@ import dev.staffetta.smtp.SmtpRole;
  * The fixed parameters shared by all sessions of a listener.
  *
  * @param hostName this server's name in greetings and trace fields
- * @param relays whether mail for other servers has a way there
- * @param isJudging whether clients are let wait by how they behave
+ * @param relays whether outbound mail can be relayed
+ * @param isJudging whether clients get greeting delays and tarpitting according to their behaviour
  */
 record SmtpListenerOptions(
     SmtpRole role, String hostName, SmtpSettings settings, boolean relays, boolean isJudging) {
-  /** Where clients are not judged. */
+  /** Creates options without greeting delays or tarpitting. */
   SmtpListenerOptions(SmtpRole role, String hostName, SmtpSettings settings, boolean relays) {
     this(role, hostName, settings, relays, false);
   }

@@ -18,21 +18,21 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/** SMTP on one connection. */
+/** The server side of one SMTP or LMTP connection. */
 public final class SmtpProtocol
     implements StepProtocol<SmtpStepBuilder, SmtpState, SmtpFrame, SmtpOutput, SmtpEnvironment> {
   private final SmtpService service;
-  private final IntConsumer replies;
+  private final IntConsumer replyCodeListener;
   private final SmtpSession session;
 
   /**
-   * The protocol of one new connection.
+   * Creates the protocol for a new connection.
    *
-   * @param replies told the code of each reply to the client
+   * @param replyCodeListener receives the code of each reply sent to the client
    */
-  public SmtpProtocol(SmtpService service, IntConsumer replies) {
+  public SmtpProtocol(SmtpService service, IntConsumer replyCodeListener) {
     this.service = service;
-    this.replies = replies;
+    this.replyCodeListener = replyCodeListener;
     this.session =
         new SmtpSession(
             new SmtpListenerOptions(
@@ -58,7 +58,10 @@ public final class SmtpProtocol
     return session.received(frame);
   }
 
-  /** What is not whole by then is no message (RFC 5321 4.1.1.4). */
+  /**
+   * Does nothing: a message that is incomplete at the end of input is not delivered (RFC 5321
+   * 4.1.1.4).
+   */
   @Override
   public Optional<SessionInput<SmtpStepBuilder>> endOfInput() {
     return Optional.empty();
@@ -84,7 +87,7 @@ public final class SmtpProtocol
     return session.timeout(state);
   }
 
-  /** Who talks before he is greeted is heard: that tells of him. */
+  /** Reads during the greeting delay, to detect clients that talk early. */
   @Override
   public boolean readsDuringEffects(SmtpState state) {
     return state.reading() instanceof GreetingDelayHandler;
@@ -93,21 +96,21 @@ public final class SmtpProtocol
   @Override
   public SessionOutput render(SmtpOutput output) {
     if (output instanceof SmtpReply reply) {
-      replies.accept(reply.code());
+      replyCodeListener.accept(reply.code());
     }
     return output.outgoing();
   }
 
-  /** What is not whole when the connection ends is given up. */
+  /** Creates the environment; an incomplete message is discarded when the connection ends. */
   @Override
   public SmtpEnvironment environment(SessionBackchannel<SessionInput<SmtpStepBuilder>> session) {
-    SmtpMessageReceiver message = new SmtpMessageReceiver(service);
-    session.hold(message::discard);
-    return new SmtpEnvironment(service, message, session);
+    SmtpMessageReceiver receiver = new SmtpMessageReceiver(service);
+    session.hold(receiver::discard);
+    return new SmtpEnvironment(service, receiver, session);
   }
 
   @Override
   public void closed(SmtpState state) {
-    // What it holds is let go by itself.
+    // The backchannel releases the session's resources.
   }
 }

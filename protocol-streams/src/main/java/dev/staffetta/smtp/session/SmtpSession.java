@@ -18,26 +18,26 @@ import java.time.Instant;
  */
 final class SmtpSession
     implements StepMachine<SmtpStepBuilder, SmtpState, SmtpOutput, SmtpEnvironment> {
-  private final SmtpListenerOptions rules;
+  private final SmtpListenerOptions options;
 
-  SmtpSession(SmtpListenerOptions rules) {
-    this.rules = rules;
+  SmtpSession(SmtpListenerOptions options) {
+    this.options = options;
   }
 
   @Override
   public SmtpStepBuilder greeting(ConnectionInfo connection, Instant now) {
-    SmtpStepBuilder turn = newStep(SmtpState.of(connection, now), now);
-    if (rules.isJudging()) {
-      GreetingDelayHandler.begin(turn);
+    SmtpStepBuilder step = newStep(SmtpState.of(connection, now), now);
+    if (options.isJudging()) {
+      GreetingDelayHandler.begin(step);
     } else {
-      GreetingDelayHandler.greet(turn);
+      GreetingDelayHandler.greet(step);
     }
-    return turn;
+    return step;
   }
 
   @Override
   public SmtpStepBuilder newStep(SmtpState state, Instant now) {
-    return new SmtpStepBuilder(state, rules, now);
+    return new SmtpStepBuilder(state, options, now);
   }
 
   @Override
@@ -45,41 +45,41 @@ final class SmtpSession
     return state.reading() instanceof SmtpInputHandler.Closed;
   }
 
-  /** The client sent something. */
+  /** The input for a frame received from the client. */
   SessionInput<SmtpStepBuilder> received(SmtpFrame frame) {
-    return turn -> {
-      if (lacksLogin(turn.state())
-          && turn.now().isAfter(turn.state().since().plus(rules.settings().loginTimeout()))) {
-        turn.close(421, "4.4.2", "login timed out, closing");
+    return step -> {
+      if (lacksLogin(step.state())
+          && step.now().isAfter(step.state().since().plus(options.settings().loginTimeout()))) {
+        step.close(421, "4.4.2", "login timed out, closing");
       } else {
-        turn.state().reading().on(turn, frame);
+        step.state().reading().on(step, frame);
       }
     };
   }
 
-  /** RFC 5321 4.5.3.2. */
+  /** The input for a client timeout (RFC 5321 4.5.3.2). */
   static SessionInput<SmtpStepBuilder> timedOut() {
-    return turn -> turn.close(421, "4.4.2", "timeout, closing");
+    return step -> step.close(421, "4.4.2", "timeout, closing");
   }
 
-  /** RFC 5321 3.8. */
+  /** The input for a server shutdown (RFC 5321 3.8). */
   static SessionInput<SmtpStepBuilder> shutdown() {
-    return turn -> turn.close(421, "4.3.2", "shutting down");
+    return step -> step.close(421, "4.3.2", "shutting down");
   }
 
   /** The login is no longer valid. RFC 5321 3.8 allows only 421 here. */
   static SessionInput<SmtpStepBuilder> loggedOut(LogoutReason reason) {
-    return turn -> turn.close(421, "4.7.0", reason.text());
+    return step -> step.close(421, "4.7.0", reason.text());
   }
 
-  /** How long the client may be silent. */
+  /** How long to wait for the client's next input. */
   Duration timeout(SmtpState state) {
-    Duration timeout = state.reading().timeout(rules.settings());
-    Duration login = rules.settings().loginTimeout();
+    Duration timeout = state.reading().timeout(options.settings());
+    Duration login = options.settings().loginTimeout();
     return lacksLogin(state) && login.compareTo(timeout) < 0 ? login : timeout;
   }
 
   private boolean lacksLogin(SmtpState state) {
-    return rules.role() == SmtpRole.SUBMISSION && state.login().isEmpty();
+    return options.role() == SmtpRole.SUBMISSION && state.login().isEmpty();
   }
 }

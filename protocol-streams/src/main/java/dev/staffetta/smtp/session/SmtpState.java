@@ -11,16 +11,16 @@ import java.util.function.Consumer;
 /**
  * The complete state of an SMTP session.
  *
- * @param since when it began
- * @param tls whether TLS is on
- * @param hello how the client named itself; empty: not yet, or not since TLS started
- * @param login by which the client acts for an account; empty: nobody known
+ * @param since when the session began
+ * @param tls whether TLS is active
+ * @param hello the client's last EHLO or HELO; empty if there was none since the session or TLS
+ *     started
+ * @param login empty if the client is unauthenticated
  * @param transaction begun by MAIL and not ended (RFC 5321 3.3)
- * @param reading what the next frame is
- * @param faults bad commands since the last message that was delivered
- * @param refusedRecipients since the last message that was delivered
- * @param failedAuthentications wrong passwords
- * @param messages begun in this session
+ * @param reading handles the next frame
+ * @param faults bad commands since the last delivered message
+ * @param refusedRecipients recipients refused since the last delivered message
+ * @param messages the number of messages begun in this session
  */
 record SmtpState(
     ConnectionInfo connection,
@@ -35,7 +35,7 @@ record SmtpState(
     int failedAuthentications,
     long messages) {
 
-  /** A new connection's. */
+  /** The initial state of a connection. */
   static SmtpState of(ConnectionInfo connection, Instant now) {
     return new SmtpState(
         connection,
@@ -51,23 +51,23 @@ record SmtpState(
         0);
   }
 
-  /** Whose owner the client is; empty: nobody known. */
+  /** The authenticated account, if any. */
   Optional<AccountId> account() {
     return login.map(ConnectionLogin::account);
   }
 
-  /** Whether a password sent now is seen by nobody on the way. */
+  /** Whether a password can be sent safely: under TLS or over loopback. */
   boolean isConfidential() {
     return tls || connection.isLoopback();
   }
 
-  /** Whether STARTTLS would do something. */
+  /** Whether STARTTLS is available and TLS is not yet active. */
   boolean canStartTls() {
     return connection.startTls() && !tls;
   }
 
-  SmtpState with(Hello by) {
-    return with(next -> next.hello = Optional.of(by));
+  SmtpState with(Hello newHello) {
+    return with(next -> next.hello = Optional.of(newHello));
   }
 
   SmtpState with(ConnectionLogin newLogin) {
@@ -82,11 +82,11 @@ record SmtpState(
     return with(next -> next.transaction = Optional.empty());
   }
 
-  SmtpState with(SmtpInputHandler newReading) {
-    return with(next -> next.reading = newReading);
+  SmtpState with(SmtpInputHandler newHandler) {
+    return with(next -> next.handler = newHandler);
   }
 
-  /** Under TLS, and knowing nothing of what was said before (RFC 3207 4.2). */
+  /** Returns the state after STARTTLS, without the earlier EHLO and login (RFC 3207 4.2). */
   SmtpState secured() {
     return with(
         next -> {
@@ -97,7 +97,7 @@ record SmtpState(
   }
 
   SmtpState withError() {
-    return with(next -> next.faults++);
+    return with(next -> next.protocolErrors++);
   }
 
   SmtpState withRefusedRecipient() {
@@ -109,14 +109,14 @@ record SmtpState(
   }
 
   SmtpState messageBegun() {
-    return with(next -> next.messages++);
+    return with(next -> next.messageCount++);
   }
 
-  /** A client that delivers mail has its mistakes forgotten. */
+  /** Resets the error counters after a delivered message. */
   SmtpState messageDelivered() {
     return with(
         next -> {
-          next.faults = 0;
+          next.protocolErrors = 0;
           next.refusedRecipients = 0;
         });
   }
@@ -131,37 +131,35 @@ record SmtpState(
         next.hello,
         next.login,
         next.transaction,
-        next.reading,
-        next.faults,
+        next.handler,
+        next.protocolErrors,
         next.refusedRecipients,
         next.failedAuthentications,
-        next.messages);
+        next.messageCount);
   }
 
-  /**
-   * A state in the making: changed by one call of {@link #with(Consumer)} only, and gone with it.
-   */
+  /** A mutable copy of the state, confined to one call of {@link #with(Consumer)}. */
   private static final class Builder {
     private boolean tls;
     private Optional<Hello> hello;
     private Optional<ConnectionLogin> login;
     private Optional<SmtpTransaction> transaction;
-    private SmtpInputHandler reading;
-    private int faults;
+    private SmtpInputHandler handler;
+    private int protocolErrors;
     private int refusedRecipients;
     private int failedAuthentications;
-    private long messages;
+    private long messageCount;
 
     private Builder(SmtpState before) {
       tls = before.tls;
       hello = before.hello;
       login = before.login;
       transaction = before.transaction;
-      reading = before.reading;
-      faults = before.faults;
+      handler = before.reading;
+      protocolErrors = before.faults;
       refusedRecipients = before.refusedRecipients;
       failedAuthentications = before.failedAuthentications;
-      messages = before.messages;
+      messageCount = before.messages;
     }
   }
 }

@@ -15,18 +15,18 @@ import java.util.Optional;
 /** Collects the new state, replies and effects of an SMTP session while it handles one input. */
 final class SmtpStepBuilder
     extends StepBuilder<SmtpStepBuilder, SmtpState, SmtpOutput, SmtpEnvironment> {
-  private final SmtpListenerOptions rules;
+  private final SmtpListenerOptions options;
 
-  SmtpStepBuilder(SmtpState state, SmtpListenerOptions rules, Instant now) {
+  SmtpStepBuilder(SmtpState state, SmtpListenerOptions options, Instant now) {
     super(state, now);
-    this.rules = rules;
+    this.options = options;
   }
 
   SmtpListenerOptions rules() {
-    return rules;
+    return options;
   }
 
-  /** What the next frame is. */
+  /** Sets the handler for the next frame. */
   void expect(SmtpInputHandler next) {
     state(state().with(next));
   }
@@ -45,23 +45,25 @@ final class SmtpStepBuilder
     state(state().withoutTransaction());
   }
 
-  /** The reply to a command that should not have come; the last one of too many. */
+  /** Replies to a bad command, or closes the session if there were too many. */
   void protocolError(SmtpReply reply) {
     state(state().withError());
-    sayOrClose(reply, state().faults() >= rules.settings().maxFaults(), "too many bad commands");
+    replyOrClose(
+        reply, state().faults() >= options.settings().maxFaults(), "too many bad commands");
   }
 
-  /** The reply to a recipient that is not taken. */
+  /** Rejects a recipient, or closes the session if too many were rejected. */
   void refuseRecipient(SmtpReply reply) {
-    if (rules.isLmtp()) {
-      // The MTA in front passes on the unknown recipients of all its clients.
+    if (options.isLmtp()) {
+      // No limit applies, since the upstream MTA passes on the unknown recipients of all its
+      // clients.
       emit(reply);
       return;
     }
     state(state().withRefusedRecipient());
-    sayOrClose(
+    replyOrClose(
         reply,
-        state().refusedRecipients() >= rules.settings().maxRefusedRecipients(),
+        state().refusedRecipients() >= options.settings().maxRefusedRecipients(),
         "too many refused recipients");
   }
 
@@ -89,55 +91,55 @@ final class SmtpStepBuilder
   SmtpReply recorded(
       Optional<MailAddress> sender,
       List<MailAddress> recipients,
-      boolean isOfMessage,
+      boolean hasMessageBegun,
       SmtpReply reply) {
     ConnectionInfo connection = state().connection();
     String address =
         Optional.ofNullable(connection.remote().getAddress())
             .map(InetAddress::getHostAddress)
             .orElse("");
-    String session = isOfMessage ? connection.id() + "-" + state().messages() : connection.id();
+    String session = hasMessageBegun ? connection.id() + "-" + state().messages() : connection.id();
     start(
         new RefusalRecord(
             new MailClient(address, session),
             state().account(),
             sender,
             recipients,
-            isOfMessage,
+            hasMessageBegun,
             reply));
     return reply;
   }
 
-  /** The reply to a wrong password. */
+  /** Rejects an authentication attempt, or closes the session if too many have failed. */
   void refuseAuthentication(SmtpReply reply) {
     state(state().withFailedAuthentication());
-    sayOrClose(
+    replyOrClose(
         reply,
-        state().failedAuthentications() >= rules.settings().maxFailedAuthentications(),
+        state().failedAuthentications() >= options.settings().maxFailedAuthentications(),
         "too many failed authentications");
   }
 
-  private void sayOrClose(SmtpReply reply, boolean isTooMuch, String why) {
-    if (isTooMuch) {
-      close(421, "4.7.0", why);
+  private void replyOrClose(SmtpReply reply, boolean isLimitReached, String reason) {
+    if (isLimitReached) {
+      close(421, "4.7.0", reason);
     } else {
       emit(reply);
     }
   }
 
-  /** What follows is a message. */
+  /** Switches the framer to receiving message data. */
   void receive(SmtpFramingMode mode) {
     emit(new SmtpOutput.Receive(mode));
   }
 
-  /** A frame that the framer does not give in its mode. */
+  /** Closes the session after a frame that the framer's mode should not produce. */
   void unexpectedFrame() {
     close(421, "4.3.0", "internal error, closing");
   }
 
-  /** Says the last thing, which begins with this host's name, and ends the session. */
-  void close(int code, String status, String farewell) {
-    emit(SmtpReply.of(code, status, rules.hostName() + " " + farewell));
+  /** Sends a final reply, prefixed with this host's name, and closes the session. */
+  void close(int code, String status, String text) {
+    emit(SmtpReply.of(code, status, options.hostName() + " " + text));
     emit(new SmtpOutput.Close());
     expect(new SmtpInputHandler.Closed());
   }

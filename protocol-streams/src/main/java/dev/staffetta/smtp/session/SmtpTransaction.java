@@ -16,10 +16,10 @@ import java.util.Optional;
 /**
  * A mail transaction (RFC 5321 3.3).
  *
- * @param sender empty: the null sender
- * @param parameters of MAIL
- * @param asked what was asked for each recipient that was taken; each once, in their order
- * @param intake the message so far, once its first BDAT came
+ * @param sender empty for the null sender
+ * @param parameters the parameters of MAIL
+ * @param asked the RCPT parameters of each accepted recipient, in order and without duplicates
+ * @param intake the progress of the message, once its first BDAT has arrived
  * @param lmtpReplies for each RCPT that LMTP accepted, even a repeated one, the recipient whose
  *     result answers it (RFC 2033 4.2); empty in SMTP
  */
@@ -30,27 +30,27 @@ record SmtpTransaction(
     Optional<ReceiveProgress> intake,
     List<MailAddress> lmtpReplies) {
   /**
-   * How many characters may be kept of all recipients: enough for a thousand with long addresses,
-   * and far more than for the hundred of RFC 5321 4.5.3.1.8, however long.
+   * The maximum total characters of all recipients: enough for 1,000 long addresses, and far more
+   * than the 100 recipients of RFC 5321 4.5.3.1.8 can need.
    */
-  private static final int MAX_TEXT = 256 * 1024;
+  private static final int MAX_RECIPIENT_CHARACTERS = 256 * 1024;
 
   static SmtpTransaction from(SmtpCommand.Mail mail) {
     return new SmtpTransaction(
         mail.sender(), mail.parameters(), Map.of(), Optional.empty(), List.of());
   }
 
-  SmtpTransaction with(MailAddress recipient, ForRecipient what) {
+  SmtpTransaction with(MailAddress recipient, ForRecipient rcptParameters) {
     Map<MailAddress, ForRecipient> more = new LinkedHashMap<>(asked);
-    more.put(recipient, what);
+    more.put(recipient, rcptParameters);
     return new SmtpTransaction(sender, parameters, more, intake, lmtpReplies);
   }
 
-  SmtpTransaction with(ReceiveProgress now) {
-    return new SmtpTransaction(sender, parameters, asked, Optional.of(now), lmtpReplies);
+  SmtpTransaction with(ReceiveProgress newProgress) {
+    return new SmtpTransaction(sender, parameters, asked, Optional.of(newProgress), lmtpReplies);
   }
 
-  /** With one more reply due, for a recipient that it has. */
+  /** Adds a pending LMTP reply for an already accepted recipient. */
   SmtpTransaction withLmtpReply(MailAddress recipient) {
     List<MailAddress> more = new ArrayList<>(lmtpReplies);
     more.add(
@@ -61,7 +61,7 @@ record SmtpTransaction(
     return new SmtpTransaction(sender, parameters, asked, intake, List.copyOf(more));
   }
 
-  /** How many replies answer the end of the message. */
+  /** The number of replies to send after the end of the message. */
   int finalReplies() {
     return Math.max(1, lmtpReplies.size());
   }
@@ -75,37 +75,41 @@ record SmtpTransaction(
     return List.copyOf(asked.keySet());
   }
 
-  /** Whether there is room for another recipient of so many at most. */
+  /** Whether another recipient fits within the limits on count and total length. */
   boolean hasRoom(int maxRecipients) {
     return Math.max(asked.size(), lmtpReplies.size()) < maxRecipients
-        && asked.entrySet().stream().mapToInt(SmtpTransaction::text).sum() < MAX_TEXT;
+        && asked.entrySet().stream().mapToInt(SmtpTransaction::characterCount).sum()
+            < MAX_RECIPIENT_CHARACTERS;
   }
 
-  private static int text(Map.Entry<MailAddress, ForRecipient> recipient) {
+  private static int characterCount(Map.Entry<MailAddress, ForRecipient> recipient) {
     return recipient.getKey().localPart().length()
         + recipient.getKey().domain().length()
         + recipient.getValue().originalRecipient().map(String::length).orElse(0);
   }
 
-  /** As written: other domains may tell upper and lower case apart (RFC 5321 2.4). */
+  /**
+   * Whether this exact address is a recipient; other domains may treat local parts as
+   * case-sensitive (RFC 5321 2.4).
+   */
   boolean has(MailAddress recipient) {
     return asked.containsKey(recipient);
   }
 
-  /** In any case: accounts here do not tell it apart. */
+  /** Whether the address is a recipient, ignoring case as local accounts do. */
   boolean hasAccount(MailAddress recipient) {
     return asked.keySet().stream().anyMatch(known -> isSameAccount(known, recipient));
   }
 
-  private static boolean isSameAccount(MailAddress one, MailAddress other) {
-    return one.localPart().equalsIgnoreCase(other.localPart())
-        && one.domain().equals(other.domain());
+  private static boolean isSameAccount(MailAddress first, MailAddress second) {
+    return first.localPart().equalsIgnoreCase(second.localPart())
+        && first.domain().equals(second.domain());
   }
 
   /**
-   * Whence and whither.
+   * Builds the envelope.
    *
-   * @param submitter empty: it comes from another server
+   * @param submitter empty for inbound mail
    */
   Envelope envelope(Optional<AccountId> submitter) {
     return new Envelope(

@@ -23,14 +23,14 @@ import org.apache.pekko.util.ByteString;
  * @param id names the message in this server's log; an Atom, unique while the server runs
  */
 record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instant now) {
-  /** The fields of the message that this turn begins. */
-  static TraceFields of(SmtpStepBuilder turn) {
-    SmtpState state = turn.state();
+  /** The trace fields for the message that begins in this step. */
+  static TraceFields of(SmtpStepBuilder step) {
+    SmtpState state = step.state();
     String connection = state.connection().id().replaceAll("[^A-Za-z0-9-]", "-");
-    return new TraceFields(turn.rules(), state, connection + "-" + state.messages(), turn.now());
+    return new TraceFields(step.rules(), state, connection + "-" + state.messages(), step.now());
   }
 
-  /** Return-Path, then Received. */
+  /** Formats Return-Path, then Received. */
   ByteString fields(SmtpTransaction transaction) {
     StringBuilder text = new StringBuilder();
     text.append(ServerHeaderFormatter.returnPath(transaction.sender()));
@@ -40,20 +40,21 @@ record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instan
         .append("\r\n\tby ")
         .append(rules.hostName())
         .append(" with ")
-        .append(with(transaction))
+        .append(protocolName(transaction))
         .append(" id ")
         .append(id);
     MailAddress recipient = transaction.recipients().get(0);
     if (transaction.recipients().size() == 1 && SmtpPathSyntax.isAscii(recipient.localPart())) {
-      // With more, a blind copy would be told (RFC 5321 4.4, 7.2). And a name that is not ASCII
-      // would keep the message from servers without SMTPUTF8, to which it may be forwarded.
+      // The for clause is omitted for several recipients, where it could reveal a blind copy (RFC
+      // 5321 4.4, 7.2), and for a non-ASCII address, which would prevent forwarding to servers
+      // without SMTPUTF8.
       text.append("\r\n\tfor <").append(SmtpPathSyntax.mailbox(recipient)).append('>');
     }
     text.append(";\r\n\t").append(ServerHeaderFormatter.date(now)).append("\r\n");
     return ByteString.fromString(text.toString(), StandardCharsets.UTF_8);
   }
 
-  /** How the message comes in. */
+  /** The connection and sender details for the inbound checks. */
   InboundChecker.Arrival arrival(SmtpTransaction transaction) {
     return new InboundChecker.Arrival(
         id,
@@ -62,12 +63,19 @@ record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instan
         transaction.sender());
   }
 
-  /** What a submitted message lacks; its author is the account's owner where it has no sender. */
+  /**
+   * The default fields for a submitted message; with the null sender, the author is the account's
+   * address.
+   */
   DefaultHeaderFields missingFields(SmtpTransaction transaction) {
     return new DefaultHeaderFields(
         transaction
             .sender()
-            .or(() -> state.account().map(own -> new MailAddress(own.localPart(), own.domain())))
+            .or(
+                () ->
+                    state
+                        .account()
+                        .map(account -> new MailAddress(account.localPart(), account.domain())))
             .orElseThrow(),
         "Date: " + ServerHeaderFormatter.date(now) + "\r\n",
         "Message-ID: <" + id + "." + now.toEpochMilli() + "@" + rules.hostName() + ">\r\n");
@@ -84,8 +92,8 @@ record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instan
     return " ([" + (address instanceof Inet6Address ? "IPv6:" : "") + plain + "])";
   }
 
-  /** RFC 3848, and RFC 6531 4.3 for SMTPUTF8. */
-  private String with(SmtpTransaction transaction) {
+  /** The protocol name for the with clause (RFC 3848, and RFC 6531 4.3 for SMTPUTF8). */
+  private String protocolName(SmtpTransaction transaction) {
     Optional<SmtpCommand.Hello> extended = state.hello().filter(SmtpCommand.Hello::extended);
     if (extended.isEmpty()) {
       return "SMTP";

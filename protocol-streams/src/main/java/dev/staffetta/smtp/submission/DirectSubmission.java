@@ -50,62 +50,67 @@ public final class DirectSubmission {
   private final Materializer materializer;
   private final Clock clock;
 
-  /** Who sends, where that is not the account itself. */
-  private final Optional<AccountId> login;
+  /**
+   * The logged-in user who sends on behalf of an account; empty if accounts send for themselves.
+   */
+  private final Optional<AccountId> actingUser;
 
-  /** By the rules of a service for {@link dev.staffetta.smtp.SmtpRole#SUBMISSION}. */
+  /**
+   * Creates an instance that applies the rules of a {@link dev.staffetta.smtp.SmtpRole#SUBMISSION}
+   * service.
+   */
   public DirectSubmission(SmtpService service, Materializer materializer, Clock clock) {
     this(service, materializer, clock, Optional.empty());
   }
 
   private DirectSubmission(
-      SmtpService service, Materializer materializer, Clock clock, Optional<AccountId> login) {
-    this.login = login;
+      SmtpService service, Materializer materializer, Clock clock, Optional<AccountId> actingUser) {
+    this.actingUser = actingUser;
     this.service = service;
     this.materializer = materializer;
     this.clock = clock;
   }
 
-  /** Why a message was not taken. */
+  /** Why a message was rejected. */
   public enum RejectionReason {
-    /** The account may not send under the envelope's sender. */
+    /** The account may not use the envelope sender. */
     SENDER,
-    /** The message bears the name of somebody else, or is not fit to be sent. */
+    /** The message names an author that the account may not use, or is otherwise unfit to send. */
     AUTHOR,
-    /** Nobody is at these addresses, or mail for them is not taken. */
+    /** Some recipients do not exist or do not accept the message. */
     RECIPIENTS,
     TOO_MANY_RECIPIENTS,
     TOO_LARGE
   }
 
-  /** A message that was not taken, and will not be. */
+  /** A permanent rejection of a submitted message. */
   public static final class SubmissionRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final RejectionReason fault;
+    private final RejectionReason reason;
     private final List<String> recipients;
-    private final long most;
+    private final long limit;
 
     private SubmissionRejectedException(
-        RejectionReason fault, String why, List<String> recipients, long most) {
-      super(why, null, false, false);
-      this.fault = fault;
+        RejectionReason reason, String description, List<String> recipients, long limit) {
+      super(description, null, false, false);
+      this.reason = reason;
       this.recipients = List.copyOf(recipients);
-      this.most = most;
+      this.limit = limit;
     }
 
     public RejectionReason reason() {
-      return fault;
+      return reason;
     }
 
-    /** Those that are at fault. */
+    /** The recipients that caused the rejection. */
     public List<String> recipients() {
       return recipients;
     }
 
-    /** How many recipients or octets there may be, where there are more. */
+    /** The limit on recipients or octets that was exceeded. */
     public long limit() {
-      return most;
+      return limit;
     }
   }
 
@@ -122,17 +127,17 @@ public final class DirectSubmission {
     return service.sendAs().fileCopy(team, message);
   }
 
-  /** This server's name in what it writes. */
+  /** This server's name in generated header fields. */
   public String hostName() {
     return service.hostName();
   }
 
-  /** An address as people write it; empty: it is none. */
+  /** Parses an address without angle brackets; empty if it is invalid. */
   public static Optional<MailAddress> address(String text) {
     return SmtpPathSyntax.address(text);
   }
 
-  /** Whether an account may write under an address. */
+  /** Whether an account may send from an address. */
   public CompletionStage<Boolean> mayUse(AccountId account, MailAddress address) {
     return mayActFor(account)
         .thenCompose(
@@ -144,9 +149,9 @@ public final class DirectSubmission {
   }
 
   /**
-   * Whether a message would be taken now; fails as {@link #submit} does.
+   * Checks whether a message would be accepted now, and fails as {@link #submit} would.
    *
-   * @param size of the message in octets
+   * @param size the message size in octets
    */
   public CompletionStage<Void> check(
       AccountId account, MailAddress sender, List<MailAddress> recipients, long size) {
@@ -158,11 +163,12 @@ public final class DirectSubmission {
   /**
    * Sends a message.
    *
-   * @param id of this sending: the same one again does not deliver again where it did before
-   * @param recipients at least one, each once
-   * @param size of the message in octets
-   * @return durable for every recipient; fails with {@link SubmissionRejectedException}, or with a
-   *     {@link Refusal} when it may be tried again
+   * @param id identifies this submission; repeating it does not deliver again to recipients that
+   *     already have the message
+   * @param recipients at least one, without duplicates
+   * @param size the message size in octets
+   * @return completes when the message is durable for every recipient; fails with {@link
+   *     SubmissionRejectedException}, or with a {@link Refusal} if it may be retried
    */
   public CompletionStage<Void> submit(
       AccountId account,
@@ -174,7 +180,7 @@ public final class DirectSubmission {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
         .thenCompose(mayUse -> checkRecipients(submitter(account), sender, true, recipients))
-        .thenCompose(there -> deliver(account, id, sender, recipients, message))
+        .thenCompose(checked -> deliver(account, id, sender, recipients, message))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -208,38 +214,39 @@ public final class DirectSubmission {
     }
   }
 
-  /** The address of a web client is not known here. */
+  /** Identifies a web client for the delivery log; its IP address is not known here. */
   private static MailClient client(ContentId id) {
     return MailClient.web(id.toString());
   }
 
   private CompletionStage<Void> checkLimits(List<MailAddress> recipients, long size) {
-    long largest = service.settings().maxMessageSizeInOctets();
-    int most = service.settings().maxRecipients();
-    if (size > largest) {
-      return tooLarge("larger than " + largest + " octets");
+    long maxSize = service.settings().maxMessageSizeInOctets();
+    int limit = service.settings().maxRecipients();
+    if (size > maxSize) {
+      return tooLarge("larger than " + maxSize + " octets");
     }
-    return recipients.size() > most
+    return recipients.size() > limit
         ? CompletableFuture.failedStage(
             new SubmissionRejectedException(
                 RejectionReason.TOO_MANY_RECIPIENTS,
-                "more than " + most + " recipients",
+                "more than " + limit + " recipients",
                 List.of(),
-                most))
+                limit))
         : CompletableFuture.completedStage(null);
   }
 
-  private CompletionStage<Void> tooLarge(String why) {
+  private CompletionStage<Void> tooLarge(String description) {
     return CompletableFuture.failedStage(
         new SubmissionRejectedException(
             RejectionReason.TOO_LARGE,
-            why,
+            description,
             List.of(),
             service.settings().maxMessageSizeInOctets()));
   }
 
-  private static CompletionStage<Void> refused(RejectionReason fault, String why) {
-    return CompletableFuture.failedStage(new SubmissionRejectedException(fault, why, List.of(), 0));
+  private static CompletionStage<Void> refused(RejectionReason reason, String description) {
+    return CompletableFuture.failedStage(
+        new SubmissionRejectedException(reason, description, List.of(), 0));
   }
 
   private CompletionStage<Void> checkSender(AccountId account, MailAddress sender) {
@@ -260,7 +267,7 @@ public final class DirectSubmission {
   }
 
   private AccountId submitter(AccountId account) {
-    return login.filter(user -> !user.equals(account)).orElse(account);
+    return actingUser.filter(user -> !user.equals(account)).orElse(account);
   }
 
   private CompletionStage<Boolean> mayActFor(AccountId account) {
@@ -269,7 +276,7 @@ public final class DirectSubmission {
         : service.sendAs().teamsOf(submitter(account)).thenApply(teams -> teams.contains(account));
   }
 
-  /** A team's own grants do not pass to its members. */
+  /** The send-as grants that apply; a team's own grants do not pass to its members. */
   private SendAs sendAs(AccountId account) {
     return submitter(account).equals(account) ? service.sendAs() : SendAs.only(List.of(account));
   }
@@ -288,13 +295,13 @@ public final class DirectSubmission {
   }
 
   /**
-   * Looks every recipient up.
+   * Looks up every recipient.
    *
-   * @param isCounted whether they count against the sending limits
+   * @param isCounted whether the recipients count against the sending limits
    */
   private CompletionStage<Void> checkRecipients(
       AccountId account, MailAddress sender, boolean isCounted, List<MailAddress> recipients) {
-    List<String> wrong = new ArrayList<>();
+    List<String> unknownRecipients = new ArrayList<>();
     List<String> restricted = new ArrayList<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (MailAddress recipient : recipients) {
@@ -311,16 +318,16 @@ public final class DirectSubmission {
                           found -> {
                             if (found.kind() == DeliveryService.RecipientStatus.RESTRICTED) {
                               restricted.add(recipient.toString());
-                            } else if (!isTaken(found.kind())) {
-                              wrong.add(recipient.toString());
+                            } else if (!isAccepted(found.kind())) {
+                              unknownRecipients.add(recipient.toString());
                             }
                           }));
     }
     return all.thenAccept(
         done -> {
-          if (!wrong.isEmpty()) {
+          if (!unknownRecipients.isEmpty()) {
             throw new SubmissionRejectedException(
-                RejectionReason.RECIPIENTS, "unknown recipients", wrong, 0);
+                RejectionReason.RECIPIENTS, "unknown recipients", unknownRecipients, 0);
           }
           if (!restricted.isEmpty()) {
             throw new SubmissionRejectedException(
@@ -332,8 +339,8 @@ public final class DirectSubmission {
         });
   }
 
-  private boolean isTaken(DeliveryService.RecipientStatus kind) {
-    return switch (kind) {
+  private boolean isAccepted(DeliveryService.RecipientStatus status) {
+    return switch (status) {
       case LOCAL, UNVERIFIED, FULL, SUSPENDED -> true;
       case REMOTE -> service.deliveries().isRelaying();
       case UNKNOWN, RETURN, RESTRICTED -> false;
@@ -346,24 +353,24 @@ public final class DirectSubmission {
       MailAddress sender,
       List<MailAddress> recipients,
       Source<ByteString, NotUsed> message) {
-    SmtpMessageReceiver incoming = new SmtpMessageReceiver(named(id, sendAs(account)));
-    return incoming
+    SmtpMessageReceiver receiver = new SmtpMessageReceiver(withContentId(id, sendAs(account)));
+    return receiver
         .open(
-            trace(id, sender),
+            traceFields(id, sender),
             new InboundChecker.Arrival(
                 "web-" + id, InetAddress.getLoopbackAddress(), "", Optional.of(sender)),
-            Optional.of(missing(id, sender)))
+            Optional.of(defaultFields(id, sender)))
         .thenCompose(
-            opened -> message.mapAsync(1, incoming::append).runWith(Sink.ignore(), materializer))
+            opened -> message.mapAsync(1, receiver::append).runWith(Sink.ignore(), materializer))
         .whenComplete(
             (taken, failure) -> {
               if (failure != null) {
-                incoming.discard();
+                receiver.discard();
               }
             })
         .thenCompose(
             taken ->
-                incoming.deliver(
+                receiver.deliver(
                     "web-" + id,
                     new Envelope(
                         Optional.of(sender), recipients, options(submitter(account), recipients))))
@@ -382,7 +389,8 @@ public final class DirectSubmission {
     return switch (refusal.code()) {
       case NOPERM -> refused(RejectionReason.AUTHOR, refusal.getMessage());
       case TOOBIG -> tooLarge(refusal.getMessage());
-      // No recipient has the message. Final as in SMTP, or a scheduled one is retried unnoticed.
+      // No recipient got the message. Fail permanently as SMTP does, or a scheduled message would
+      // be retried unnoticed.
       case OVERQUOTA, LOOP ->
           CompletableFuture.failedStage(
               new SubmissionRejectedException(
@@ -401,8 +409,8 @@ public final class DirectSubmission {
         true, isUtf8, false, Optional.empty(), Optional.empty(), Optional.of(account), Map.of());
   }
 
-  /** Where the message comes from: not whence its writer's machine asks, which concerns nobody. */
-  private ByteString trace(ContentId id, MailAddress sender) {
+  /** Builds the trace fields, which omit the web client's IP address for privacy. */
+  private ByteString traceFields(ContentId id, MailAddress sender) {
     return ByteString.fromString(
         ServerHeaderFormatter.returnPath(Optional.of(sender))
             + "Received: by "
@@ -415,15 +423,15 @@ public final class DirectSubmission {
         StandardCharsets.UTF_8);
   }
 
-  private DefaultHeaderFields missing(ContentId id, MailAddress sender) {
+  private DefaultHeaderFields defaultFields(ContentId id, MailAddress sender) {
     return new DefaultHeaderFields(
         sender,
         "Date: " + ServerHeaderFormatter.date(clock.instant()) + "\r\n",
         "Message-ID: <" + id + "@" + service.hostName() + ">\r\n");
   }
 
-  /** The same service, whose messages have this id. */
-  private SmtpService named(ContentId id, SendAs sendAs) {
+  /** Returns a copy of the service that delivers its message under the given content id. */
+  private SmtpService withContentId(ContentId id, SendAs sendAs) {
     DeliveryService deliveries = service.deliveries();
     return new SmtpService(
         service.role(),
