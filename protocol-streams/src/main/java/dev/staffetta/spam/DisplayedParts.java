@@ -8,35 +8,42 @@ import java.util.List;
 final class DisplayedParts {
   private DisplayedParts() {}
 
-  /** In the order of their bytes. Parts nest as deep as the parser of messages lets them. */
+  /**
+   * Returns the displayed parts in message order. The nesting depth is bounded by the message
+   * parser.
+   */
   static List<BodyPart> of(BodyPart message) {
-    List<BodyPart> shown = new ArrayList<>();
-    collect(message, shown);
-    return List.copyOf(shown);
+    List<BodyPart> displayed = new ArrayList<>();
+    collect(message, displayed);
+    return List.copyOf(displayed);
   }
 
-  private static void collect(BodyPart part, List<BodyPart> shown) {
+  private static void collect(BodyPart part, List<BodyPart> displayed) {
     if (part.type().is("multipart", "alternative")) {
-      alternative(part.parts(), shown);
+      alternative(part.parts(), displayed);
       return;
     }
-    part.parts().forEach(inner -> collect(inner, shown));
-    part.message().ifPresent(message -> collect(message.body(), shown));
+    part.parts().forEach(inner -> collect(inner, displayed));
+    part.message().ifPresent(message -> collect(message.body(), displayed));
     boolean isAttached =
-        part.disposition().filter(place -> place.type().equals("attachment")).isPresent();
+        part.disposition()
+            .filter(disposition -> disposition.type().equals("attachment"))
+            .isPresent();
     if (part.type().is("text") && !isAttached) {
-      shown.add(part);
+      displayed.add(part);
     }
   }
 
-  /** The last that can be shown is (RFC 2046 5.1.4): what filters read before it, nobody sees. */
-  private static void alternative(List<BodyPart> parts, List<BodyPart> shown) {
+  /**
+   * Selects the last displayable alternative (RFC 2046 5.1.4); users never see the earlier ones.
+   */
+  private static void alternative(List<BodyPart> parts, List<BodyPart> displayed) {
     for (int i = parts.size() - 1; i >= 0; i--) {
       BodyPart part = parts.get(i);
       if (part.type().is("text", "html")
           || part.type().is("text", "plain")
           || part.type().is("multipart")) {
-        collect(part, shown);
+        collect(part, displayed);
         return;
       }
     }

@@ -11,82 +11,98 @@ final class FeatureCounts {
 
   static final FeatureCounts NONE = new Builder(0).build();
 
-  /** So that a model takes 1.8 MB at most, and less than 2 where it is stored. */
+  /**
+   * The maximum number of features, which keeps a model within 1.8 MB in memory and under 2 MB in
+   * storage.
+   */
   static final int MAX_FEATURES = 160_000;
 
-  /** Room that is made at once, so that not every lesson has to make some. */
+  /**
+   * The size to evict down to, which leaves headroom so that not every training sample causes an
+   * eviction.
+   */
   private static final int SIZE_AFTER_EVICTION = MAX_FEATURES - MAX_FEATURES / 16;
 
-  /** Days that a feature outlives for each more mail that had it. */
+  /** The days that a feature is retained for each message it occurred in. */
   private static final int RETENTION_DAYS_PER_MESSAGE = 30;
 
   private static final int MAX_RETENTION_DAYS = 50 * RETENTION_DAYS_PER_MESSAGE;
 
-  /** About so many lie in one of the equal stretches that all keys are divided into. */
+  /** The average number of keys in each of the equal ranges into which the key space is divided. */
   private static final int KEYS_PER_RANGE = 4;
 
-  /** Steps from this size down reach all but the longest stretches' ends. */
-  private static final int FIRST_STEP = 4;
+  /**
+   * The first step size of the search within a range; halving from here covers all but the longest
+   * ranges.
+   */
+  private static final int FIRST_SEARCH_STEP = 4;
 
-  /** Key, junk mails and good mails, from the high bits down: one read of the memory has all. */
+  /**
+   * Each entry packs key, spam count and ham count, from the high bits down, so that one memory
+   * read gets all three.
+   */
   private final long[] entries;
 
-  /** Days since 1970. */
-  private final char[] days;
+  /** The day each feature was last seen, in days since 1970. */
+  private final char[] lastSeenDays;
 
-  /** Where the keys of each stretch begin, and behind them where the last ends. */
-  private final int[] starts;
+  /** The index at which each key range starts, followed by the end of the last range. */
+  private final int[] rangeStarts;
 
-  private FeatureCounts(long[] entries, char[] days) {
+  private FeatureCounts(long[] entries, char[] lastSeenDays) {
     this.entries = entries;
-    this.days = days;
-    this.starts = findStarts();
+    this.lastSeenDays = lastSeenDays;
+    this.rangeStarts = findStarts();
   }
 
-  /** Takes features in the order of their keys. Of one thread. */
+  /** Collects features in ascending key order. Not thread-safe. */
   static final class Builder {
     private final long[] entries;
-    private final char[] days;
+    private final char[] lastSeenDays;
     private int size;
 
-    Builder(int most) {
-      entries = new long[most];
-      days = new char[most];
+    Builder(int capacity) {
+      entries = new long[capacity];
+      lastSeenDays = new char[capacity];
     }
 
-    /** Numbers are cut to what fits; a feature of no mail is left out. */
-    void add(int key, int junk, int good, int day) {
-      int mails = (cut(junk) << Character.SIZE) | cut(good);
-      if (mails != 0) {
-        entries[size] = ((long) key << Integer.SIZE) | Integer.toUnsignedLong(mails);
-        days[size++] = cut(day);
+    /** Adds a feature, clamping its values to 16 bits; a feature with no messages is omitted. */
+    void add(int key, int spam, int ham, int day) {
+      int packedCounts = (clamp(spam) << Character.SIZE) | clamp(ham);
+      if (packedCounts != 0) {
+        entries[size] = ((long) key << Integer.SIZE) | Integer.toUnsignedLong(packedCounts);
+        lastSeenDays[size++] = clamp(day);
       }
     }
 
-    /** Those of others between two places, as they are. */
+    /** Copies a range of entries unchanged from other counts. */
     private void addAll(FeatureCounts others, int from, int to) {
       System.arraycopy(others.entries, from, entries, size, to - from);
-      System.arraycopy(others.days, from, days, size, to - from);
+      System.arraycopy(others.lastSeenDays, from, lastSeenDays, size, to - from);
       size += to - from;
     }
 
-    private static char cut(int number) {
+    private static char clamp(int number) {
       return (char) Math.max(0, Math.min(number, Character.MAX_VALUE));
     }
 
-    /** Nothing is added afterwards. */
+    /** Builds the counts; the builder must not be used afterwards. */
     FeatureCounts build() {
       return size == entries.length
-          ? new FeatureCounts(entries, days)
-          : new FeatureCounts(Arrays.copyOf(entries, size), Arrays.copyOf(days, size));
+          ? new FeatureCounts(entries, lastSeenDays)
+          : new FeatureCounts(Arrays.copyOf(entries, size), Arrays.copyOf(lastSeenDays, size));
     }
   }
 
-  /** Each of these keys, ascending, once. */
-  static FeatureCounts ofOne(int[] keys, boolean isJunk, int day) {
+  /**
+   * The counts for a single message.
+   *
+   * @param keys its feature keys, ascending and distinct
+   */
+  static FeatureCounts ofOne(int[] keys, boolean isSpam, int day) {
     Builder counts = new Builder(keys.length);
     for (int key : keys) {
-      counts.add(key, isJunk ? 1 : 0, isJunk ? 0 : 1, day);
+      counts.add(key, isSpam ? 1 : 0, isSpam ? 0 : 1, day);
     }
     return counts.build();
   }
@@ -108,84 +124,84 @@ final class FeatureCounts {
   }
 
   int day(int at) {
-    return days[at];
+    return lastSeenDays[at];
   }
 
   /**
-   * Where each of some features is; negative: it is not there.
+   * Returns the index of each key, or a negative number if it is absent.
    *
-   * <p>A model is too large for a processor's cache, and a search waits for the memory at each
-   * step. So each step is made for all keys before the next, and their waits overlap.
+   * <p>A model is too large for the CPU cache, so each search step waits for memory. Each step is
+   * therefore done for all keys before the next, so that the cache misses overlap.
    */
   int[] find(int... wanted) {
 
-    int[] places = placesFor(wanted);
+    int[] indexes = insertionPoints(wanted);
     for (int i = 0; i < wanted.length; i++) {
-      places[i] = isAt(places[i], wanted[i]) ? places[i] : -1;
+      indexes[i] = isAt(indexes[i], wanted[i]) ? indexes[i] : -1;
     }
-    return places;
+    return indexes;
   }
 
-  /** Adds in how many junk and good mails each of some features was. */
-  void count(int[] wanted, int[] junk, int[] good) {
+  /** Adds the spam and ham counts of each key to the given arrays. */
+  void count(int[] wanted, int[] spam, int[] ham) {
     if (size() == 0) {
       return;
     }
-    int[] places = placesFor(wanted);
+    int[] indexes = insertionPoints(wanted);
     for (int i = 0; i < wanted.length; i++) {
-      if (isAt(places[i], wanted[i])) {
-        junk[i] += junk(places[i]);
-        good[i] += good(places[i]);
+      if (isAt(indexes[i], wanted[i])) {
+        spam[i] += junk(indexes[i]);
+        ham[i] += good(indexes[i]);
       }
     }
   }
 
-  /** Where each key is, or would be. */
-  private int[] placesFor(int[] wanted) {
-    int[] places = new int[wanted.length];
+  /** Returns the index of each key, or its insertion point. */
+  private int[] insertionPoints(int[] wanted) {
+    int[] indexes = new int[wanted.length];
     for (int i = 0; i < wanted.length; i++) {
-      places[i] = starts[stretch(wanted[i], starts.length - 1)];
+      indexes[i] = rangeStarts[rangeOf(wanted[i], rangeStarts.length - 1)];
     }
-    for (int step = FIRST_STEP; step > 0 && size() > 0; step /= 2) {
+    for (int step = FIRST_SEARCH_STEP; step > 0 && size() > 0; step /= 2) {
       for (int i = 0; i < wanted.length; i++) {
-        // By arithmetic: a branch would wait for what is read.
-        int next = Math.min(places[i] + step, size());
+        // Branch-free, because a branch would stall on the memory read.
+        int next = Math.min(indexes[i] + step, size());
         int isBelow = (int) (((long) key(next - 1) - wanted[i]) >> (Long.SIZE - 1));
-        places[i] += (next - places[i]) & isBelow;
+        indexes[i] += (next - indexes[i]) & isBelow;
       }
     }
     for (int i = 0; i < wanted.length; i++) {
-      if (places[i] < size() && key(places[i]) < wanted[i]) {
-        // No entry is that of no mail, so this is never found.
+      if (indexes[i] < size() && key(indexes[i]) < wanted[i]) {
+        // No entry has zero counts, so this value is never found.
         long entry = (long) wanted[i] << Integer.SIZE;
-        int end = starts[stretch(wanted[i], starts.length - 1) + 1];
-        places[i] = -1 - Arrays.binarySearch(entries, places[i], end, entry);
+        int end = rangeStarts[rangeOf(wanted[i], rangeStarts.length - 1) + 1];
+        indexes[i] = -1 - Arrays.binarySearch(entries, indexes[i], end, entry);
       }
     }
-    return places;
+    return indexes;
   }
 
-  private boolean isAt(int place, int key) {
-    return place < size() && key(place) == key;
+  private boolean isAt(int index, int key) {
+    return index < size() && key(index) == key;
   }
 
   private int[] findStarts() {
-    int stretches = size() / KEYS_PER_RANGE + 1;
-    int[] found = new int[stretches + 1];
+    int rangeCount = size() / KEYS_PER_RANGE + 1;
+    int[] found = new int[rangeCount + 1];
     for (int at = 0; at < size(); at++) {
-      found[stretch(key(at), stretches) + 1]++;
+      found[rangeOf(key(at), rangeCount) + 1]++;
     }
-    for (int i = 0; i < stretches; i++) {
+    for (int i = 0; i < rangeCount; i++) {
       found[i + 1] += found[i];
     }
     return found;
   }
 
-  private static int stretch(int key, int stretches) {
-    return (int) ((((long) key - Integer.MIN_VALUE) * stretches) >> Integer.SIZE);
+  private static int rangeOf(int key, int rangeCount) {
+    return (int) ((((long) key - Integer.MIN_VALUE) * rangeCount) >> Integer.SIZE);
   }
 
-  /** Those of these keys, which ascend. */
+  /** Returns the counts of only the given keys, which must be ascending. */
   FeatureCounts of(int[] wanted) {
     Builder found = new Builder(wanted.length);
     for (int at : find(wanted)) {
@@ -196,26 +212,28 @@ final class FeatureCounts {
     return found.build();
   }
 
-  /** These and others together; the oldest and rarest go where there are too many. */
+  /** Adds other counts, evicting the oldest and rarest features if there are too many. */
   FeatureCounts plus(FeatureCounts others) {
     return combined(others, 1).trimmed();
   }
 
-  /** These without others; what was forgotten meanwhile stays so. */
+  /** Subtracts other counts; features evicted in the meantime stay absent. */
   FeatureCounts minus(FeatureCounts others) {
     return combined(others, -1);
   }
 
-  /** The others are few, so all between them is copied as it is. */
+  /**
+   * Merges other counts with a sign. They are few, so the entries between them are copied in bulk.
+   */
   private FeatureCounts combined(FeatureCounts others, int sign) {
     int[] keys = new int[others.size()];
     Arrays.setAll(keys, others::key);
-    int[] places = placesFor(keys);
-    long added = IntStream.range(0, keys.length).filter(i -> !isAt(places[i], keys[i])).count();
+    int[] indexes = insertionPoints(keys);
+    long added = IntStream.range(0, keys.length).filter(i -> !isAt(indexes[i], keys[i])).count();
     Builder all = new Builder(size() + (int) added);
     int copied = 0;
     for (int i = 0; i < keys.length; i++) {
-      int at = places[i];
+      int at = indexes[i];
       boolean isKnown = isAt(at, keys[i]);
       all.addAll(this, copied, at);
       all.add(
@@ -229,13 +247,13 @@ final class FeatureCounts {
     return all.build();
   }
 
-  /** Each number divided by so many; what was rarer is forgotten. */
-  FeatureCounts dividedBy(int by) {
-    Builder less = new Builder(size());
+  /** Divides every count, dropping features whose counts become zero. */
+  FeatureCounts dividedBy(int divisor) {
+    Builder scaled = new Builder(size());
     for (int at = 0; at < size(); at++) {
-      less.add(key(at), junk(at) / by, good(at) / by, day(at));
+      scaled.add(key(at), junk(at) / divisor, good(at) / divisor, day(at));
     }
-    return less.build();
+    return scaled.build();
   }
 
   private FeatureCounts trimmed() {
@@ -243,26 +261,26 @@ final class FeatureCounts {
       return this;
     }
     int[] sorted = new int[size()];
-    Arrays.setAll(sorted, this::lastDay);
+    Arrays.setAll(sorted, this::expiryDay);
     Arrays.sort(sorted);
-    int limit = sorted[size() - SIZE_AFTER_EVICTION];
-    // Of those that are worth as much as the limit, as many as there is room for.
-    int atLimit = SIZE_AFTER_EVICTION;
-    for (int i = size() - 1; i >= 0 && sorted[i] > limit; i--) {
-      atLimit--;
+    int cutoffDay = sorted[size() - SIZE_AFTER_EVICTION];
+    // Of the features that expire exactly on the cutoff day, keep as many as there is room for.
+    int roomAtCutoff = SIZE_AFTER_EVICTION;
+    for (int i = size() - 1; i >= 0 && sorted[i] > cutoffDay; i--) {
+      roomAtCutoff--;
     }
     Builder kept = new Builder(SIZE_AFTER_EVICTION);
     for (int at = 0; at < size(); at++) {
-      int last = lastDay(at);
-      if (last > limit || (last == limit && atLimit-- > 0)) {
+      int last = expiryDay(at);
+      if (last > cutoffDay || (last == cutoffDay && roomAtCutoff-- > 0)) {
         kept.add(key(at), junk(at), good(at), day(at));
       }
     }
     return kept.build();
   }
 
-  /** Until when a feature is worth its room. */
-  private int lastDay(int at) {
+  /** The day until which a feature is worth keeping. */
+  private int expiryDay(int at) {
     return day(at)
         + Math.min(MAX_RETENTION_DAYS, RETENTION_DAYS_PER_MESSAGE * (junk(at) + good(at)));
   }

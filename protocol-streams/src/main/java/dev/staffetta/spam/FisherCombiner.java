@@ -2,16 +2,17 @@ package dev.staffetta.spam;
 
 /** Fisher's method for combining probabilities that may all be due to chance. */
 final class FisherCombiner {
-  /** Sums are kept below this by taking out powers of e. */
+  /** The series is rescaled when it exceeds this value, to avoid overflow. */
   private static final double RESCALE_THRESHOLD = 1e200;
 
   private FisherCombiner() {}
 
   /**
-   * How unlikely it is that so many probabilities are as small as these by chance, as the negative
-   * decimal logarithm: 3 for one in a thousand.
+   * How unlikely it is that the probabilities are this small by chance, as a negative decimal
+   * logarithm: 3 for one in a thousand.
    *
-   * @param sum of their negative natural logarithms
+   * @param sum the sum of the probabilities' negative natural logarithms
+   * @param count the number of probabilities
    */
   static double significance(double sum, int count) {
     if (count == 0) {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * relaying servers. The user's own servers appear in every message and so carry no information.
  */
 final class HeaderFeatureExtractor {
-  /** Fields that some programs write, and others do not. */
+  /** Fields whose presence is a feature, since only some mail clients write them. */
   private static final Set<String> PRESENCE_FIELDS =
       Set.of(
           "cc",
@@ -34,93 +34,103 @@ final class HeaderFeatureExtractor {
           "x-msmail-priority",
           "x-priority");
 
-  /** Fields whose words tell something. */
+  /** Fields whose words are features. */
   private static final Set<String> TOKENIZED_FIELDS =
       Set.of("content-type", "list-id", "organization", "user-agent", "x-mailer", "x-newsreader");
 
-  /** Fields that every program writes in a way of its own. */
+  /** Fields whose format is a feature, since each mail client formats them differently. */
   private static final Set<String> FORMAT_FIELDS =
       Set.of("date", "from", "message-id", "reply-to", "to");
 
   private static final int MAX_VALUE_LENGTH = 500;
 
-  /** How an encoded word begins (RFC 2047, and RFC 2231 for a language behind the charset). */
-  private static final Pattern ENCODED =
+  /**
+   * Matches the start of an encoded word (RFC 2047, and RFC 2231 for a language after the charset).
+   */
+  private static final Pattern ENCODED_WORD_START =
       Pattern.compile("=\\?([^?*\\s]{1,40})(?:\\*[^?\\s]*)?\\?[BbQq]\\?");
 
   private final SpamFeatureSet features;
 
-  /** Of these the first of a name counts, so that no crowd of them hides the text. */
-  private final Set<String> seen = new HashSet<>();
+  /**
+   * Only the first field of each name is used, so that repeated fields cannot crowd out the body's
+   * features.
+   */
+  private final Set<String> seenFieldNames = new HashSet<>();
 
-  private final ReceivedFeatureExtractor route;
+  private final ReceivedFeatureExtractor receivedExtractor;
 
   HeaderFeatureExtractor(SpamFeatureSet features) {
     this.features = features;
-    this.route = new ReceivedFeatureExtractor(features);
+    this.receivedExtractor = new ReceivedFeatureExtractor(features);
   }
 
-  /** Whether a field of this name may still tell anything. */
+  /** Whether a field of this name may still yield features. */
   boolean wants(String name) {
-    return name.equals("received") ? route.wantsMore() : isLookedAt(name);
+    return name.equals("received") ? receivedExtractor.wantsMore() : isRelevant(name);
   }
 
-  private static boolean isLookedAt(String name) {
+  private static boolean isRelevant(String name) {
     return name.equals("subject")
         || PRESENCE_FIELDS.contains(name)
         || TOKENIZED_FIELDS.contains(name)
         || FORMAT_FIELDS.contains(name);
   }
 
-  /** Takes a field: its name, lower-case, and its value, unfolded, a char an octet. */
+  /**
+   * Processes a field, given its lower-case name and its unfolded value with one char per octet.
+   */
   void field(String name, String value) {
     if (name.equals("received")) {
-      route.received(beginning(value));
+      receivedExtractor.received(truncate(value));
     }
-    if (!isLookedAt(name) || !seen.add(name)) {
+    if (!isRelevant(name) || !seenFieldNames.add(name)) {
       return;
     }
-    String beginning = beginning(value);
+    String truncated = truncate(value);
     if (name.equals("subject")) {
-      words(Kind.SUBJECT, "", EncodedWords.decode(beginning));
+      words(Kind.SUBJECT, "", EncodedWords.decode(truncated));
     }
     if (name.equals("subject") || name.equals("from")) {
-      charsets(beginning);
+      addCharsets(truncated);
     }
     if (PRESENCE_FIELDS.contains(name)) {
       features.add(new SpamFeature(Kind.FORM, "a field " + name));
     }
     if (TOKENIZED_FIELDS.contains(name)) {
-      words(Kind.FORM, name + " ", beginning);
+      words(Kind.FORM, name + " ", truncated);
     }
     if (FORMAT_FIELDS.contains(name)) {
-      features.add(SpamFeature.of(Kind.FORM, name + " like " + shape(beginning)));
+      features.add(SpamFeature.of(Kind.FORM, name + " like " + shape(truncated)));
     }
   }
 
-  /** In what its people write: texts often do not say it, or say something else. */
-  private void charsets(String value) {
-    Matcher encoded = ENCODED.matcher(value);
+  /** Adds the charsets of encoded words, since body parts often omit or misstate theirs. */
+  private void addCharsets(String value) {
+    Matcher encoded = ENCODED_WORD_START.matcher(value);
     while (encoded.find()) {
       features.add(SpamFeature.of(Kind.FORM, "charset " + encoded.group(1)));
     }
   }
 
-  private static String beginning(String value) {
+  private static String truncate(String value) {
     return value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH);
   }
 
-  /** Words of a text, each with something before it. */
+  /** Adds each word of a text as a feature, with a prefix. */
   void words(Kind kind, String prefix, String text) {
-    WordTokenizer reader =
+    WordTokenizer tokenizer =
         new WordTokenizer(
             (letters, length) ->
                 features.add(SpamFeature.of(kind, prefix + new String(letters, 0, length))));
-    reader.accept(text);
-    reader.end();
+    tokenizer.accept(text);
+    tokenizer.end();
   }
 
-  /** {@code <a.9@x>} for {@code <id.123@ab12>}: each run of letters, digits or both as one. */
+  /**
+   * Reduces each run of letters, digits or both to one character: {@code <id.123@ab12>} becomes
+   * {@code <a.9@x>}.
+   */
   private static String shape(String value) {
     StringBuilder shape = new StringBuilder();
     int at = 0;

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * in the background colour. Not thread-safe; one instance per text.
  */
 final class HiddenTextDetector {
-  private static final Pattern STYLE =
+  private static final Pattern HIDING_STYLE =
       Pattern.compile(
           "display:none|visibility:hidden|mso-hide:all"
               + "|(?:font-size|opacity|max-height|line-height):0*(?:\\.0+)?(?:px|pt|em|%|[;!]|$)"
@@ -22,7 +22,7 @@ final class HiddenTextDetector {
   private static final Pattern BACKGROUND = Pattern.compile("background(?:-color)?:([^;!]+)");
 
   /** Elements without an end tag. */
-  private static final Set<String> EMPTY =
+  private static final Set<String> VOID_ELEMENTS =
       Set.of(
           "area",
           "base",
@@ -40,42 +40,48 @@ final class HiddenTextDetector {
           "track",
           "wbr");
 
-  /** Elements that the next one of their name ends, where nothing else does. */
-  private static final Set<String> SIBLINGS =
+  /** Elements that are implicitly closed by the next element of the same name. */
+  private static final Set<String> IMPLICITLY_CLOSED_ELEMENTS =
       Set.of("dd", "dt", "li", "option", "p", "td", "th", "tr");
 
-  private static final Map<String, String> NAMES =
+  private static final Map<String, String> COLOR_ALIASES =
       Map.of("white", "ffffff", "black", "000000", "#fff", "ffffff", "#000", "000000");
 
-  /** Of the page; until its body says another. */
-  private String page = "ffffff";
+  /** The page's background colour; white unless the body tag sets another. */
+  private String pageBackground = "ffffff";
 
-  /** Whether something lies between text and page that has a colour of its own. */
-  private boolean isCovered;
+  /**
+   * Whether an element with its own background was seen, so that text may not be on the page
+   * background.
+   */
+  private boolean hasInnerBackground;
 
-  /** The outermost hidden element, and how many of its name are open; 0: none is. */
-  private String element = "";
+  /**
+   * The name of the outermost hidden element; the next field counts the open elements of that name,
+   * 0 if none is hidden.
+   */
+  private String hiddenElement = "";
 
-  private int open;
+  private int hiddenDepth;
 
   boolean isHidden() {
-    return open > 0;
+    return hiddenDepth > 0;
   }
 
   void accept(HtmlTag tag) {
-    if (open > 0 && tag.name().equals(element)) {
+    if (hiddenDepth > 0 && tag.name().equals(hiddenElement)) {
       if (tag.isEnd()) {
-        open--;
+        hiddenDepth--;
         return;
-      } else if (!SIBLINGS.contains(element)) {
-        open++;
+      } else if (!IMPLICITLY_CLOSED_ELEMENTS.contains(hiddenElement)) {
+        hiddenDepth++;
         return;
       }
-      open = 0;
+      hiddenDepth = 0;
     }
-    if (open == 0 && !tag.isEnd() && !EMPTY.contains(tag.name()) && hides(tag)) {
-      element = tag.name();
-      open = 1;
+    if (hiddenDepth == 0 && !tag.isEnd() && !VOID_ELEMENTS.contains(tag.name()) && hides(tag)) {
+      hiddenElement = tag.name();
+      hiddenDepth = 1;
     }
   }
 
@@ -85,30 +91,32 @@ final class HiddenTextDetector {
     }
     String style = Unicode.toLowerCase(tag.attribute("style").orElse("").replaceAll("\\s", ""));
     Optional<String> background =
-        tag.attribute("bgcolor").or(() -> found(BACKGROUND, style)).map(HiddenTextDetector::color);
+        tag.attribute("bgcolor")
+            .or(() -> firstGroup(BACKGROUND, style))
+            .map(HiddenTextDetector::color);
     if (tag.name().equals("body")) {
-      page = background.orElse(page);
+      pageBackground = background.orElse(pageBackground);
       return false;
     }
-    isCovered |= background.isPresent() || tag.attribute("background").isPresent();
+    hasInnerBackground |= background.isPresent() || tag.attribute("background").isPresent();
     Optional<String> color =
-        tag.attribute("color").or(() -> found(COLOR, style)).map(HiddenTextDetector::color);
+        tag.attribute("color").or(() -> firstGroup(COLOR, style)).map(HiddenTextDetector::color);
     return tag.attribute("hidden").isPresent()
-        || STYLE.matcher(style).find()
+        || HIDING_STYLE.matcher(style).find()
         || (color.isPresent()
             && (background.isPresent()
                 ? color.equals(background)
-                : !isCovered && color.get().equals(page)));
+                : !hasInnerBackground && color.get().equals(pageBackground)));
   }
 
-  private static Optional<String> found(Pattern pattern, String style) {
+  private static Optional<String> firstGroup(Pattern pattern, String style) {
     Matcher matcher = pattern.matcher(style);
     return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
   }
 
   private static String color(String written) {
     String lower = Unicode.toLowerCase(written.strip());
-    String known = NAMES.getOrDefault(lower, lower);
+    String known = COLOR_ALIASES.getOrDefault(lower, lower);
     return known.startsWith("#") ? known.substring(1) : known;
   }
 }

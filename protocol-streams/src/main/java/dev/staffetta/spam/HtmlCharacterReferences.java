@@ -8,8 +8,8 @@ import java.util.Map;
  * in mail.
  */
 final class HtmlCharacterReferences {
-  /** Of U+00A0 and the characters that follow. */
-  private static final String LATIN_1 =
+  /** The entity names of U+00A0 and the following characters, in order. */
+  private static final String LATIN_1_NAMES =
       "nbsp iexcl cent pound curren yen brvbar sect uml copy ordf laquo not shy reg macr deg plusmn"
           + " sup2 sup3 acute micro para middot cedil sup1 ordm raquo frac14 frac12 frac34 iquest"
           + " Agrave Aacute Acirc Atilde Auml Aring AElig Ccedil Egrave Eacute Ecirc Euml Igrave"
@@ -18,28 +18,31 @@ final class HtmlCharacterReferences {
           + " ccedil egrave eacute ecirc euml igrave iacute icirc iuml eth ntilde ograve oacute"
           + " ocirc otilde ouml divide oslash ugrave uacute ucirc uuml yacute thorn yuml";
 
-  private static final Map<String, String> NAMES = new HashMap<>();
+  private static final Map<String, String> NAMED_REFERENCES = new HashMap<>();
 
   static {
     char character = '\u00a0';
-    for (String name : LATIN_1.split(" ", -1)) {
-      NAMES.put(name, String.valueOf(character++));
+    for (String name : LATIN_1_NAMES.split(" ", -1)) {
+      NAMED_REFERENCES.put(name, String.valueOf(character++));
     }
-    NAMES.putAll(
+    NAMED_REFERENCES.putAll(
         Map.of("amp", "&", "lt", "<", "gt", ">", "quot", "\"", "apos", "'", "euro", "\u20ac"));
-    NAMES.putAll(
+    NAMED_REFERENCES.putAll(
         Map.of(
             "ndash", "\u2013", "mdash", "\u2014", "lsquo", "\u2018", "rsquo", "\u2019", "ldquo",
             "\u201c", "rdquo", "\u201d", "bull", "\u2022", "hellip", "\u2026", "trade", "\u2122"));
-    NAMES.putAll(Map.of("zwnj", "\u200c", "zwj", "\u200d", "ensp", " ", "emsp", " "));
+    NAMED_REFERENCES.putAll(Map.of("zwnj", "\u200c", "zwj", "\u200d", "ensp", " ", "emsp", " "));
   }
 
   private HtmlCharacterReferences() {}
 
-  /** The text of a reference, without its ampersand and semicolon; itself if it is none. */
+  /**
+   * Decodes a reference given without its ampersand and semicolon; an unknown one is returned as
+   * text.
+   */
   static String text(String reference) {
     if (!reference.startsWith("#")) {
-      String known = NAMES.get(reference);
+      String known = NAMED_REFERENCES.get(reference);
       return known == null ? "&" + reference : known;
     }
     boolean isHex = reference.startsWith("x", 1) || reference.startsWith("X", 1);

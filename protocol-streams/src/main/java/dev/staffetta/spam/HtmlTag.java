@@ -6,31 +6,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A tag of HTML.
+ * An HTML tag.
  *
  * @param name lower-case
- * @param isEnd whether it ends an element
- * @param attributes by lower-case names; the first of a name counts
+ * @param isEnd whether it is an end tag
+ * @param attributes by lower-case name; the first of a repeated name wins
  */
 record HtmlTag(String name, boolean isEnd, Map<String, String> attributes) {
-  /** What stands between the angles. Linear in its length. */
+  /** Parses the text between the angle brackets, in linear time. */
   static HtmlTag of(CharSequence tag) {
     boolean isEnd = !tag.isEmpty() && tag.charAt(0) == '/';
     int at = isEnd ? 1 : 0;
-    int end = until(tag, at, "/");
+    int end = findDelimiter(tag, at, "/");
     String name = Unicode.toLowerCase(tag.subSequence(at, end).toString());
     Map<String, String> attributes = new HashMap<>();
     at = skip(tag, end, "/");
     while (at < tag.length() && !isEnd) {
       int start = at;
-      end = until(tag, start, "=/");
+      end = findDelimiter(tag, start, "=/");
       String attribute = Unicode.toLowerCase(tag.subSequence(start, end).toString());
       int equals = skip(tag, end, "");
       if (equals < tag.length() && tag.charAt(equals) == '=') {
         int value = skip(tag, equals + 1, "");
         boolean isQuoted = value < tag.length() && "\"'".indexOf(tag.charAt(value)) >= 0;
         int from = isQuoted ? value + 1 : value;
-        end = isQuoted ? indexOf(tag, tag.charAt(value), from) : until(tag, from, "");
+        end = isQuoted ? indexOf(tag, tag.charAt(value), from) : findDelimiter(tag, from, "");
         attributes.putIfAbsent(attribute, tag.subSequence(from, end).toString());
         at = isQuoted ? Math.min(tag.length(), end + 1) : end;
       } else {
@@ -54,12 +54,12 @@ record HtmlTag(String name, boolean isEnd, Map<String, String> attributes) {
     return at;
   }
 
-  /** The next white space, or one of these. */
-  private static int until(CharSequence text, int from, String ends) {
+  /** The index of the next white space or delimiter. */
+  private static int findDelimiter(CharSequence text, int from, String delimiters) {
     int at = from;
     while (at < text.length()
         && !Character.isWhitespace(text.charAt(at))
-        && ends.indexOf(text.charAt(at)) < 0) {
+        && delimiters.indexOf(text.charAt(at)) < 0) {
       at++;
     }
     return at;

@@ -4,10 +4,12 @@ package dev.staffetta.spam;
 public final class HtmlTextExtractor {
   private HtmlTextExtractor() {}
 
-  /** All text, what is hidden among it, with one space for any white space. */
+  /**
+   * Returns all text, including hidden text, with each run of white space collapsed to one space.
+   */
   public static String of(String html) {
     StringBuilder words = new StringBuilder();
-    HtmlTokenizer reader =
+    HtmlTokenizer tokenizer =
         new HtmlTokenizer(
             new HtmlTokenizer.Listener() {
               @Override
@@ -23,8 +25,8 @@ public final class HtmlTextExtractor {
               @Override
               public void begin(HtmlTag tag) {}
             });
-    reader.accept(html);
-    reader.finish();
+    tokenizer.accept(html);
+    tokenizer.finish();
     return words.toString();
   }
 }

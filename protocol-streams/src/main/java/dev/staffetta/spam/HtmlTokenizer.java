@@ -10,11 +10,11 @@ import java.util.Set;
  * thread-safe; one instance per text.
  */
 final class HtmlTokenizer {
-  /** What is told of a text, in order. */
+  /** Receives the text and start tags in document order. */
   interface Listener {
     void text(char c, boolean isHidden);
 
-    /** An element begins. */
+    /** Called for each start tag. */
     void begin(HtmlTag tag);
   }
 
@@ -22,17 +22,17 @@ final class HtmlTokenizer {
     TEXT,
     TAG,
     COMMENT,
-    /** What no reader sees, up to the end tag: a script, or a style sheet. */
+    /** Inside a script or style element, whose content is skipped up to the end tag. */
     RAW
   }
 
-  /** Of a tag; what follows is passed over. */
+  /** The maximum number of characters kept of a tag; the rest is skipped. */
   private static final int MAX_TAG_LENGTH = 4096;
 
   private static final int MAX_REFERENCE_LENGTH = 10;
 
-  /** Where one of these begins or ends, a word does. Any other tag may stand within a word. */
-  private static final Set<String> BLOCKS =
+  /** Elements whose tags separate words. Any other tag may occur within a word. */
+  private static final Set<String> BLOCK_ELEMENTS =
       Set.of(
           "address",
           "article",
@@ -84,22 +84,22 @@ final class HtmlTokenizer {
   private static final Set<String> RAW = Set.of("script", "style");
 
   private final Listener listener;
-  private final HiddenTextDetector hidden = new HiddenTextDetector();
+  private final HiddenTextDetector hiddenTextDetector = new HiddenTextDetector();
   private final StringBuilder tag = new StringBuilder();
-  private final StringBuilder reference = new StringBuilder();
+  private final StringBuilder characterReference = new StringBuilder();
   private State state = State.TEXT;
 
   /** Within a tag: the quote that is open, or 0. */
-  private char quote;
+  private char openQuote;
 
-  /** Within a tag: the last character that is no white space. */
-  private char previous;
+  /** Within a tag: the last character that is not white space. */
+  private char previousNonSpace;
 
-  /** Within a comment: how many hyphens were last. */
-  private int hyphens;
+  /** Within a comment: the number of consecutive hyphens just read. */
+  private int trailingHyphens;
 
   /** The element whose end tag ends {@link State#RAW}. */
-  private String rawName = "";
+  private String rawElementName = "";
 
   HtmlTokenizer(Listener listener) {
     this.listener = listener;
@@ -120,19 +120,20 @@ final class HtmlTokenizer {
       case TEXT -> text(c);
       case TAG -> tag(c);
       case COMMENT -> {
-        if (c == '>' && hyphens >= 2) {
+        if (c == '>' && trailingHyphens >= 2) {
           state = State.TEXT;
         }
-        hyphens = c == '-' ? hyphens + 1 : 0;
+        trailingHyphens = c == '-' ? trailingHyphens + 1 : 0;
       }
       case RAW -> raw(c);
     }
   }
 
   private void text(char c) {
-    if (!reference.isEmpty()) {
-      if (reference.length() < MAX_REFERENCE_LENGTH && (isAsciiLetterOrDigit(c) || c == '#')) {
-        reference.append(c);
+    if (!characterReference.isEmpty()) {
+      if (characterReference.length() < MAX_REFERENCE_LENGTH
+          && (isAsciiLetterOrDigit(c) || c == '#')) {
+        characterReference.append(c);
         return;
       }
       endReference();
@@ -143,21 +144,21 @@ final class HtmlTokenizer {
     if (c == '<') {
       state = State.TAG;
       tag.setLength(0);
-      quote = 0;
-      previous = 0;
+      openQuote = 0;
+      previousNonSpace = 0;
     } else if (c == '&') {
-      reference.append(c);
+      characterReference.append(c);
     } else {
-      listener.text(c, hidden.isHidden());
+      listener.text(c, hiddenTextDetector.isHidden());
     }
   }
 
   private void endReference() {
-    if (!reference.isEmpty()) {
-      String shown = HtmlCharacterReferences.text(reference.substring(1));
-      reference.setLength(0);
-      for (int i = 0; i < shown.length(); i++) {
-        listener.text(shown.charAt(i), hidden.isHidden());
+    if (!characterReference.isEmpty()) {
+      String decoded = HtmlCharacterReferences.text(characterReference.substring(1));
+      characterReference.setLength(0);
+      for (int i = 0; i < decoded.length(); i++) {
+        listener.text(decoded.charAt(i), hiddenTextDetector.isHidden());
       }
     }
   }
@@ -166,58 +167,58 @@ final class HtmlTokenizer {
     if (tag.isEmpty() && !isAsciiLetterOrDigit(c) && "/!?".indexOf(c) < 0) {
       // A less-than sign that begins no tag is text.
       state = State.TEXT;
-      listener.text('<', hidden.isHidden());
+      listener.text('<', hiddenTextDetector.isHidden());
       text(c);
       return;
     }
-    if (quote != 0) {
-      quote = c == quote ? 0 : quote;
+    if (openQuote != 0) {
+      openQuote = c == openQuote ? 0 : openQuote;
     } else if (c == '>') {
       state = State.TEXT;
       endTag();
       return;
-    } else if ((c == '"' || c == '\'') && previous == '=') {
-      quote = c;
+    } else if ((c == '"' || c == '\'') && previousNonSpace == '=') {
+      openQuote = c;
     }
-    previous = Character.isWhitespace(c) ? previous : c;
+    previousNonSpace = Character.isWhitespace(c) ? previousNonSpace : c;
     if (tag.length() < MAX_TAG_LENGTH) {
       tag.append(c);
     }
     if (tag.length() == 3 && tag.charAt(0) == '!' && tag.indexOf("!--") == 0) {
       state = State.COMMENT;
-      hyphens = 2;
+      trailingHyphens = 2;
     }
   }
 
   private void endTag() {
-    HtmlTag read = HtmlTag.of(tag);
-    boolean endsWord = BLOCKS.contains(read.name());
+    HtmlTag parsed = HtmlTag.of(tag);
+    boolean endsWord = BLOCK_ELEMENTS.contains(parsed.name());
     if (endsWord) {
-      listener.text(' ', hidden.isHidden());
+      listener.text(' ', hiddenTextDetector.isHidden());
     }
-    hidden.accept(read);
+    hiddenTextDetector.accept(parsed);
     if (endsWord) {
-      listener.text(' ', hidden.isHidden());
+      listener.text(' ', hiddenTextDetector.isHidden());
     }
-    if (!read.isEnd()) {
-      listener.begin(read);
-      if (RAW.contains(read.name())) {
+    if (!parsed.isEnd()) {
+      listener.begin(parsed);
+      if (RAW.contains(parsed.name())) {
         state = State.RAW;
-        rawName = read.name();
+        rawElementName = parsed.name();
         tag.setLength(0);
       }
     }
   }
 
-  /** Looks for the end tag, of which as much as fits is in {@link #tag}. */
+  /** Looks for the end tag of a raw element, buffering a possible match in {@link #tag}. */
   private void raw(char c) {
     if (c == '<') {
       tag.setLength(0);
     }
-    if (tag.length() < rawName.length() + 2) {
+    if (tag.length() < rawElementName.length() + 2) {
       tag.append(c);
     }
-    if (c == '>' && Unicode.toLowerCase(tag.toString()).equals("</" + rawName)) {
+    if (c == '>' && Unicode.toLowerCase(tag.toString()).equals("</" + rawElementName)) {
       state = State.TEXT;
     }
   }

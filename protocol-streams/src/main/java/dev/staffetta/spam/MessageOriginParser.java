@@ -15,39 +15,44 @@ import java.util.regex.Pattern;
  * Not thread-safe; one instance per header.
  */
 public final class MessageOriginParser {
-  /** The client's address, which stands behind the name that it gave itself (RFC 5321 4.4). */
-  private static final Pattern CLIENT =
+  /**
+   * Matches the client's address, which follows its EHLO name in a Received field (RFC 5321 4.4).
+   */
+  private static final Pattern CLIENT_ADDRESS =
       Pattern.compile("\\(\\[(?:IPv6:)?([0-9A-Fa-f:.]{2,45})\\]\\)\\s+by\\s");
 
-  /** Stands above the results of the inbound checks if a Sieve script has changed the message. */
-  private static final String EDITED_BY = "x-staffetta-edited-by";
+  /**
+   * The field added above the results of the inbound checks if a Sieve script has changed the
+   * message.
+   */
+  private static final String EDITED_BY_FIELD = "x-staffetta-edited-by";
 
-  private Optional<Set<String>> verified = Optional.empty();
+  private Optional<Set<String>> verifiedDomains = Optional.empty();
   private Optional<InetAddress> client = Optional.empty();
-  private Optional<String> list = Optional.empty();
+  private Optional<String> listId = Optional.empty();
   private boolean isComplete;
 
-  /** Whether a field of this name may still tell anything. */
+  /** Whether a field of this name may still affect the result. */
   public boolean wants(String name) {
     return name.equals("list-id")
-        ? list.isEmpty()
+        ? listId.isEmpty()
         : !isComplete
             && (name.equals("received")
                 || name.equals("authentication-results")
-                || name.equals(EDITED_BY));
+                || name.equals(EDITED_BY_FIELD));
   }
 
-  /** Takes a field: its name, lower-case, and its value, unfolded. */
+  /** Processes a field, given its lower-case name and its unfolded value. */
   public void field(String name, String value) {
-    if (name.equals("list-id") && list.isEmpty()) {
-      list = Optional.of(value);
-    } else if (name.equals("authentication-results") && !isComplete && verified.isEmpty()) {
-      verified = Optional.of(PassedDomainsParser.of(value));
-    } else if (name.equals(EDITED_BY)) {
+    if (name.equals("list-id") && listId.isEmpty()) {
+      listId = Optional.of(value);
+    } else if (name.equals("authentication-results") && !isComplete && verifiedDomains.isEmpty()) {
+      verifiedDomains = Optional.of(PassedDomainsParser.of(value));
+    } else if (name.equals(EDITED_BY_FIELD)) {
       isComplete = true;
     } else if (name.equals("received") && !isComplete) {
       isComplete = true;
-      Matcher found = CLIENT.matcher(value);
+      Matcher found = CLIENT_ADDRESS.matcher(value);
       client =
           found.find() && InetAddresses.isInetAddress(found.group(1))
               ? Optional.of(InetAddresses.forString(found.group(1)))
@@ -55,15 +60,15 @@ public final class MessageOriginParser {
     }
   }
 
-  /** Whether nothing that this server wrote comes any more. */
+  /** Whether all fields added by this server have been read. */
   boolean isComplete() {
     return isComplete;
   }
 
-  /** What was found; a message that did not come from another server has none. */
+  /** The origin found; unknown for a message that did not come from another server. */
   public MessageOrigin origin() {
     return isComplete
-        ? new MessageOrigin(client, verified.orElse(Set.of()), list)
+        ? new MessageOrigin(client, verifiedDomains.orElse(Set.of()), listId)
         : MessageOrigin.UNKNOWN;
   }
 }

@@ -8,47 +8,51 @@ import java.util.List;
  * and networks. Not thread-safe; one instance per header.
  */
 final class ReceivedFeatureExtractor {
-  /** Fields that are looked at. */
-  private static final int MAX_SERVERS = 10;
+  /** The maximum number of Received fields examined. */
+  private static final int MAX_RECEIVED_FIELDS = 10;
 
-  /** What servers write of clients whose names are not true. */
+  /** Words with which servers mark clients whose names could not be verified. */
   private static final List<String> UNVERIFIED_MARKERS = List.of("forged", "unknown", "unverified");
 
   private final SpamFeatureSet features;
-  private final WordTokenizer words = new WordTokenizer(this::word);
-  private int servers;
+  private final WordTokenizer tokenizer = new WordTokenizer(this::word);
+  private int receivedFieldCount;
 
   ReceivedFeatureExtractor(SpamFeatureSet features) {
     this.features = features;
   }
 
   boolean wantsMore() {
-    return servers < MAX_SERVERS;
+    return receivedFieldCount < MAX_RECEIVED_FIELDS;
   }
 
-  /** Takes a field's value. Most of it is protocols, ids and the date, and is not read as words. */
+  /**
+   * Processes a field's value. Most of it is protocols, ids and the date, which are not tokenized.
+   */
   void received(String value) {
     if (!wantsMore()) {
       return;
     }
-    servers++;
-    if (mayDoubt(value)) {
-      words.accept(value);
-      words.end();
+    receivedFieldCount++;
+    if (mayHaveUnverifiedMarker(value)) {
+      tokenizer.accept(value);
+      tokenizer.end();
       return;
     }
     int dot = value.indexOf('.');
     while (dot >= 0) {
       int space = value.indexOf(' ', dot);
       int end = space < 0 ? value.length() : space;
-      words.accept(value, value.lastIndexOf(' ', dot) + 1, end);
-      words.end();
+      tokenizer.accept(value, value.lastIndexOf(' ', dot) + 1, end);
+      tokenizer.end();
       dot = value.indexOf('.', end);
     }
   }
 
-  /** The first letter may be of either case. */
-  private static boolean mayDoubt(String value) {
+  /**
+   * Whether the value may contain an unverified marker, whose first letter may be in either case.
+   */
+  private static boolean mayHaveUnverifiedMarker(String value) {
     return value.contains("orged") || value.contains("nknown") || value.contains("nverified");
   }
 
@@ -66,7 +70,7 @@ final class ReceivedFeatureExtractor {
     }
   }
 
-  /** Before that place; -1: there is none. */
+  /** The index of the last dot before a position; -1 if there is none. */
   private static int lastDot(char[] letters, int before) {
     int at = before - 1;
     while (at >= 0 && letters[at] != '.') {

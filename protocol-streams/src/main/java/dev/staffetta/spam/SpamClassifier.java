@@ -19,162 +19,177 @@ import java.util.Set;
  * be wrong: they are correlated, and a mailing list's footer would outweigh any text.
  */
 final class SpamClassifier {
-  /** Fewer mails of a kind tell nothing of others. */
+  /** The minimum number of both spam and ham messages needed to classify. */
   private static final int MIN_MESSAGES = 5;
 
-  /** As how many mails it weighs that a feature may be anything. */
+  /** The weight, in messages, of the prior probability of 0.5. */
   private static final double PRIOR_WEIGHT = 0.07;
 
   /**
-   * As in how many mails of a kind what was in none of them counts; the more there are, the less.
+   * The maximum pseudocount added to a feature's count in spam or ham; the pseudocount shrinks as
+   * the number of messages grows.
    */
-  private static final double MAX_UNSEEN = 0.02;
+  private static final double MAX_PSEUDOCOUNT = 0.02;
 
-  private static final double UNSEEN = 6;
+  private static final double PSEUDOCOUNT_SCALE = 6;
 
-  /** What is nearer to a half tells nothing. */
-  private static final double MIN_DIFFERENCE = 0.4;
+  /** Features whose probability is within this distance of 0.5 are ignored. */
+  private static final double MIN_DEVIATION = 0.4;
 
   private static final int MAX_REASONS = 25;
 
-  /** So many mails tell whether two features come together; among fewer it may be chance. */
-  private static final int ENOUGH_TO_COMPARE = 20;
+  /**
+   * The minimum number of messages needed to treat two features as correlated; with fewer it may be
+   * chance.
+   */
+  private static final int MIN_MESSAGES_FOR_CORRELATION = 20;
 
-  /** By this share of its mails the numbers of two that come together may differ. */
+  /** The fraction by which the counts of two correlated features may differ. */
   private static final double CORRELATION_TOLERANCE = 0.1;
 
-  private final SpamModel own;
-  private final SpamModel others;
+  private final SpamModel userModel;
+  private final SpamModel sharedModel;
 
-  private final int junkMails;
-  private final int goodMails;
+  private final int spamCount;
+  private final int hamCount;
 
   /**
-   * What is known of one of a message's features.
+   * The model's evidence for one feature of a message.
    *
-   * @param at its place among them
+   * @param index the feature's index in the message's feature set
    */
-  private record FeatureEvidence(int at, double probability, int junk, int good)
+  private record FeatureEvidence(int index, double probability, int spam, int ham)
       implements Comparable<FeatureEvidence> {
     double strength() {
       return Math.abs(probability - 0.5);
     }
 
-    /** The strongest first. */
+    /** Orders the strongest evidence first. */
     @Override
     public int compareTo(FeatureEvidence other) {
       int byStrength = Double.compare(other.strength(), strength());
-      return byStrength != 0 ? byStrength : Integer.compare(at, other.at);
+      return byStrength != 0 ? byStrength : Integer.compare(index, other.index);
     }
   }
 
-  SpamClassifier(SpamModel own, SpamModel others) {
-    this.own = own;
-    this.others = others;
+  SpamClassifier(SpamModel userModel, SpamModel sharedModel) {
+    this.userModel = userModel;
+    this.sharedModel = sharedModel;
 
-    this.junkMails = own.spamCount() + others.spamCount();
-    this.goodMails = own.hamCount() + others.hamCount();
+    this.spamCount = userModel.spamCount() + sharedModel.spamCount();
+    this.hamCount = userModel.hamCount() + sharedModel.hamCount();
   }
 
   SpamVerdict classify(SpamFeatureSet features) {
-    if (junkMails < MIN_MESSAGES || goodMails < MIN_MESSAGES) {
+    if (spamCount < MIN_MESSAGES || hamCount < MIN_MESSAGES) {
       return SpamVerdict.UNKNOWN;
     }
-    // Few of them are needed, so they are not sorted.
-    Queue<FeatureEvidence> signs = new PriorityQueue<>(signs(features.keys()));
+    // Only the strongest few are needed, so a heap is used instead of sorting.
+    Queue<FeatureEvidence> candidates = new PriorityQueue<>(significantEvidence(features.keys()));
     List<Reason> reasons = new ArrayList<>();
-    double junk = 0;
-    double good = 0;
-    for (FeatureEvidence sign : independent(signs, features)) {
-      reasons.add(new Reason(features.get(sign.at), sign.probability, sign.junk, sign.good));
-      junk -= Math.log(1 - sign.probability);
-      good -= Math.log(sign.probability);
+    double spam = 0;
+    double ham = 0;
+    for (FeatureEvidence candidate : selectIndependent(candidates, features)) {
+      reasons.add(
+          new Reason(
+              features.get(candidate.index), candidate.probability, candidate.spam, candidate.ham));
+      spam -= Math.log(1 - candidate.probability);
+      ham -= Math.log(candidate.probability);
     }
     double evidence =
-        FisherCombiner.significance(junk, reasons.size())
-            - FisherCombiner.significance(good, reasons.size());
+        FisherCombiner.significance(spam, reasons.size())
+            - FisherCombiner.significance(ham, reasons.size());
     return new SpamVerdict(evidence, reasons);
   }
 
-  /** Those of a message's features that tell anything. */
-  private List<FeatureEvidence> signs(int[] keys) {
-    int[] junk = new int[keys.length];
-    int[] good = new int[keys.length];
-    own.count(keys, junk, good);
-    others.count(keys, junk, good);
-    List<FeatureEvidence> signs = new ArrayList<>(keys.length);
-    for (int at = 0; at < keys.length; at++) {
-      double probability = junk[at] + good[at] == 0 ? 0.5 : probability(junk[at], good[at]);
-      if (Math.abs(probability - 0.5) > MIN_DIFFERENCE) {
-        signs.add(new FeatureEvidence(at, probability, junk[at], good[at]));
+  /** The evidence for those features of a message that are significant. */
+  private List<FeatureEvidence> significantEvidence(int[] keys) {
+    int[] spam = new int[keys.length];
+    int[] ham = new int[keys.length];
+    userModel.count(keys, spam, ham);
+    sharedModel.count(keys, spam, ham);
+    List<FeatureEvidence> candidates = new ArrayList<>(keys.length);
+    for (int index = 0; index < keys.length; index++) {
+      double probability =
+          spam[index] + ham[index] == 0 ? 0.5 : probability(spam[index], ham[index]);
+      if (Math.abs(probability - 0.5) > MIN_DEVIATION) {
+        candidates.add(new FeatureEvidence(index, probability, spam[index], ham[index]));
       }
     }
-    return signs;
+    return candidates;
   }
 
-  private double probability(int junk, int good) {
-    double inJunk = share(junk, junkMails);
-    double inGood = share(good, goodMails);
-    int mails = junk + good;
-    return (PRIOR_WEIGHT / 2 + mails * inJunk / (inJunk + inGood)) / (PRIOR_WEIGHT + mails);
-  }
-
-  /** Of mails of a kind that have a feature; one that was in none of few may be in the next. */
-  private static double share(int having, int mails) {
-    return (having + Math.min(MAX_UNSEEN, UNSEEN / mails)) / mails;
+  private double probability(int spam, int ham) {
+    double spamFraction = smoothedFraction(spam, spamCount);
+    double hamFraction = smoothedFraction(ham, hamCount);
+    int messageCount = spam + ham;
+    return (PRIOR_WEIGHT / 2 + messageCount * spamFraction / (spamFraction + hamFraction))
+        / (PRIOR_WEIGHT + messageCount);
   }
 
   /**
-   * The strongest, of which no two are of the same word of the text. What only comes together with
-   * a stronger one says little new, as all that a mailing list adds to each of its mails: it is
-   * taken where room is left.
+   * The smoothed fraction of spam or ham messages that have a feature; never 0, since a feature
+   * missing from a small sample may still occur.
    */
-  private static List<FeatureEvidence> independent(
-      Queue<FeatureEvidence> signs, SpamFeatureSet features) {
+  private static double smoothedFraction(int withFeature, int messageCount) {
+    return (withFeature + Math.min(MAX_PSEUDOCOUNT, PSEUDOCOUNT_SCALE / messageCount))
+        / messageCount;
+  }
+
+  /**
+   * Selects the strongest features, no two of which share a word. A feature correlated with a
+   * stronger one, such as part of a mailing list's footer, adds little and is used only if room is
+   * left.
+   */
+  private static List<FeatureEvidence> selectIndependent(
+      Queue<FeatureEvidence> candidates, SpamFeatureSet features) {
     List<FeatureEvidence> chosen = new ArrayList<>();
-    List<FeatureEvidence> companions = new ArrayList<>();
-    Set<Integer> words = new HashSet<>(8 * MAX_REASONS);
-    while (chosen.size() < MAX_REASONS && !signs.isEmpty()) {
-      FeatureEvidence sign = signs.remove();
-      if (comesWithOneOf(sign, chosen)) {
-        companions.add(sign);
-      } else if (hasNewWords(features.words(sign.at), words)) {
-        chosen.add(sign);
+    List<FeatureEvidence> correlated = new ArrayList<>();
+    Set<Integer> usedWords = new HashSet<>(8 * MAX_REASONS);
+    while (chosen.size() < MAX_REASONS && !candidates.isEmpty()) {
+      FeatureEvidence candidate = candidates.remove();
+      if (isCorrelatedWithAny(candidate, chosen)) {
+        correlated.add(candidate);
+      } else if (claimWords(features.words(candidate.index), usedWords)) {
+        chosen.add(candidate);
       }
     }
-    for (FeatureEvidence companion : companions) {
-      if (chosen.size() < MAX_REASONS && hasNewWords(features.words(companion.at), words)) {
-        chosen.add(companion);
+    for (FeatureEvidence correlatedFeature : correlated) {
+      if (chosen.size() < MAX_REASONS
+          && claimWords(features.words(correlatedFeature.index), usedWords)) {
+        chosen.add(correlatedFeature);
       }
     }
     Collections.sort(chosen);
     return chosen;
   }
 
-  /** Whether a feature was in as many junk and good mails as a stronger one, or nearly. */
-  private static boolean comesWithOneOf(FeatureEvidence one, List<FeatureEvidence> stronger) {
-    int mails = one.junk + one.good;
-    if (mails < ENOUGH_TO_COMPARE) {
+  /** Whether a feature has nearly the same spam and ham counts as a stronger one. */
+  private static boolean isCorrelatedWithAny(
+      FeatureEvidence feature, List<FeatureEvidence> stronger) {
+    int messageCount = feature.spam + feature.ham;
+    if (messageCount < MIN_MESSAGES_FOR_CORRELATION) {
       return false;
     }
-    double apart = CORRELATION_TOLERANCE * mails;
+    double tolerance = CORRELATION_TOLERANCE * messageCount;
     for (FeatureEvidence other : stronger) {
-      if (Math.abs(one.junk - other.junk) <= apart && Math.abs(one.good - other.good) <= apart) {
+      if (Math.abs(feature.spam - other.spam) <= tolerance
+          && Math.abs(feature.ham - other.ham) <= tolerance) {
         return true;
       }
     }
     return false;
   }
 
-  /** Whether a feature has none of these words; its own are among them from then on. */
-  private static boolean hasNewWords(int[] itsWords, Set<Integer> words) {
-    for (int word : itsWords) {
-      if (words.contains(word)) {
+  /** Whether none of a feature's words has been used yet; if so, marks them as used. */
+  private static boolean claimWords(int[] featureWords, Set<Integer> usedWords) {
+    for (int word : featureWords) {
+      if (usedWords.contains(word)) {
         return false;
       }
     }
-    for (int word : itsWords) {
-      words.add(word);
+    for (int word : featureWords) {
+      usedWords.add(word);
     }
     return true;
   }

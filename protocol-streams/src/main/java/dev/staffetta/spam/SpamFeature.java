@@ -6,15 +6,18 @@ import dev.staffetta.config.Unicode;
 /**
  * A property of a message that other messages may share, used to classify it.
  *
- * @param text of at most {@link #MAX_TEXT_LENGTH} characters, none of them a control
+ * @param text at most {@link #MAX_TEXT_LENGTH} characters, without control characters
  */
 public record SpamFeature(Kind kind, String text) {
   static final int MAX_TEXT_LENGTH = 60;
 
   private static final CharMatcher CONTROLS = CharMatcher.javaIsoControl();
-  private static final int FIRST_HASH = 0x811c9dc5;
+  private static final int FNV_OFFSET_BASIS = 0x811c9dc5;
 
-  /** What it is. Models know features by their tags: none may ever change, or be used again. */
+  /**
+   * The kind of feature. Stored models depend on the tags, so a tag must never be changed or
+   * reused.
+   */
   public enum Kind {
     WORD('w', "the word '%s'"),
     PHRASE('p', "the words '%s'"),
@@ -29,31 +32,34 @@ public record SpamFeature(Kind kind, String text) {
     FORM('f', "its form: %s");
 
     private final char tag;
-    private final String words;
+    private final String descriptionFormat;
 
-    Kind(char tag, String words) {
+    Kind(char tag, String descriptionFormat) {
       this.tag = tag;
-      this.words = words;
+      this.descriptionFormat = descriptionFormat;
     }
   }
 
-  /** Of any text: letter case, length and controls do not matter. */
+  /**
+   * Creates a feature from any text, which is truncated, lower-cased and cleared of control
+   * characters.
+   */
   static SpamFeature of(Kind kind, String text) {
-    String shown = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH);
-    if (CONTROLS.matchesAnyOf(shown)) {
-      shown = shown.replaceAll("\\p{Cntrl}", " ");
+    String truncated = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH);
+    if (CONTROLS.matchesAnyOf(truncated)) {
+      truncated = truncated.replaceAll("\\p{Cntrl}", " ");
     }
-    return new SpamFeature(kind, Unicode.toLowerCase(shown));
+    return new SpamFeature(kind, Unicode.toLowerCase(truncated));
   }
 
-  /** The number that models know it by; few of those that a model has are alike. */
+  /** The hash that identifies this feature in a model; collisions within a model are rare. */
   int key() {
     return key(kind, text.toCharArray(), 0, text.length());
   }
 
-  /** That of one whose text stands among these characters: FNV-1a. */
+  /** Computes the key, by FNV-1a, of a feature whose text is the given range of characters. */
   static int key(Kind kind, char[] text, int from, int to) {
-    int hash = FIRST_HASH ^ kind.tag;
+    int hash = FNV_OFFSET_BASIS ^ kind.tag;
     for (int i = from; i < to; i++) {
       hash = (hash ^ text[i]) * 0x01000193;
     }
@@ -61,14 +67,14 @@ public record SpamFeature(Kind kind, String text) {
   }
 
   private static int spread(int hashed) {
-    // What the last characters changed is in the low bits only; this spreads it.
+    // The last characters have affected only the low bits, so mix them into the rest.
     int hash = (hashed ^ hashed >>> 16) * 0x85ebca6b;
     hash = (hash ^ hash >>> 13) * 0xc2b2ae35;
     return hash ^ hash >>> 16;
   }
 
-  /** For people. */
+  /** A human-readable description. */
   public String describe() {
-    return kind.words.replace("%s", text);
+    return kind.descriptionFormat.replace("%s", text);
   }
 }

@@ -22,69 +22,74 @@ import org.apache.pekko.util.ByteString;
  * instance per message.
  */
 public final class SpamFeatureExtractor {
-  /** A mail of so much text is a book; one that hides its text behind so much is known by that. */
+  /**
+   * The maximum amount of text examined. Legitimate mail rarely has more, and padding of this size
+   * is itself distinctive.
+   */
   static final int MAX_TEXT_BYTES = 512 * 1024;
 
   private final SpamFeatureSet features = new SpamFeatureSet();
-  private final MessageOriginParser origins = new MessageOriginParser();
-  private final HeaderFieldReader header;
+  private final MessageOriginParser originParser = new MessageOriginParser();
+  private final HeaderFieldReader headerReader;
   private final long headerSize;
-  private final TextFeatureExtractor text = new TextFeatureExtractor(features);
+  private final TextFeatureExtractor textExtractor = new TextFeatureExtractor(features);
 
-  private final List<BodyPart> parts;
+  private final List<BodyPart> displayedParts;
 
-  /** Index of the part that comes next, or has begun. */
-  private int next;
+  /** The index of the current or next part. */
+  private int partIndex;
 
   private Optional<TextDecoder> decoder = Optional.empty();
-  private Optional<HtmlTokenizer> html = Optional.empty();
+  private Optional<HtmlTokenizer> htmlTokenizer = Optional.empty();
 
-  /** Of the next byte. */
+  /** The offset of the next byte in the message. */
   private long position;
 
-  private int textTaken;
+  private int textBytesRead;
 
-  /** A reader for a message that is kept here: its header tells where it came from. */
+  /** Creates an extractor for a stored message, whose origin is read from its header. */
   public SpamFeatureExtractor(MessageSummary message) {
     this(message, Optional.empty());
   }
 
-  /** A reader for a message whose header does not tell where it came from. */
+  /** Creates an extractor for a message whose origin is not recorded in its header. */
   public SpamFeatureExtractor(MessageSummary message, MessageOrigin origin) {
     this(message, Optional.of(origin));
   }
 
-  private SpamFeatureExtractor(MessageSummary message, Optional<MessageOrigin> known) {
-    HeaderFeatureExtractor fields = new HeaderFeatureExtractor(features);
-    this.header =
+  private SpamFeatureExtractor(MessageSummary message, Optional<MessageOrigin> knownOrigin) {
+    HeaderFeatureExtractor headerExtractor = new HeaderFeatureExtractor(features);
+    this.headerReader =
         new HeaderFieldReader(
-            name -> fields.wants(name) || origins.wants(name),
+            name -> headerExtractor.wants(name) || originParser.wants(name),
             (name, value) -> {
-              fields.field(name, value);
-              boolean wasComplete = origins.isComplete();
-              origins.field(name, value);
-              if (known.isEmpty() && !wasComplete && origins.isComplete()) {
-                origin(origins.origin());
+              headerExtractor.field(name, value);
+              boolean wasComplete = originParser.isComplete();
+              originParser.field(name, value);
+              if (knownOrigin.isEmpty() && !wasComplete && originParser.isComplete()) {
+                origin(originParser.origin());
               }
             });
     this.headerSize = message.headerSize();
-    this.parts = DisplayedParts.of(message.body());
-    known.ifPresent(this::origin);
+    this.displayedParts = DisplayedParts.of(message.body());
+    knownOrigin.ifPresent(this::origin);
     for (HeaderAddress author : message.envelope().from()) {
-      author.host().ifPresent(host -> sender(author, host));
-      author.name().ifPresent(name -> fields.words(Kind.NAME, "", EncodedWords.decode(name)));
+      author.host().ifPresent(host -> addSender(author, host));
+      author
+          .name()
+          .ifPresent(name -> headerExtractor.words(Kind.NAME, "", EncodedWords.decode(name)));
     }
-    form(message.body());
+    addStructure(message.body());
   }
 
   private void origin(MessageOrigin origin) {
-    origin.client().ifPresent(this::networks);
+    origin.client().ifPresent(this::addNetworks);
     new TreeSet<>(origin.verifiedDomains())
         .forEach(domain -> features.add(SpamFeature.of(Kind.VERIFIED, domain)));
   }
 
-  /** The client's own address, and what a provider usually has around it. */
-  private void networks(InetAddress client) {
+  /** Adds the client's address and the networks of typical provider sizes around it. */
+  private void addNetworks(InetAddress client) {
     byte[] octets = client.getAddress();
     int[] prefixes = octets.length == 4 ? new int[] {4, 3, 2} : new int[] {8, 6, 4};
     for (int prefix : prefixes) {
@@ -99,48 +104,50 @@ public final class SpamFeatureExtractor {
     }
   }
 
-  private void sender(HeaderAddress author, String host) {
+  private void addSender(HeaderAddress author, String host) {
     features.add(SpamFeature.of(Kind.SENDER, author.mailbox().orElse("") + "@" + host));
     features.add(SpamFeature.of(Kind.SENDER, host));
   }
 
-  /** What it consists of; nests no deeper than the parser of messages lets it. */
-  private void form(BodyPart part) {
+  /** Adds the MIME structure, whose depth is bounded by the message parser. */
+  private void addStructure(BodyPart part) {
     features.add(SpamFeature.of(Kind.FORM, part.type().type() + "/" + part.type().subtype()));
     part.type()
         .parameter("charset")
         .ifPresent(charset -> features.add(SpamFeature.of(Kind.FORM, "charset " + charset)));
     if (!features.isFull()) {
-      part.parts().forEach(this::form);
+      part.parts().forEach(this::addStructure);
     }
   }
 
-  /** Whether what follows may tell anything new; if not, it need not be read. */
+  /** Whether further input may yield features; if not, it need not be read. */
   public boolean wantsMore() {
     return position < headerSize
-        || (next < parts.size() && textTaken < MAX_TEXT_BYTES && !features.isFull());
+        || (partIndex < displayedParts.size()
+            && textBytesRead < MAX_TEXT_BYTES
+            && !features.isFull());
   }
 
-  /** Takes the next chunk of the message. */
+  /** Processes the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
     int at = 0;
     if (position < headerSize) {
       at = (int) Math.min(bytes.length, headerSize - position);
-      header.offer(bytes, at);
+      headerReader.offer(bytes, at);
       position += at;
     }
     while (at < bytes.length && wantsMore()) {
-      int taken = takeText(bytes, at);
-      at += taken;
-      position += taken;
+      int consumed = consumeText(bytes, at);
+      at += consumed;
+      position += consumed;
     }
     position += bytes.length - at;
   }
 
-  /** Takes bytes of a text, or before it; how many. */
-  private int takeText(byte[] bytes, int at) {
-    BodyPart part = parts.get(next);
+  /** Consumes bytes in or before the current text part, and returns their number. */
+  private int consumeText(byte[] bytes, int at) {
+    BodyPart part = displayedParts.get(partIndex);
     long end = part.bodyOffset() + part.bodySize();
     if (position >= end) {
       endPart();
@@ -149,42 +156,44 @@ public final class SpamFeatureExtractor {
       return (int) Math.min(bytes.length - at, part.bodyOffset() - position);
     } else if (decoder.isEmpty()) {
       decoder = Optional.of(TextDecoder.of(part));
-      html =
-          part.type().is("text", "html") ? Optional.of(new HtmlTokenizer(text)) : Optional.empty();
+      htmlTokenizer =
+          part.type().is("text", "html")
+              ? Optional.of(new HtmlTokenizer(textExtractor))
+              : Optional.empty();
     }
-    int taken =
-        (int) Math.min(Math.min(bytes.length - at, end - position), MAX_TEXT_BYTES - textTaken);
-    text(decoder.get().decode(bytes, at, at + taken));
-    textTaken += taken;
-    return taken;
+    int consumed =
+        (int) Math.min(Math.min(bytes.length - at, end - position), MAX_TEXT_BYTES - textBytesRead);
+    text(decoder.get().decode(bytes, at, at + consumed));
+    textBytesRead += consumed;
+    return consumed;
   }
 
   private void text(String decoded) {
-    if (html.isPresent()) {
-      html.get().accept(decoded);
+    if (htmlTokenizer.isPresent()) {
+      htmlTokenizer.get().accept(decoded);
     } else {
-      text.text(decoded);
+      textExtractor.text(decoded);
     }
   }
 
   private void endPart() {
-    decoder.ifPresent(begun -> text(begun.finish()));
-    html.ifPresent(HtmlTokenizer::finish);
-    text.end();
+    decoder.ifPresent(active -> text(active.finish()));
+    htmlTokenizer.ifPresent(HtmlTokenizer::finish);
+    textExtractor.end();
     decoder = Optional.empty();
-    html = Optional.empty();
-    next++;
+    htmlTokenizer = Optional.empty();
+    partIndex++;
   }
 
-  /** Where the message came from, by its header; once that is read. */
+  /** The message's origin according to its header, once the header has been read. */
   public MessageOrigin origin() {
-    return origins.origin();
+    return originParser.origin();
   }
 
-  /** All that was found; the message has ended, or the rest of it is of no interest. */
+  /** Returns the features, after the message has ended or no more input is wanted. */
   public SpamFeatureSet finish() {
-    header.finish();
-    if (next < parts.size()) {
+    headerReader.finish();
+    if (partIndex < displayedParts.size()) {
       endPart();
     }
     return features;

@@ -15,76 +15,76 @@ import java.util.stream.IntStream;
  */
 public final class SpamFeatureSet {
 
-  /** A long letter has some 3,000; more of one message are not looked at. */
+  /** The maximum number of features per message; a long message has about 3,000. */
   static final int MAX_FEATURES = 4000;
 
   private static final int INITIAL_CAPACITY = 512;
 
-  /** So that no sender can choose words that all want the same place. */
+  /** A random multiplier, so that a sender cannot choose words that collide in the hash table. */
   private static final int SALT = new SecureRandom().nextInt() | 1;
 
   private static final int[] NO_WORDS = {};
 
-  /** In the order in which they came, as are the next two. */
+  /** The feature keys in insertion order; the kinds and text offsets are in the same order. */
   private int[] keys = new int[INITIAL_CAPACITY];
 
   private Kind[] kinds = new Kind[INITIAL_CAPACITY];
 
-  /** Where each one's text begins, and behind them where the last ends. */
-  private int[] starts = new int[INITIAL_CAPACITY + 1];
+  /** The offset of each feature's text, followed by the end of the last. */
+  private int[] textOffsets = new int[INITIAL_CAPACITY + 1];
 
   private char[] texts = new char[8 * INITIAL_CAPACITY];
 
-  /** By a hash of a key: one more than where it is; at most half are taken. */
-  private short[] places = new short[2 * INITIAL_CAPACITY];
+  /** An open-addressing table of feature indexes plus one, 0 for a free slot; at most half full. */
+  private short[] hashTable = new short[2 * INITIAL_CAPACITY];
 
   private int size;
 
   SpamFeatureSet() {}
 
-  /** Only while the message is read. */
+  /** Adds a feature; called only while the message is being read. */
   void add(SpamFeature feature) {
     add(feature.kind(), feature.text().toCharArray(), 0, feature.text().length());
   }
 
-  /** The same of one whose text stands among these characters. */
+  /** Adds a feature whose text is the given range of characters. */
   void add(Kind kind, char[] text, int from, int to) {
     int key = SpamFeature.key(kind, text, from, to);
-    int place = placeOf(key);
-    if (places[place] != 0 || isFull() || from == to) {
+    int slot = slotOf(key);
+    if (hashTable[slot] != 0 || isFull() || from == to) {
       return;
     }
-    int end = starts[size] + to - from;
+    int end = textOffsets[size] + to - from;
     if (end > texts.length) {
       texts = Arrays.copyOf(texts, 2 * end);
     }
-    System.arraycopy(text, from, texts, starts[size], to - from);
+    System.arraycopy(text, from, texts, textOffsets[size], to - from);
     keys[size] = key;
     kinds[size] = kind;
-    starts[size + 1] = end;
-    places[place] = (short) ++size;
+    textOffsets[size + 1] = end;
+    hashTable[slot] = (short) ++size;
     if (size == keys.length) {
       grow();
     }
   }
 
-  /** Where a key is, or would be. */
-  private int placeOf(int key) {
-    int mask = places.length - 1;
-    int place = (key * SALT) >>> Integer.numberOfLeadingZeros(mask);
-    while (places[place] != 0 && keys[places[place] - 1] != key) {
-      place = (place + 1) & mask;
+  /** The hash table slot that holds a key, or would hold it. */
+  private int slotOf(int key) {
+    int mask = hashTable.length - 1;
+    int slot = (key * SALT) >>> Integer.numberOfLeadingZeros(mask);
+    while (hashTable[slot] != 0 && keys[hashTable[slot] - 1] != key) {
+      slot = (slot + 1) & mask;
     }
-    return place;
+    return slot;
   }
 
   private void grow() {
     keys = Arrays.copyOf(keys, 2 * size);
     kinds = Arrays.copyOf(kinds, 2 * size);
-    starts = Arrays.copyOf(starts, 2 * size + 1);
-    places = new short[4 * size];
+    textOffsets = Arrays.copyOf(textOffsets, 2 * size + 1);
+    hashTable = new short[4 * size];
     for (int i = 0; i < size; i++) {
-      places[placeOf(keys[i])] = (short) (i + 1);
+      hashTable[slotOf(keys[i])] = (short) (i + 1);
     }
   }
 
@@ -92,32 +92,34 @@ public final class SpamFeatureSet {
     return size == MAX_FEATURES;
   }
 
-  /** In the order in which they came. */
+  /** The feature keys in insertion order. */
   int[] keys() {
     return Arrays.copyOf(keys, size);
   }
 
-  /** The one that came at this place. */
-  SpamFeature get(int at) {
-    return new SpamFeature(kinds[at], new String(texts, starts[at], starts[at + 1] - starts[at]));
+  /** The feature at an index in insertion order. */
+  SpamFeature get(int index) {
+    return new SpamFeature(
+        kinds[index],
+        new String(texts, textOffsets[index], textOffsets[index + 1] - textOffsets[index]));
   }
 
-  /** The keys of the words of the text that the one at this place is made of: none, one or two. */
-  int[] words(int at) {
-    if (kinds[at] != Kind.PHRASE) {
-      return kinds[at] == Kind.WORD ? new int[] {keys[at]} : NO_WORDS;
+  /** The keys of the zero, one or two body words that make up the feature at an index. */
+  int[] words(int index) {
+    if (kinds[index] != Kind.PHRASE) {
+      return kinds[index] == Kind.WORD ? new int[] {keys[index]} : NO_WORDS;
     }
-    int space = starts[at];
-    while (space < starts[at + 1] && texts[space] != ' ') {
+    int space = textOffsets[index];
+    while (space < textOffsets[index + 1] && texts[space] != ' ') {
       space++;
     }
     return new int[] {
-      SpamFeature.key(Kind.WORD, texts, starts[at], space),
-      SpamFeature.key(Kind.WORD, texts, space + 1, starts[at + 1])
+      SpamFeature.key(Kind.WORD, texts, textOffsets[index], space),
+      SpamFeature.key(Kind.WORD, texts, space + 1, textOffsets[index + 1])
     };
   }
 
-  /** A number as good as drawn by lot, and the same whenever the message is read. */
+  /** A pseudo-random number for sampling, which is the same whenever the message is read. */
   int sampleHash() {
     return Arrays.stream(keys, 0, size).sum();
   }
@@ -126,7 +128,7 @@ public final class SpamFeatureSet {
     return IntStream.range(0, size).mapToObj(this::get).toList();
   }
 
-  /** Their numbers, by which models know them, ascending, each once. */
+  /** The feature keys, ascending and distinct. */
   public ImmutableIntArray sortedKeys() {
     int[] sorted = keys();
     Arrays.sort(sorted);

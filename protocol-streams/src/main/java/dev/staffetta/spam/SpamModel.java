@@ -8,161 +8,181 @@ import java.util.Optional;
  * model.
  */
 public final class SpamModel {
-  /** Nothing was taught. */
+  /** The untrained model. */
   public static final SpamModel EMPTY = new SpamModel(0, 0, FeatureCounts.NONE);
 
-  /** More of a kind count as less each, so that no number grows for ever. */
+  /**
+   * The maximum count of spam or ham messages; beyond it all counts are scaled down, so that none
+   * grows without bound.
+   */
   private static final int MAX_MESSAGES = 50_000;
 
-  /** Of others' mails as many count as a reader has judged after some days. */
+  /**
+   * The shared model is scaled down to this many messages, about what one user trains in a few
+   * days.
+   */
   private static final int MAX_SHARED_MESSAGES = 200;
 
-  /** So many good mails are learnt for the junk that was named, and more for more of it. */
+  /** The minimum target for auto-trained ham; the target grows with the spam count. */
   private static final int SUFFICIENT_HAM = 50;
 
   private static final int MAX_AUTO_TRAINED_HAM = 500;
 
-  /** With more junk than this for each good mail, new mail is hardly likely to be good. */
+  /** Above this ratio of spam to ham, new mail is unlikely to be ham. */
   private static final int MAX_SPAM_PER_HAM = 20;
 
-  /** Features of some twenty lessons; no more than an eighth of the others are kept apart. */
+  /**
+   * The maximum size of the recent counts, about twenty samples; also limited to an eighth of the
+   * main counts.
+   */
   private static final int MAX_RECENT_FEATURES = 4096;
 
-  private final int junkMails;
-  private final int goodMails;
+  private final int spamCount;
+  private final int hamCount;
   private final FeatureCounts counts;
 
-  /** To be added to those: a lesson would else copy all that was ever taught. */
-  private final FeatureCounts recent;
+  /**
+   * Recent counts not yet merged into the main counts, so that training does not copy the whole
+   * model each time.
+   */
+  private final FeatureCounts recentCounts;
 
-  /** Made by whoever needs it first; two threads at once make the same. */
-  private volatile Optional<SpamModel> forOthers = Optional.empty();
+  /**
+   * The scaled-down copy for use as a shared model, built lazily; racing threads compute the same
+   * value.
+   */
+  private volatile Optional<SpamModel> scaledForSharing = Optional.empty();
 
-  SpamModel(int junkMails, int goodMails, FeatureCounts counts) {
-    this(junkMails, goodMails, counts, FeatureCounts.NONE);
+  SpamModel(int spamCount, int hamCount, FeatureCounts counts) {
+    this(spamCount, hamCount, counts, FeatureCounts.NONE);
   }
 
-  private SpamModel(int junkMails, int goodMails, FeatureCounts counts, FeatureCounts recent) {
-    this.recent = recent;
-    this.junkMails = junkMails;
-    this.goodMails = goodMails;
+  private SpamModel(int spamCount, int hamCount, FeatureCounts counts, FeatureCounts recentCounts) {
+    this.recentCounts = recentCounts;
+    this.spamCount = spamCount;
+    this.hamCount = hamCount;
     this.counts = counts;
   }
 
   public int spamCount() {
-    return junkMails;
+    return spamCount;
   }
 
   public int hamCount() {
-    return goodMails;
+    return hamCount;
   }
 
-  /** Whether nothing was taught. */
+  /** Whether the model is untrained. */
   public boolean isEmpty() {
-    return junkMails + goodMails == 0;
+    return spamCount + hamCount == 0;
   }
 
-  /** All in one, which may have to be made. */
+  /** The main and recent counts, merged on demand. */
   FeatureCounts counts() {
-    return recent.size() == 0 ? counts : counts.plus(recent);
+    return recentCounts.size() == 0 ? counts : counts.plus(recentCounts);
   }
 
-  /** Adds in how many junk and good mails each of some features was. */
-  void count(int[] keys, int[] junk, int[] good) {
-    counts.count(keys, junk, good);
-    recent.count(keys, junk, good);
+  /** Adds the spam and ham counts of each key to the given arrays. */
+  void count(int[] keys, int[] spam, int[] ham) {
+    counts.count(keys, spam, ham);
+    recentCounts.count(keys, spam, ham);
   }
 
-  /** This model after another lesson. */
-  public SpamModel trainedWith(TrainingSample lesson) {
-    FeatureCounts one =
+  /** Returns this model after training with a sample. */
+  public SpamModel trainedWith(TrainingSample sample) {
+    FeatureCounts sampleCounts =
         FeatureCounts.ofOne(
-            lesson.features().toArray(), lesson.isJunk(), (int) lesson.day().toEpochDay());
-    int mails = lesson.isTakenBack() ? -1 : 1;
-    int junk = Math.max(0, junkMails + (lesson.isJunk() ? mails : 0));
-    int good = Math.max(0, goodMails + (lesson.isJunk() ? 0 : mails));
-    if (lesson.isTakenBack()) {
-      return new SpamModel(junk, good, counts().minus(one));
+            sample.features().toArray(), sample.isJunk(), (int) sample.day().toEpochDay());
+    int delta = sample.isTakenBack() ? -1 : 1;
+    int spam = Math.max(0, spamCount + (sample.isJunk() ? delta : 0));
+    int ham = Math.max(0, hamCount + (sample.isJunk() ? 0 : delta));
+    if (sample.isTakenBack()) {
+      return new SpamModel(spam, ham, counts().minus(sampleCounts));
     }
-    SpamModel taught = new SpamModel(junk, good, counts, recent.plus(one));
-    // What is forgotten, and when, must not hang on how the lessons lie.
+    SpamModel trained = new SpamModel(spam, ham, counts, recentCounts.plus(sampleCounts));
+    // Eviction must not depend on how the counts are split between main and recent.
     int room =
         Math.min(
             FeatureCounts.MAX_FEATURES - counts.size(),
             Math.min(MAX_RECENT_FEATURES, counts.size() / 8));
-    boolean isMuch = taught.recent.size() > room;
-    return (isMuch ? taught.inOne() : taught).withAtMost(MAX_MESSAGES);
+    boolean needsMerge = trained.recentCounts.size() > room;
+    return (needsMerge ? trained.merged() : trained).withAtMost(MAX_MESSAGES);
   }
 
-  private SpamModel inOne() {
-    return new SpamModel(junkMails, goodMails, counts());
+  private SpamModel merged() {
+    return new SpamModel(spamCount, hamCount, counts());
   }
 
-  /** The same as if it was taught by at most so many junk mails, and so many good ones. */
-  private SpamModel withAtMost(int mails) {
-    int by = (Math.max(junkMails, goodMails) + mails - 1) / mails;
-    return by <= 1 ? this : new SpamModel(junkMails / by, goodMails / by, counts().dividedBy(by));
+  /** Scales the model down to at most the given number of spam messages and of ham messages. */
+  private SpamModel withAtMost(int maxMessages) {
+    int divisor = (Math.max(spamCount, hamCount) + maxMessages - 1) / maxMessages;
+    return divisor <= 1
+        ? this
+        : new SpamModel(spamCount / divisor, hamCount / divisor, counts().dividedBy(divisor));
   }
 
-  /** What of it has to do with these features: enough to judge a message that has them. */
+  /** Returns the part of the model needed to classify a message with these features. */
   public SpamModel restrictedTo(ImmutableIntArray features) {
     int[] keys = features.toArray();
-    return new SpamModel(junkMails, goodMails, counts.of(keys), recent.of(keys));
+    return new SpamModel(spamCount, hamCount, counts.of(keys), recentCounts.of(keys));
   }
 
-  /** What it says of a message. */
+  /** Classifies a message with this model alone. */
   public SpamVerdict classify(SpamFeatureSet features) {
     return classify(features, EMPTY);
   }
 
-  /** The same together with what others taught, which his own lessons are soon to outweigh. */
-  public SpamVerdict classify(SpamFeatureSet features, SpamModel others) {
-    return new SpamClassifier(this, others.forOthers()).classify(features);
+  /**
+   * Classifies a message with this model plus a shared one, which is scaled down so that the user's
+   * own training soon outweighs it.
+   */
+  public SpamVerdict classify(SpamFeatureSet features, SpamModel sharedModel) {
+    return new SpamClassifier(this, sharedModel.asSharedModel()).classify(features);
   }
 
-  private SpamModel forOthers() {
-    SpamModel lessened = forOthers.orElseGet(() -> withAtMost(MAX_SHARED_MESSAGES));
-    if (forOthers.isEmpty()) {
-      forOthers = Optional.of(lessened);
+  private SpamModel asSharedModel() {
+    SpamModel scaled = scaledForSharing.orElseGet(() -> withAtMost(MAX_SHARED_MESSAGES));
+    if (scaledForSharing.isEmpty()) {
+      scaledForSharing = Optional.of(scaled);
     }
-    return lessened;
+    return scaled;
   }
 
   /**
-   * What a message teaches whose reader says nothing of it: that it is junk, or good; empty:
-   * nothing. Readers name junk, and seldom anything good, and mail changes. Who never named any
-   * teaches nothing this way either.
+   * The label for automatic training with a message that its user has not marked: true for spam,
+   * false for ham, empty for no training. Needed because users mark spam but rarely ham, and mail
+   * changes over time. Always empty for a user who has never marked spam.
    *
-   * @param verdict on the message, by this model or one that knows more
+   * @param verdict the message's classification by this model or a larger one
    */
   public Optional<Boolean> autoTrainingLabel(SpamFeatureSet features, SpamVerdict verdict) {
-    return junkMails == 0
+    return spamCount == 0
         ? Optional.empty()
         : verdict
             .trainingLabel()
-            // With little good mail known it is sure too soon, and would only get surer.
-            .filter(isJunk -> !isJunk || !needsMoreHam())
-            .or(() -> takesForGood(features, verdict) ? Optional.of(false) : Optional.empty());
+            // With little ham known, the model is overconfident about spam and would reinforce
+            // itself.
+            .filter(isSpam -> !isSpam || !needsMoreHam())
+            .or(() -> shouldTrainAsHam(features, verdict) ? Optional.of(false) : Optional.empty());
   }
 
   /**
-   * Whether a message that stays where it was put is to show what good mail is like. Where nearly
-   * all was called junk so far the next will be, too, and its lesson be taken back: then only some
-   * are tried.
+   * Whether to train an unmarked message as ham. If nearly all mail so far was marked as spam, this
+   * one probably will be too and its training reverted, so only a sample is used.
    */
-  private boolean takesForGood(SpamFeatureSet features, SpamVerdict verdict) {
+  private boolean shouldTrainAsHam(SpamFeatureSet features, SpamVerdict verdict) {
     return needsMoreHam()
         && !verdict.isJunk()
-        && Math.floorMod(features.sampleHash(), junkMails) < MAX_SPAM_PER_HAM * (goodMails + 1);
+        && Math.floorMod(features.sampleHash(), spamCount) < MAX_SPAM_PER_HAM * (hamCount + 1);
   }
 
-  /** Whether it knows junk, and too little good mail to tell it apart. */
+  /** Whether the model has spam but too little ham to tell them apart. */
   public boolean needsMoreHam() {
-    return junkMails > 0
-        && goodMails < Math.min(MAX_AUTO_TRAINED_HAM, Math.max(SUFFICIENT_HAM, junkMails));
+    return spamCount > 0
+        && hamCount < Math.min(MAX_AUTO_TRAINED_HAM, Math.max(SUFFICIENT_HAM, spamCount));
   }
 
-  /** Its stored form; every later version reads it. */
+  /** Serializes the model in a format that every later version can read. */
   public byte[] toBytes() {
     return SpamModelCodec.write(this);
   }
@@ -170,7 +190,7 @@ public final class SpamModel {
   /**
    * Reads what {@link #toBytes} wrote.
    *
-   * @throws IllegalArgumentException if it is none of that
+   * @throws IllegalArgumentException if the bytes are not a valid model
    */
   public static SpamModel fromBytes(byte[] stored) {
     return SpamModelCodec.readModel(stored);

@@ -42,7 +42,7 @@ final class SpamModelCodec {
     return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
   }
 
-  /** Only the counts of some features, which ascend. */
+  /** Reads only the counts of the given features, whose keys must be ascending. */
   static SpamModel readModel(byte[] bytes, ImmutableIntArray wanted) {
     StoredJunk.Model stored = parseModel(bytes);
     FeatureCounts.Builder counts = new FeatureCounts.Builder(wanted.length());
@@ -76,14 +76,14 @@ final class SpamModelCodec {
     }
   }
 
-  static byte[] write(TrainingSample lesson) {
+  static byte[] write(TrainingSample sample) {
     StoredJunk.Lesson.Builder stored =
         StoredJunk.Lesson.newBuilder()
             .setVersion(VERSION)
-            .setIsJunk(lesson.isJunk())
-            .setIsTakenBack(lesson.isTakenBack())
-            .setDay((int) lesson.day().toEpochDay());
-    lesson.features().forEach(stored::addKey);
+            .setIsJunk(sample.isJunk())
+            .setIsTakenBack(sample.isTakenBack())
+            .setDay((int) sample.day().toEpochDay());
+    sample.features().forEach(stored::addKey);
     return stored.build().toByteArray();
   }
 

@@ -6,31 +6,33 @@ import java.util.Optional;
 /**
  * A model's classification of a message.
  *
- * @param evidence above 0 for junk, below for good: by how many powers of ten chance explains one
- *     worse than the other
- * @param reasons for junk and for good, the strongest first
+ * @param evidence positive for spam, negative for ham: the difference between their significances,
+ *     in powers of ten
+ * @param reasons the features that indicate spam or ham, strongest first
  */
 public record SpamVerdict(double evidence, List<Reason> reasons) {
-  /** Too little was taught. */
+  /** The verdict of a model with too little training. */
   public static final SpamVerdict UNKNOWN = new SpamVerdict(0, List.of());
 
-  /** What is as sure as this teaches something, be it ever so little. */
+  /** The evidence at which a message is certain enough to be auto-trained as spam. */
   private static final double CONFIDENT_SPAM = 3;
 
   private static final double CONFIDENT_HAM = -5;
 
-  /** What is surer would teach nothing new. */
-  private static final double BEYOND_DOUBT = 12;
+  /**
+   * Messages with this much evidence or more are not auto-trained, since they would add nothing
+   * new.
+   */
+  private static final double MAX_TRAINING_EVIDENCE = 12;
 
   /**
-   * A feature that a model knows something of.
+   * A feature that contributed to the verdict.
    *
-   * @param probability that a mail with it is junk
-   * @param junkMails that had it
-   * @param goodMails likewise
+   * @param probability the probability that a message with this feature is spam
+   * @param junkMails the number of spam messages that had it
+   * @param goodMails the number of ham messages that had it
    */
   public record Reason(SpamFeature feature, double probability, int junkMails, int goodMails) {
-    /** Whether it speaks for junk. */
     public boolean indicatesSpam() {
       return probability > 0.5;
     }
@@ -50,10 +52,13 @@ public record SpamVerdict(double evidence, List<Reason> reasons) {
     return evidence > 0;
   }
 
-  /** Whether the message is sure to be junk, or good, and yet not so sure that it tells nothing. */
+  /**
+   * The label for automatic training, true for spam; empty if the verdict is too uncertain, or so
+   * certain that it adds nothing.
+   */
   Optional<Boolean> trainingLabel() {
-    boolean isSure = evidence >= CONFIDENT_SPAM || evidence <= CONFIDENT_HAM;
-    return isSure && Math.abs(evidence) < BEYOND_DOUBT
+    boolean isConfident = evidence >= CONFIDENT_SPAM || evidence <= CONFIDENT_HAM;
+    return isConfident && Math.abs(evidence) < MAX_TRAINING_EVIDENCE
         ? Optional.of(evidence > 0)
         : Optional.empty();
   }

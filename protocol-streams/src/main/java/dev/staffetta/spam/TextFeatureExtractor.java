@@ -5,50 +5,53 @@ import dev.staffetta.spam.SpamFeature.Kind;
 
 /** Extracts words, word pairs, links and style attributes from displayed text. Not thread-safe. */
 final class TextFeatureExtractor implements HtmlTokenizer.Listener {
-  /** An attribute that says how something looks is short. */
+  /** Only attribute values shorter than this are treated as styling. */
   private static final int MAX_STYLE_ATTRIBUTE_LENGTH = 20;
 
-  /** Attributes that are looked at, so that no crowd of them hides the text. */
+  /** The maximum number of attributes used, so that they cannot crowd out the text's features. */
   private static final int MAX_STYLE_ATTRIBUTES = 2000;
 
-  /** So many words tell what a text is written in. */
-  private static final int ENOUGH_WORDS = 5;
+  /** The minimum number of non-ASCII words needed to add the feature for non-ASCII text. */
+  private static final int MIN_NON_ASCII_WORDS = 5;
 
   private final SpamFeatureSet features;
-  private final WordTokenizer words = new WordTokenizer(this::word);
-  private final WordTokenizer hiddenWords;
+  private final WordTokenizer wordTokenizer = new WordTokenizer(this::word);
+  private final WordTokenizer hiddenWordTokenizer;
 
-  /** The word before and a space, with room for the next behind them. */
-  private final char[] phrase = new char[SpamFeature.MAX_TEXT_LENGTH];
+  /** Holds the previous word and a space, with room for the next word. */
+  private final char[] phraseBuffer = new char[SpamFeature.MAX_TEXT_LENGTH];
 
-  /** Where the next begins there; 0: there was none before, or one that is too long. */
-  private int second;
+  /**
+   * The offset of the second word in the phrase buffer; 0 if the previous word is missing or too
+   * long.
+   */
+  private int secondWordOffset;
 
-  private int looks;
+  private int styleAttributeCount;
 
-  /** Of the text so far, and how many of them are not of a to z alone. */
+  /** The number of words in the current text; the next field counts the non-ASCII ones. */
   private int wordCount;
 
-  private int otherWords;
+  private int nonAsciiWordCount;
 
   TextFeatureExtractor(SpamFeatureSet features) {
     this.features = features;
-    this.hiddenWords =
+    this.hiddenWordTokenizer =
         new WordTokenizer((letters, length) -> features.add(Kind.HIDDEN, letters, 0, length));
   }
 
   private void word(char[] letters, int length) {
     wordCount++;
-    otherWords += isAscii(letters, length) ? 0 : 1;
+    nonAsciiWordCount += isAscii(letters, length) ? 0 : 1;
     features.add(Kind.WORD, letters, 0, length);
-    if (second > 0 && second + length <= phrase.length) {
-      System.arraycopy(letters, 0, phrase, second, length);
-      features.add(Kind.PHRASE, phrase, 0, second + length);
+    if (secondWordOffset > 0 && secondWordOffset + length <= phraseBuffer.length) {
+      System.arraycopy(letters, 0, phraseBuffer, secondWordOffset, length);
+      features.add(Kind.PHRASE, phraseBuffer, 0, secondWordOffset + length);
     }
-    second = length < phrase.length ? length + 1 : 0;
-    if (second > 0) {
-      System.arraycopy(letters, 0, phrase, 0, length);
-      phrase[length] = ' ';
+    secondWordOffset = length < phraseBuffer.length ? length + 1 : 0;
+    if (secondWordOffset > 0) {
+      System.arraycopy(letters, 0, phraseBuffer, 0, length);
+      phraseBuffer[length] = ' ';
     }
   }
 
@@ -61,20 +64,20 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
   }
 
   void text(String text) {
-    words.accept(text);
+    wordTokenizer.accept(text);
   }
 
   @Override
   public void text(char c, boolean isHidden) {
     if (isHidden) {
-      hiddenWords.accept(c);
+      hiddenWordTokenizer.accept(c);
     } else {
-      hiddenWords.end();
-      words.accept(c);
+      hiddenWordTokenizer.end();
+      wordTokenizer.accept(c);
     }
   }
 
-  /** Where a link or a picture leads, and how the element looks. */
+  /** Adds the targets of links and images, and the element's style attributes. */
   @Override
   public void begin(HtmlTag tag) {
     tag.attribute("href").ifPresent(this::link);
@@ -84,24 +87,24 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
             (name, value) -> {
               if (value.length() < MAX_STYLE_ATTRIBUTE_LENGTH
                   && value.indexOf('/') < 0
-                  && looks < MAX_STYLE_ATTRIBUTES) {
-                looks++;
+                  && styleAttributeCount < MAX_STYLE_ATTRIBUTES) {
+                styleAttributeCount++;
                 features.add(SpamFeature.of(Kind.FORM, tag.name() + " " + name + "=" + value));
               }
             });
   }
 
-  /** The host of an address, and the domain that it is probably in. */
-  private void link(String address) {
-    int scheme = address.indexOf("://");
+  /** Adds the host of a URL, and its probable domain. */
+  private void link(String url) {
+    int scheme = url.indexOf("://");
     if (scheme < 0) {
       return;
     }
     int end = scheme + 3;
-    while (end < address.length() && "/?#\\".indexOf(address.charAt(end)) < 0) {
+    while (end < url.length() && "/?#\\".indexOf(url.charAt(end)) < 0) {
       end++;
     }
-    String authority = Unicode.toLowerCase(address.substring(scheme + 3, end));
+    String authority = Unicode.toLowerCase(url.substring(scheme + 3, end));
     String host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d*$", "");
     features.add(SpamFeature.of(Kind.LINK, host));
     int dot = host.lastIndexOf('.', host.lastIndexOf('.') - 1);
@@ -110,16 +113,17 @@ final class TextFeatureExtractor implements HtmlTokenizer.Listener {
     }
   }
 
-  /** The text has ended; another may follow. */
+  /** Ends the current text; another may follow. */
   void end() {
-    words.end();
-    hiddenWords.end();
-    second = 0;
-    // Whatever charset it claims: who reads no such script gets no such mail.
-    if (otherWords >= ENOUGH_WORDS && otherWords * 3 > wordCount) {
+    wordTokenizer.end();
+    hiddenWordTokenizer.end();
+    secondWordOffset = 0;
+    // Independent of the declared charset: users who cannot read a script get no legitimate mail in
+    // it.
+    if (nonAsciiWordCount >= MIN_NON_ASCII_WORDS && nonAsciiWordCount * 3 > wordCount) {
       features.add(new SpamFeature(Kind.FORM, "letters other than a to z"));
     }
     wordCount = 0;
-    otherWords = 0;
+    nonAsciiWordCount = 0;
   }
 }

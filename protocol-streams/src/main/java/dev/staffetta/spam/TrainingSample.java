@@ -7,39 +7,39 @@ import java.time.LocalDate;
 /**
  * One message with which a user trains the spam filter. Takes about 4 bytes per feature in storage.
  *
- * @param features by their numbers, ascending, each once
- * @param isTakenBack whether the same was taught before, and was wrong
- * @param day on which it is taught
+ * @param features the feature keys, ascending and distinct
+ * @param isTakenBack whether this reverts earlier training with the same sample
+ * @param day the day of training
  */
 @JsonTypeName("Lesson")
 public record TrainingSample(
     ImmutableIntArray features, boolean isJunk, boolean isTakenBack, LocalDate day) {
-  /** A message is junk, or is good. */
+  /** Creates a sample of spam or ham. */
   public static TrainingSample of(SpamFeatureSet features, boolean isJunk, LocalDate day) {
     return new TrainingSample(features.sortedKeys(), isJunk, false, day);
   }
 
-  /** That this was taught, and is not so. */
+  /** Returns the sample that undoes training with this one. */
   public TrainingSample reverted() {
     return new TrainingSample(features, isJunk, true, day);
   }
 
-  /** This sample with only those of its features that are among {@code wanted}, which ascend. */
+  /** Returns this sample restricted to the features in {@code wanted}, which must be ascending. */
   public TrainingSample restrictedTo(ImmutableIntArray wanted) {
-    ImmutableIntArray.Builder both = ImmutableIntArray.builder();
+    ImmutableIntArray.Builder common = ImmutableIntArray.builder();
     int next = 0;
     for (int i = 0; i < features.length(); i++) {
       int key = features.get(i);
       while (next < wanted.length() && wanted.get(next) <= key) {
         if (wanted.get(next++) == key) {
-          both.add(key);
+          common.add(key);
         }
       }
     }
-    return new TrainingSample(both.build(), isJunk, isTakenBack, day);
+    return new TrainingSample(common.build(), isJunk, isTakenBack, day);
   }
 
-  /** Its stored form; every later version reads it. */
+  /** Serializes the sample in a format that every later version can read. */
   public byte[] toBytes() {
     return SpamModelCodec.write(this);
   }
@@ -47,7 +47,7 @@ public record TrainingSample(
   /**
    * Reads what {@link #toBytes} wrote.
    *
-   * @throws IllegalArgumentException if it is none of that
+   * @throws IllegalArgumentException if the bytes are not a valid sample
    */
   public static TrainingSample fromBytes(byte[] stored) {
     return SpamModelCodec.readSample(stored);

@@ -10,31 +10,31 @@ import java.util.Locale;
  * Not thread-safe; one instance per text.
  */
 final class WordTokenizer {
-  /** Told of each word, lower-case, in order. */
+  /** Receives each word, lower-cased, in order. */
   interface Listener {
-    /** The word is at the start of these letters, which are not to be kept. */
-    void word(char[] letters, int length);
+    /** Called with the word at the start of the array, which is reused and must not be retained. */
+    void word(char[] letters, int wordLength);
   }
 
-  /** What is longer is no word of a language; its beginning would tell nothing. */
+  /** Longer tokens are not natural words, and are dropped rather than truncated. */
   private static final int MAX_WORD_LENGTH = 40;
 
   private static final int MIN_WORD_LENGTH = 2;
 
   private final Listener listener;
 
-  /** With room for a joint behind the longest. */
+  /** The current word, with room for a joining character after the longest word. */
   private final char[] word = new char[MAX_WORD_LENGTH + 1];
 
-  private int length;
+  private int wordLength;
   private boolean isAscii = true;
   private boolean isTooLong;
 
-  /** A sign that belongs to the word if a letter follows; 0: none. */
-  private char joint;
+  /** A pending punctuation mark that joins the word if a letter follows; 0 if none. */
+  private char pendingJoiner;
 
-  /** The character before, of a script without spaces; 0: none. */
-  private char ideograph;
+  /** The previous character, if it is in a script written without spaces; otherwise 0. */
+  private char previousIdeograph;
 
   WordTokenizer(Listener listener) {
     this.listener = listener;
@@ -52,11 +52,11 @@ final class WordTokenizer {
 
   void accept(char c) {
     if (((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))
-        && joint == 0
-        && length < MAX_WORD_LENGTH) {
-      // Most of any text.
-      word[length++] = c;
-      ideograph = 0;
+        && pendingJoiner == 0
+        && wordLength < MAX_WORD_LENGTH) {
+      // The fast path, which covers most text.
+      word[wordLength++] = c;
+      previousIdeograph = 0;
     } else {
       acceptOther(c);
     }
@@ -67,12 +67,14 @@ final class WordTokenizer {
       letter(c);
     } else if (c >= 0x80 && isInvisible(c)) {
       return;
-    } else if (length > 0 && joint == 0 && (c == '\'' || c == '.' || c == '-' || c == '_')) {
-      joint = c;
+    } else if (wordLength > 0
+        && pendingJoiner == 0
+        && (c == '\'' || c == '.' || c == '-' || c == '_')) {
+      pendingJoiner = c;
     } else {
       end();
       if (c == '$') {
-        word[length++] = c;
+        word[wordLength++] = c;
       }
     }
   }
@@ -81,7 +83,9 @@ final class WordTokenizer {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
   }
 
-  /** Soft hyphens, joiners, marks of direction, accents on their own. */
+  /**
+   * Whether the character is invisible: a soft hyphen, joiner, direction mark or combining accent.
+   */
   private static boolean isInvisible(char c) {
     int type = Character.getType(c);
     return type == Character.FORMAT || type == Character.NON_SPACING_MARK;
@@ -89,25 +93,25 @@ final class WordTokenizer {
 
   private void letter(char c) {
     if (c >= 0x0e00 && hasNoSpaces(c)) {
-      char before = ideograph;
+      char before = previousIdeograph;
       end();
-      ideograph = c;
+      previousIdeograph = c;
       if (before != 0) {
         listener.word(new char[] {before, c}, 2);
       }
       return;
     }
-    ideograph = 0;
-    if (joint != 0 && length <= MAX_WORD_LENGTH) {
-      word[length++] = joint;
+    previousIdeograph = 0;
+    if (pendingJoiner != 0 && wordLength <= MAX_WORD_LENGTH) {
+      word[wordLength++] = pendingJoiner;
     }
-    joint = 0;
-    if (length >= MAX_WORD_LENGTH) {
+    pendingJoiner = 0;
+    if (wordLength >= MAX_WORD_LENGTH) {
       isTooLong = true;
       return;
     }
     isAscii &= c < 0x80;
-    word[length++] = c;
+    word[wordLength++] = c;
   }
 
   private static boolean hasNoSpaces(char c) {
@@ -118,28 +122,28 @@ final class WordTokenizer {
         || (c >= 0x1780 && c <= 0x17ff);
   }
 
-  private void tell() {
+  private void emitWord() {
     if (isAscii) {
-      for (int i = 0; i < length; i++) {
+      for (int i = 0; i < wordLength; i++) {
         word[i] = Ascii.toLowerCase(word[i]);
       }
-      listener.word(word, length);
+      listener.word(word, wordLength);
     } else {
-      String plain = Normalizer.normalize(new String(word, 0, length), Normalizer.Form.NFKC);
+      String plain = Normalizer.normalize(new String(word, 0, wordLength), Normalizer.Form.NFKC);
       char[] letters = plain.toLowerCase(Locale.ROOT).toCharArray();
       listener.word(letters, letters.length);
     }
   }
 
-  /** The text has ended, or a word in it. */
+  /** Ends the current word, also at the end of the text. */
   void end() {
-    if (length >= MIN_WORD_LENGTH && !isTooLong) {
-      tell();
+    if (wordLength >= MIN_WORD_LENGTH && !isTooLong) {
+      emitWord();
     }
-    length = 0;
+    wordLength = 0;
     isAscii = true;
     isTooLong = false;
-    joint = 0;
-    ideograph = 0;
+    pendingJoiner = 0;
+    previousIdeograph = 0;
   }
 }
