@@ -4,7 +4,7 @@ package dev.staffetta.spf;
 final class DnsName {
   private DnsName() {}
 
-  /** Whether a name, without a dot at its end, can exist. */
+  /** Whether a name, without a trailing dot, is valid in DNS. */
   static boolean isValid(String name) {
     if (name.length() > SpfLimits.MAX_NAME_LENGTH
         || name.chars().anyMatch(c -> c < ' ' || c > '~')) {
@@ -18,11 +18,12 @@ final class DnsName {
     return true;
   }
 
-  /** The name that macros expanded to: too long, it loses labels on the left (RFC 7208 7.3). */
+  /** Shortens an overlong expanded name by removing labels from the left (RFC 7208 7.3). */
   static String truncateLeft(String expanded) {
     String name = expanded.endsWith(".") ? expanded.substring(0, expanded.length() - 1) : expanded;
     while (name.length() > SpfLimits.MAX_NAME_LENGTH && name.indexOf('.') >= 0) {
-      // Begins behind the first dot that leaves no more than fits, however many labels go.
+      // Cut after the first dot that leaves a short enough name, removing all excess labels at
+      // once.
       int dot = name.indexOf('.', Math.max(0, name.length() - SpfLimits.MAX_NAME_LENGTH - 1));
       name = dot < 0 ? "" : name.substring(dot + 1);
     }

@@ -2,10 +2,10 @@ package dev.staffetta.spf;
 
 /** The result of evaluating a mechanism against a client. */
 sealed interface MechanismMatch {
-  /** It is, or it is not. */
+  /** The mechanism was evaluated, and either matched or did not. */
   record Known(boolean isMatch) implements MechanismMatch {}
 
-  /** That cannot be said, and so the whole check ends. */
+  /** Evaluation failed, which ends the whole check. */
   record Failed(SpfDomainResult outcome) implements MechanismMatch {}
 
   static MechanismMatch of(boolean isMatch) {

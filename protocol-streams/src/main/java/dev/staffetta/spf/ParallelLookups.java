@@ -13,11 +13,11 @@ final class ParallelLookups {
     return CompletableFuture.completedFuture(value);
   }
 
-  /** Asks of each, side by side; the answers are in the same order. */
+  /** Runs a lookup for each item in parallel, and returns the results in the same order. */
   static <T, A> CompletionStage<List<A>> all(
-      List<T> things, Function<T, CompletionStage<A>> question) {
+      List<T> items, Function<T, CompletionStage<A>> lookup) {
     List<CompletableFuture<A>> answers =
-        things.stream().map(thing -> question.apply(thing).toCompletableFuture()).toList();
+        items.stream().map(item -> lookup.apply(item).toCompletableFuture()).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
   }

@@ -17,25 +17,25 @@ import java.util.concurrent.CompletionStage;
 public final class SpfCheck {
   private static final int MAX_REASON_LENGTH = 300;
 
-  private final SpfRequest claim;
+  private final SpfRequest request;
   private final SpfDnsLookups lookups;
 
-  private SpfCheck(SpfRequest claim, SpfDnsLookups lookups) {
-    this.claim = claim;
+  private SpfCheck(SpfRequest request, SpfDnsLookups lookups) {
+    this.request = request;
     this.lookups = lookups;
   }
 
   /**
-   * The verdict on a client. The stage never fails.
+   * Checks a client. The stage never fails.
    *
-   * @param receiver the name of the server that asks, which explanations may tell
+   * @param receiver this server's name, for the {@code r} macro in explanations
    */
   public static CompletionStage<SpfVerdict> of(
-      SpfRequest claim, String receiver, Instant now, DnsResolver names) {
-    SpfCheck check = new SpfCheck(claim, new SpfDnsLookups(claim, receiver, now, names));
-    return ParallelLookups.done(claim.domain())
+      SpfRequest request, String receiver, Instant now, DnsResolver dns) {
+    SpfCheck check = new SpfCheck(request, new SpfDnsLookups(request, receiver, now, dns));
+    return ParallelLookups.done(request.domain())
         .thenCompose(check::checkHost)
-        .thenCompose(check::explained)
+        .thenCompose(check::withExplanation)
         .exceptionally(
             e -> check.verdict(SpfDomainResult.of(SpfResult.TEMPERROR, "DNS lookup failed"), ""));
   }
@@ -44,16 +44,18 @@ public final class SpfCheck {
     String reason = outcome.reason();
     return new SpfVerdict(
         outcome.result(),
-        claim.identity(),
-        claim.domain(),
+        request.identity(),
+        request.domain(),
         reason.length() <= MAX_REASON_LENGTH
             ? reason
             : reason.substring(0, MAX_REASON_LENGTH) + "...",
         Optional.of(explanation).filter(text -> !text.isEmpty()));
   }
 
-  /** RFC 7208 6.2: whatever is wrong with an explanation, it is only left out. */
-  private CompletionStage<SpfVerdict> explained(SpfDomainResult outcome) {
+  /**
+   * Adds the explanation of a failure. Any error in it only causes it to be omitted (RFC 7208 6.2).
+   */
+  private CompletionStage<SpfVerdict> withExplanation(SpfDomainResult outcome) {
     if (outcome.result() != SpfResult.FAIL || outcome.explanation().isEmpty()) {
       return ParallelLookups.done(verdict(outcome, ""));
     }
@@ -74,27 +76,30 @@ public final class SpfCheck {
       return lookups
           .expand(
               SpfMacroString.explanation(texts.get(0)), domain, SpfLimits.MAX_EXPLANATION_LENGTH)
-          .thenApply(text -> isShown(text) ? text : "");
+          .thenApply(text -> isDisplayable(text) ? text : "");
     } catch (SpfSyntaxException e) {
       return ParallelLookups.done("");
     }
   }
 
-  /** It goes into a reply; a macro may have brought in what no record can. */
-  private static boolean isShown(String text) {
+  /**
+   * Whether the text is safe in an SMTP reply; a macro may have inserted characters that a record
+   * cannot contain.
+   */
+  private static boolean isDisplayable(String text) {
     return text.length() <= SpfLimits.MAX_EXPLANATION_LENGTH
         && text.chars().allMatch(c -> c >= ' ' && c <= '~');
   }
 
-  /** RFC 7208 4.3 and 4.4. */
+  /** Validates the domain and looks up its record (RFC 7208 4.3 and 4.4). */
   private CompletionStage<SpfDomainResult> checkHost(String domain) {
     return DnsName.isValid(domain) && domain.indexOf('.') > 0
-        ? lookups.txtRecords(domain).thenCompose(texts -> choose(texts, domain))
+        ? lookups.txtRecords(domain).thenCompose(texts -> selectAndEvaluate(texts, domain))
         : ParallelLookups.done(SpfDomainResult.of(SpfResult.NONE, "no valid domain to check"));
   }
 
-  /** RFC 7208 4.5. */
-  private CompletionStage<SpfDomainResult> choose(Answer<String> texts, String domain) {
+  /** Selects the SPF record among the TXT records, and evaluates it (RFC 7208 4.5). */
+  private CompletionStage<SpfDomainResult> selectAndEvaluate(Answer<String> texts, String domain) {
     if (texts instanceof Answer.Failed) {
       return ParallelLookups.done(
           SpfDomainResult.of(SpfResult.TEMPERROR, "temporary DNS failure looking up " + domain));
@@ -115,8 +120,8 @@ public final class SpfCheck {
   }
 
   /**
-   * Takes the directives from {@code first} on. A loop over those that need no DNS; each of the
-   * others, which are few, goes on here once it is answered.
+   * Evaluates the directives from {@code first} on. Those that need no DNS run in a loop; each of
+   * the few others resumes here when its lookup completes.
    */
   private CompletionStage<SpfDomainResult> evaluate(SpfRecord record, String domain, int first) {
     for (int i = first; i < record.directives().size(); i++) {
@@ -124,15 +129,15 @@ public final class SpfCheck {
       SpfMechanism mechanism = directive.mechanism();
       if (mechanism instanceof SpfMechanism.All
           || (mechanism instanceof SpfMechanism.IpRange literal
-              && literal.network().contains(claim.client()))) {
+              && literal.network().contains(request.client()))) {
         return ParallelLookups.done(matched(directive, domain, record));
       } else if (!(mechanism instanceof SpfMechanism.IpRange) && canMatch(mechanism)) {
         int next = i + 1;
-        return ask(mechanism, domain)
+        return evaluateDnsMechanism(mechanism, domain)
             .thenCompose(
                 match -> {
-                  if (match instanceof MechanismMatch.Failed broken) {
-                    return ParallelLookups.done(broken.outcome());
+                  if (match instanceof MechanismMatch.Failed failed) {
+                    return ParallelLookups.done(failed.outcome());
                   }
                   return match.equals(MechanismMatch.of(true))
                       ? ParallelLookups.done(matched(directive, domain, record))
@@ -150,9 +155,9 @@ public final class SpfCheck {
                         SpfResult.NEUTRAL, "nothing in the SPF record of " + domain + " matches")));
   }
 
-  /** No name in DNS is meant by a local part that is not ASCII (RFC 8616 4). */
+  /** A mechanism that expands a non-ASCII local part never matches (RFC 8616 4). */
   private boolean canMatch(SpfMechanism mechanism) {
-    return claim.localPart().chars().allMatch(c -> c < 0x80)
+    return request.localPart().chars().allMatch(c -> c < 0x80)
         || mechanism.domain().filter(name -> name.has('l') || name.has('s')).isEmpty();
   }
 
@@ -163,7 +168,8 @@ public final class SpfCheck {
         record.explanation().map(name -> new SpfDomainResult.Explanation(name, domain)));
   }
 
-  private CompletionStage<MechanismMatch> ask(SpfMechanism mechanism, String domain) {
+  private CompletionStage<MechanismMatch> evaluateDnsMechanism(
+      SpfMechanism mechanism, String domain) {
     return lookups
         .beginTerm()
         .map(tooMany -> ParallelLookups.<MechanismMatch>done(new MechanismMatch.Failed(tooMany)))
@@ -171,10 +177,10 @@ public final class SpfCheck {
             () ->
                 lookups
                     .name(mechanism.domain(), domain)
-                    .thenCompose(name -> askOf(mechanism, name)));
+                    .thenCompose(name -> matchTarget(mechanism, name)));
   }
 
-  private CompletionStage<MechanismMatch> askOf(SpfMechanism mechanism, String name) {
+  private CompletionStage<MechanismMatch> matchTarget(SpfMechanism mechanism, String name) {
     if (mechanism instanceof SpfMechanism.Include) {
       return checkHost(name).thenApply(SpfCheck::included);
     } else if (mechanism instanceof SpfMechanism.Address host) {
@@ -187,7 +193,7 @@ public final class SpfCheck {
     return lookups.matchExists(name);
   }
 
-  /** RFC 7208 5.2. */
+  /** Maps an included domain's result to a match (RFC 7208 5.2). */
   private static MechanismMatch included(SpfDomainResult outcome) {
     return switch (outcome.result()) {
       case PASS -> MechanismMatch.of(true);
@@ -198,7 +204,7 @@ public final class SpfCheck {
     };
   }
 
-  /** RFC 7208 6.1. */
+  /** Follows a redirect modifier (RFC 7208 6.1). */
   private CompletionStage<SpfDomainResult> redirect(SpfMacroString target, String domain) {
     return lookups
         .beginTerm()

@@ -15,27 +15,27 @@ import java.util.concurrent.CompletionStage;
  * are updated by one stage at a time.
  */
 final class SpfDnsLookups {
-  private final SpfRequest claim;
-  private final String receiver;
+  private final SpfRequest request;
+  private final String receiverName;
   private final Instant now;
-  private final DnsResolver names;
-  private int terms;
-  private int voidTerms;
+  private final DnsResolver dns;
+  private int dnsTermCount;
+  private int voidLookupCount;
 
-  /** Asked for once, whatever wants them. */
-  private Optional<CompletionStage<ValidatedPtrNames>> clientNames = Optional.empty();
+  /** The client's validated PTR names, looked up at most once. */
+  private Optional<CompletionStage<ValidatedPtrNames>> clientPtrNames = Optional.empty();
 
-  SpfDnsLookups(SpfRequest claim, String receiver, Instant now, DnsResolver names) {
-    this.claim = claim;
-    this.receiver = receiver;
+  SpfDnsLookups(SpfRequest request, String receiverName, Instant now, DnsResolver dns) {
+    this.request = request;
+    this.receiverName = receiverName;
     this.now = now;
-    this.names = names;
+    this.dns = dns;
   }
 
-  /** A term that asks DNS comes next; what the check comes to if it is one too many. */
+  /** Counts a term that needs DNS, and returns a permerror if the limit is exceeded. */
   Optional<SpfDomainResult> beginTerm() {
-    terms++;
-    return terms <= SpfLimits.MAX_DNS_TERMS
+    dnsTermCount++;
+    return dnsTermCount <= SpfLimits.MAX_DNS_TERMS
         ? Optional.empty()
         : Optional.of(
             SpfDomainResult.of(
@@ -45,72 +45,79 @@ final class SpfDnsLookups {
 
   CompletionStage<Answer<String>> txtRecords(String name) {
     return DnsName.isValid(name)
-        ? names.txtRecords(name)
+        ? dns.txtRecords(name)
         : ParallelLookups.done(new Answer.NoRecords<String>(true));
   }
 
-  /** The name that a term of this domain's record is about; its own where it says none. */
-  CompletionStage<String> name(Optional<SpfMacroString> written, String domain) {
-    return written
+  /** The target name of a term: its expanded domain-spec, or else the record's own domain. */
+  CompletionStage<String> name(Optional<SpfMacroString> domainSpec, String domain) {
+    return domainSpec
         .map(
             text ->
                 expand(text, domain, SpfLimits.MAX_NAME_LENGTH).thenApply(DnsName::truncateLeft))
         .orElseGet(() -> ParallelLookups.done(domain));
   }
 
-  /** A text with its macros expanded, or more than {@code most} characters of its end. */
+  /**
+   * Expands the macros in a text; may stop once more than {@code most} characters of its end are
+   * known.
+   */
   CompletionStage<String> expand(SpfMacroString text, String domain, int most) {
     return text.has('p')
         ? clientNames()
-            .thenApply(its -> text.expand(values(domain, its.preferredFor(domain)), most))
+            .thenApply(ptrNames -> text.expand(values(domain, ptrNames.preferredFor(domain)), most))
         : ParallelLookups.done(text.expand(values(domain, SpfMacroValues.UNKNOWN), most));
   }
 
   private SpfMacroValues values(String domain, String hostName) {
-    return new SpfMacroValues(claim, domain, hostName, receiver, now);
+    return new SpfMacroValues(request, domain, hostName, receiverName, now);
   }
 
   private CompletionStage<ValidatedPtrNames> clientNames() {
-    if (clientNames.isEmpty()) {
-      clientNames = Optional.of(ValidatedPtrNames.of(claim.client(), names));
+    if (clientPtrNames.isEmpty()) {
+      clientPtrNames = Optional.of(ValidatedPtrNames.of(request.client(), dns));
     }
-    return clientNames.get();
+    return clientPtrNames.get();
   }
 
-  /** Any address of a host counts (RFC 7208 5.3). */
+  /** Evaluates the a mechanism, which matches any address of the host (RFC 7208 5.3). */
   CompletionStage<MechanismMatch> matchA(String name, CidrLengths prefixes) {
-    return addresses(name).thenApply(found -> match(found, name, has(found, prefixes)));
+    return addresses(name).thenApply(found -> match(found, name, containsClient(found, prefixes)));
   }
 
   private CompletionStage<Answer<InetAddress>> addresses(String host) {
-    return ValidatedPtrNames.addresses(host, claim.client(), names);
+    return ValidatedPtrNames.addresses(host, request.client(), dns);
   }
 
-  private boolean has(Answer<InetAddress> found, CidrLengths prefixes) {
-    IpNetwork around = new IpNetwork(claim.client(), prefixes.of(claim.client()));
-    return found.orNone().stream().anyMatch(around::contains);
+  private boolean containsClient(Answer<InetAddress> found, CidrLengths prefixes) {
+    IpNetwork clientNetwork = new IpNetwork(request.client(), prefixes.of(request.client()));
+    return found.orNone().stream().anyMatch(clientNetwork::contains);
   }
 
-  /** RFC 7208 5.7: an IPv4 address, whatever the client has. */
+  /** Evaluates the exists mechanism, with an A lookup even for an IPv6 client (RFC 7208 5.7). */
   CompletionStage<MechanismMatch> matchExists(String name) {
     CompletionStage<Answer<InetAddress>> answer =
-        DnsName.isValid(name)
-            ? names.ipv4(name)
-            : ParallelLookups.done(new Answer.NoRecords<>(true));
+        DnsName.isValid(name) ? dns.ipv4(name) : ParallelLookups.done(new Answer.NoRecords<>(true));
     return answer.thenApply(found -> match(found, name, true));
   }
 
-  /** RFC 7208 5.5. That nobody can tell the client's names is not the domain's fault. */
+  /**
+   * Evaluates the ptr mechanism (RFC 7208 5.5). A failed PTR lookup is not an error of the domain.
+   */
   CompletionStage<MechanismMatch> matchPtr(String domain) {
     return clientNames()
-        .thenApply(its -> its.isVoid() ? nothing() : MechanismMatch.of(its.hasNameIn(domain)));
+        .thenApply(
+            ptrNames ->
+                ptrNames.isVoid()
+                    ? countVoidLookup()
+                    : MechanismMatch.of(ptrNames.hasNameIn(domain)));
   }
 
-  /** RFC 7208 5.4. */
+  /** Evaluates the mx mechanism (RFC 7208 5.4). */
   CompletionStage<MechanismMatch> matchMx(String domain, CidrLengths prefixes) {
     CompletionStage<Answer<String>> answer =
         DnsName.isValid(domain)
-            ? names.mxHosts(domain)
+            ? dns.mxHosts(domain)
             : ParallelLookups.done(new Answer.NoRecords<>(true));
     return answer.thenCompose(
         found -> {
@@ -128,34 +135,34 @@ final class SpfDnsLookups {
         });
   }
 
-  /** The first that matches, or cannot be looked up, decides. */
+  /** The first host that matches, or whose lookup failed, decides the result. */
   private MechanismMatch anyOf(
       List<String> hosts, List<Answer<InetAddress>> addresses, CidrLengths prefixes) {
     for (int i = 0; i < hosts.size(); i++) {
       if (addresses.get(i) instanceof Answer.Failed) {
-        return unanswered(hosts.get(i));
-      } else if (has(addresses.get(i), prefixes)) {
+        return tempError(hosts.get(i));
+      } else if (containsClient(addresses.get(i), prefixes)) {
         return MechanismMatch.of(true);
       }
     }
     return MechanismMatch.of(false);
   }
 
-  /** What a term's own answer says, where there is any. */
+  /** Maps a term's DNS answer to a temperror, a void lookup, or the given match. */
   private MechanismMatch match(Answer<?> answer, String name, boolean isMatch) {
     if (answer instanceof Answer.Failed) {
-      return unanswered(name);
+      return tempError(name);
     }
-    return answer instanceof Answer.NoRecords ? nothing() : MechanismMatch.of(isMatch);
+    return answer instanceof Answer.NoRecords ? countVoidLookup() : MechanismMatch.of(isMatch);
   }
 
-  private static MechanismMatch unanswered(String name) {
+  private static MechanismMatch tempError(String name) {
     return MechanismMatch.failed(SpfResult.TEMPERROR, "temporary DNS failure looking up " + name);
   }
 
-  private MechanismMatch nothing() {
-    voidTerms++;
-    return voidTerms <= SpfLimits.MAX_VOID_TERMS
+  private MechanismMatch countVoidLookup() {
+    voidLookupCount++;
+    return voidLookupCount <= SpfLimits.MAX_VOID_TERMS
         ? MechanismMatch.of(false)
         : MechanismMatch.failed(
             SpfResult.PERMERROR, "more than " + SpfLimits.MAX_VOID_TERMS + " void DNS lookups");

@@ -5,12 +5,14 @@ import java.util.Optional;
 /**
  * The result of checking one domain: the sender's, or one that its record refers to.
  *
- * @param explanation where the words for it are; only of a record that decided
+ * @param explanation the exp modifier of the record that decided the result, if any
  */
 record SpfDomainResult(SpfResult result, String reason, Optional<Explanation> explanation) {
   /**
-   * @param name of the text
-   * @param domain whose record names it
+   * Where to find an explanation.
+   *
+   * @param name the name of its TXT record
+   * @param domain the domain whose SPF record has the exp modifier
    */
   record Explanation(SpfMacroString name, String domain) {}
 

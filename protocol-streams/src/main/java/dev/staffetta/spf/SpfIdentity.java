@@ -4,7 +4,7 @@ package dev.staffetta.spf;
 public enum SpfIdentity {
   /** The domain of the envelope's sender. */
   MAIL_FROM("smtp.mailfrom"),
-  /** The client's own name: the envelope has no sender. */
+  /** The client's HELO name, used for the null sender. */
   HELO("smtp.helo");
 
   private final String property;
@@ -13,7 +13,7 @@ public enum SpfIdentity {
     this.property = property;
   }
 
-  /** As Authentication-Results names it (RFC 8601 2.7.2). */
+  /** The property name in Authentication-Results (RFC 8601 2.7.2). */
   public String property() {
     return property;
   }

@@ -6,22 +6,31 @@ package dev.staffetta.spf;
  * an explanation.
  */
 final class SpfLimits {
-  /** Mechanisms and modifiers that ask DNS, those of included records among them. */
+  /**
+   * The maximum number of mechanisms and modifiers that query DNS, including those of included
+   * records.
+   */
   static final int MAX_DNS_TERMS = 10;
 
-  /** Of those, how many may be told that there is nothing. */
+  /** The maximum number of void lookups, which return no records. */
   static final int MAX_VOID_TERMS = 2;
 
-  /** Hosts of one {@code mx}, more of which are an error; names of a client, more are not seen. */
+  /**
+   * The maximum number of hosts per {@code mx} (more is an error) and of PTR names per client (more
+   * are ignored).
+   */
   static final int MAX_HOSTS = 10;
 
-  /** Characters of a record; what is longer is an error. Large ones in use have some 4,000. */
+  /**
+   * The maximum record length in characters; longer is an error. Large real records have about
+   * 4,000.
+   */
   static final int MAX_RECORD_LENGTH = 16 * 1024;
 
-  /** Characters of an explanation once its macros are expanded; a longer one is not shown. */
+  /** The maximum length of an expanded explanation; a longer one is omitted. */
   static final int MAX_EXPLANATION_LENGTH = 400;
 
-  /** Characters of a name in DNS, and of a label in it (RFC 1035 2.3.4). */
+  /** The maximum lengths of a DNS name and of a label (RFC 1035 2.3.4). */
   static final int MAX_NAME_LENGTH = 253;
 
   static final int MAX_LABEL_LENGTH = 63;

@@ -7,25 +7,23 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A string whose {@code %{…}} macros expand to facts about the client (RFC 7208 7.1).
- *
- * @param pieces in order
- */
+/** A string whose {@code %{…}} macros expand to facts about the client (RFC 7208 7.1). */
 record SpfMacroString(List<Segment> pieces) {
-  /** Text, or what stands for some. */
+  /** Literal text, an escape or a macro. */
   sealed interface Segment {}
 
   record Text(String text) implements Segment {}
 
-  /** A character that cannot stand for itself. */
+  /** The text that {@code %%}, {@code %_} or {@code %-} stands for. */
   record Escape(String text) implements Segment {}
 
   /**
+   * A macro with its transformers.
+   *
    * @param letter lower-case
-   * @param isEscaped for a URL, as an upper-case letter asks
-   * @param parts how many of the value's right-hand parts are taken
-   * @param delimiters that divide it
+   * @param isEscaped whether the value is URL-escaped, as an upper-case letter requests
+   * @param parts how many of the value's right-hand parts are kept
+   * @param delimiters the characters at which the value is split
    */
   record Macro(char letter, boolean isEscaped, int parts, boolean isReversed, String delimiters)
       implements Segment {}
@@ -33,23 +31,25 @@ record SpfMacroString(List<Segment> pieces) {
   private static final Pattern MACRO =
       Pattern.compile("%\\{([A-Za-z])([0-9]{0,9})([rR]?)([-.+,/_=]*)}");
 
-  /** A name's end: a dot, and a label that is not all of digits (RFC 7208 7.1, domain-end). */
+  /**
+   * Matches the end of a name: a dot and a label that is not all digits (RFC 7208 7.1, domain-end).
+   */
   private static final Pattern TOP_LABEL =
       Pattern.compile("\\.(?![0-9]++\\.?$)[A-Za-z0-9][A-Za-z0-9-]*+(?<!-)\\.?$");
 
-  private static final String OF_DOMAINS = "slodipvh";
-  private static final String OF_EXPLANATIONS = OF_DOMAINS + "crt";
+  private static final String DOMAIN_MACRO_LETTERS = "slodipvh";
+  private static final String EXPLANATION_MACRO_LETTERS = DOMAIN_MACRO_LETTERS + "crt";
 
-  /** RFC 3986 2.3. */
-  private static final PercentEscaper URL = new PercentEscaper("-._~", false);
+  /** Escapes all but the unreserved characters of RFC 3986 2.3. */
+  private static final PercentEscaper URL_ESCAPER = new PercentEscaper("-._~", false);
 
   SpfMacroString {
     pieces = List.copyOf(pieces);
   }
 
-  /** A name to look up (RFC 7208 7.1, domain-spec). */
+  /** Parses a name to look up (RFC 7208 7.1, domain-spec). */
   static SpfMacroString domain(String text) throws SpfSyntaxException {
-    SpfMacroString domain = parse(text, OF_DOMAINS, '!');
+    SpfMacroString domain = parse(text, DOMAIN_MACRO_LETTERS, '!');
     List<Segment> all = domain.pieces;
     boolean isComplete =
         !all.isEmpty()
@@ -61,19 +61,19 @@ record SpfMacroString(List<Segment> pieces) {
     return domain;
   }
 
-  /** What a modifier that nobody knows says (RFC 7208 7.1, macro-string). */
+  /** Parses the value of an unknown modifier (RFC 7208 7.1, macro-string). */
   static SpfMacroString text(String text) throws SpfSyntaxException {
-    return parse(text, OF_EXPLANATIONS, '!');
+    return parse(text, EXPLANATION_MACRO_LETTERS, '!');
   }
 
-  /** Words for people, with spaces (RFC 7208 7.1, explain-string). */
+  /** Parses an explanation, which may contain spaces (RFC 7208 7.1, explain-string). */
   static SpfMacroString explanation(String text) throws SpfSyntaxException {
-    return parse(text, OF_EXPLANATIONS, ' ');
+    return parse(text, EXPLANATION_MACRO_LETTERS, ' ');
   }
 
   private static SpfMacroString parse(String text, String letters, char lowest)
       throws SpfSyntaxException {
-    List<Segment> pieces = new ArrayList<>();
+    List<Segment> parsed = new ArrayList<>();
     StringBuilder plain = new StringBuilder();
     Matcher macro = MACRO.matcher(text);
     int at = 0;
@@ -85,22 +85,22 @@ record SpfMacroString(List<Segment> pieces) {
         plain.append(c);
         at++;
       } else if (macro.region(at, text.length()).lookingAt()) {
-        endText(plain, pieces);
-        pieces.add(macro(macro, letters));
+        endText(plain, parsed);
+        parsed.add(macro(macro, letters));
         at = macro.end();
       } else {
-        endText(plain, pieces);
-        pieces.add(escape(text, at));
+        endText(plain, parsed);
+        parsed.add(escape(text, at));
         at += 2;
       }
     }
-    endText(plain, pieces);
-    return new SpfMacroString(pieces);
+    endText(plain, parsed);
+    return new SpfMacroString(parsed);
   }
 
-  private static void endText(StringBuilder text, List<Segment> pieces) {
+  private static void endText(StringBuilder text, List<Segment> parsed) {
     if (!text.isEmpty()) {
-      pieces.add(new Text(text.toString()));
+      parsed.add(new Text(text.toString()));
       text.setLength(0);
     }
   }
@@ -127,20 +127,20 @@ record SpfMacroString(List<Segment> pieces) {
     return new Macro(letter, letter != written, parts, !found.group(3).isEmpty(), delimiters);
   }
 
-  /** Whether it has a macro of this letter. */
+  /** Whether the string contains a macro with this letter. */
   boolean has(char letter) {
     return pieces.stream().anyMatch(p -> p instanceof Macro macro && macro.letter() == letter);
   }
 
   /**
-   * The text with all macros expanded.
+   * Expands the macros, from the right.
    *
-   * @param most so many characters of its end are enough
+   * @param maxLength expansion stops once more than this many characters are known
    */
-  String expand(SpfMacroValues values, int most) {
+  String expand(SpfMacroValues values, int maxLength) {
     List<String> fromRight = new ArrayList<>();
     int length = 0;
-    for (int i = pieces.size() - 1; i >= 0 && length <= most; i--) {
+    for (int i = pieces.size() - 1; i >= 0 && length <= maxLength; i--) {
       String text = expand(pieces.get(i), values);
       fromRight.add(text);
       length += text.length();
@@ -149,24 +149,24 @@ record SpfMacroString(List<Segment> pieces) {
     return String.join("", fromRight);
   }
 
-  private static String expand(Segment piece, SpfMacroValues values) {
-    if (piece instanceof Text plain) {
+  private static String expand(Segment segment, SpfMacroValues values) {
+    if (segment instanceof Text plain) {
       return plain.text();
     }
-    if (piece instanceof Escape escape) {
+    if (segment instanceof Escape escape) {
       return escape.text();
     }
-    Macro macro = (Macro) piece;
-    List<String> parts = divided(values.of(macro.letter()), macro.delimiters());
+    Macro macro = (Macro) segment;
+    List<String> parts = split(values.of(macro.letter()), macro.delimiters());
     if (macro.isReversed()) {
       Collections.reverse(parts);
     }
     int first = Math.max(0, parts.size() - macro.parts());
     String text = String.join(".", parts.subList(first, parts.size()));
-    return macro.isEscaped() ? URL.escape(text) : text;
+    return macro.isEscaped() ? URL_ESCAPER.escape(text) : text;
   }
 
-  private static List<String> divided(String value, String delimiters) {
+  private static List<String> split(String value, String delimiters) {
     List<String> parts = new ArrayList<>();
     int from = 0;
     for (int i = 0; i < value.length(); i++) {

@@ -9,15 +9,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What macros stand for (RFC 7208 7.2).
+ * The values of SPF macros (RFC 7208 7.2).
  *
- * @param domain whose record is read
- * @param hostName the client's, as far as DNS confirms it
- * @param receiver the name of the server that checks
+ * @param domain the domain whose record is being evaluated
+ * @param hostName the client's validated PTR name
+ * @param receiver the name of the checking server
  */
 record SpfMacroValues(
     SpfRequest claim, String domain, String hostName, String receiver, Instant now) {
-  /** That of a client whose name nothing confirms. */
+  /** The host name of a client without a validated PTR name. */
   static final String UNKNOWN = "unknown";
 
   /** The value of a macro, by its lower-case letter. */
@@ -39,7 +39,7 @@ record SpfMacroValues(
     };
   }
 
-  /** Every half octet, as names below ip6.arpa have them. */
+  /** The address as dot-separated nibbles, for names under ip6.arpa. */
   private static String nibbles(InetAddress address) {
     List<String> nibbles = new ArrayList<>();
     for (byte octet : address.getAddress()) {

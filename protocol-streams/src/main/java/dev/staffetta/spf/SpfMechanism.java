@@ -10,15 +10,15 @@ import java.util.Optional;
  * that of the record.
  */
 sealed interface SpfMechanism {
-  /** The domain it names, if any. */
+  /** The mechanism's domain-spec, if any. */
   default Optional<SpfMacroString> domain() {
     return Optional.empty();
   }
 
-  /** Anyone. */
+  /** The all mechanism, which matches every client. */
   record All() implements SpfMechanism {}
 
-  /** Who passes the check of another domain. */
+  /** The include mechanism, which matches a client that passes another domain's check. */
   record Include(SpfMacroString target) implements SpfMechanism {
     @Override
     public Optional<SpfMacroString> domain() {
@@ -26,19 +26,19 @@ sealed interface SpfMechanism {
     }
   }
 
-  /** A host of this name. */
+  /** The a mechanism, which matches the addresses of a host. */
   record Address(Optional<SpfMacroString> domain, CidrLengths prefixes) implements SpfMechanism {}
 
-  /** A host that takes mail for the domain. */
+  /** The mx mechanism, which matches the addresses of a domain's MX hosts. */
   record Mx(Optional<SpfMacroString> domain, CidrLengths prefixes) implements SpfMechanism {}
 
-  /** Whose own name is in the domain. */
+  /** The ptr mechanism, which matches a client whose validated name is in the domain. */
   record Ptr(Optional<SpfMacroString> domain) implements SpfMechanism {}
 
-  /** An address of these. */
+  /** The ip4 or ip6 mechanism, which matches the addresses of a network. */
   record IpRange(IpNetwork network) implements SpfMechanism {}
 
-  /** Anyone, if a name exists. */
+  /** The exists mechanism, which matches if a name has an A record. */
   record Exists(SpfMacroString target) implements SpfMechanism {
     @Override
     public Optional<SpfMacroString> domain() {
@@ -46,7 +46,7 @@ sealed interface SpfMechanism {
     }
   }
 
-  /** How many bits of an address count (RFC 7208 5.6, dual-cidr-length). */
+  /** The prefix lengths for IPv4 and IPv6 (RFC 7208 5.6, dual-cidr-length). */
   record CidrLengths(int ipv4, int ipv6) {
     static final CidrLengths WHOLE = new CidrLengths(32, 128);
 

@@ -19,7 +19,7 @@ enum SpfQualifier {
     return result;
   }
 
-  /** The one that a term begins with; without any it is a pass. */
+  /** The qualifier that a term begins with; the default is pass. */
   static SpfQualifier of(String term) {
     for (SpfQualifier qualifier : values()) {
       if (!term.isEmpty() && term.charAt(0) == qualifier.sign) {
@@ -29,7 +29,7 @@ enum SpfQualifier {
     return PASS;
   }
 
-  /** Whether a term has one written. */
+  /** Whether a term has an explicit qualifier. */
   static boolean isPresentIn(String term) {
     return !term.isEmpty() && (term.charAt(0) == '+' || of(term) != PASS);
   }

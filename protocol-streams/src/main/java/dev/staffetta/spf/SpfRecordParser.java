@@ -27,23 +27,24 @@ final class SpfRecordParser {
   private static final Pattern MECHANISM =
       Pattern.compile("([A-Za-z][A-Za-z0-9]*)(.*)", Pattern.DOTALL);
 
-  private static final String LENGTH = "(0|[1-9][0-9]{0,2})";
-  private static final Pattern PREFIXES =
-      Pattern.compile("(?:/" + LENGTH + ")?(?://" + LENGTH + ")?$");
-  private static final Pattern PREFIX = Pattern.compile("(.*?)(?:/" + LENGTH + ")?");
+  private static final String PREFIX_LENGTH = "(0|[1-9][0-9]{0,2})";
+  private static final Pattern DUAL_CIDR_SUFFIX =
+      Pattern.compile("(?:/" + PREFIX_LENGTH + ")?(?://" + PREFIX_LENGTH + ")?$");
+  private static final Pattern ADDRESS_WITH_PREFIX =
+      Pattern.compile("(.*?)(?:/" + PREFIX_LENGTH + ")?");
 
-  /** Without leading zeros (RFC 7208 5.6, qnum). */
+  /** Matches an IPv4 address without leading zeros (RFC 7208 5.6, qnum). */
   private static final Pattern IPV4 = Pattern.compile("(?:(?:0|[1-9][0-9]{0,2})(?:\\.(?!$)|$)){4}");
 
   private SpfRecordParser() {}
 
-  /** Whether a text is such a record at all (RFC 7208 4.5). */
+  /** Whether a TXT record begins with the SPF version (RFC 7208 4.5). */
   static boolean isRecord(String text) {
     return text.regionMatches(true, 0, VERSION, 0, VERSION.length())
         && (text.length() == VERSION.length() || text.charAt(VERSION.length()) == ' ');
   }
 
-  /** The record that a text is which {@link #isRecord}. */
+  /** Parses a text for which {@link #isRecord} is true. */
   static SpfRecord parse(String text) throws SpfSyntaxException {
     if (text.length() > SpfLimits.MAX_RECORD_LENGTH) {
       throw new SpfSyntaxException(
@@ -64,8 +65,8 @@ final class SpfRecordParser {
       }
       String value = modifier.group(2);
       switch (modifier.group(1).toLowerCase(Locale.ROOT)) {
-        case "redirect" -> redirect = once(redirect, term, value);
-        case "exp" -> explanation = once(explanation, term, value);
+        case "redirect" -> redirect = singleModifier(redirect, term, value);
+        case "exp" -> explanation = singleModifier(explanation, term, value);
         default -> SpfMacroString.text(value);
       }
     }
@@ -78,8 +79,8 @@ final class SpfRecordParser {
     }
   }
 
-  /** RFC 7208 6: neither may appear twice. */
-  private static Optional<SpfMacroString> once(
+  /** Parses a redirect or exp modifier, neither of which may appear twice (RFC 7208 6). */
+  private static Optional<SpfMacroString> singleModifier(
       Optional<SpfMacroString> before, String term, String value) throws SpfSyntaxException {
     if (before.isPresent()) {
       throw new SpfSyntaxException("'" + term + "' is a duplicate modifier");
@@ -141,28 +142,28 @@ final class SpfRecordParser {
   }
 
   private static String withoutPrefixes(String rest) {
-    Matcher prefixes = PREFIXES.matcher(rest);
+    Matcher prefixes = DUAL_CIDR_SUFFIX.matcher(rest);
     return prefixes.find() ? rest.substring(0, prefixes.start()) : rest;
   }
 
   private static CidrLengths prefixes(String term, String rest) throws SpfSyntaxException {
-    Matcher found = PREFIXES.matcher(rest);
+    Matcher found = DUAL_CIDR_SUFFIX.matcher(rest);
     return found.find()
         ? new CidrLengths(length(term, found.group(1), 32), length(term, found.group(2), 128))
         : CidrLengths.WHOLE;
   }
 
-  /** A missing length is the longest (RFC 7208 5.6). */
-  private static int length(String term, String written, int longest) throws SpfSyntaxException {
-    int length = written == null ? longest : Integer.parseInt(written);
-    if (length > longest) {
-      throw new SpfSyntaxException("'" + term + "' has a prefix of more than " + longest + " bits");
+  /** Parses a prefix length; a missing one is the maximum (RFC 7208 5.6). */
+  private static int length(String term, String written, int maxBits) throws SpfSyntaxException {
+    int length = written == null ? maxBits : Integer.parseInt(written);
+    if (length > maxBits) {
+      throw new SpfSyntaxException("'" + term + "' has a prefix of more than " + maxBits + " bits");
     }
     return length;
   }
 
   private static IpNetwork ipv4(String term, String rest) throws SpfSyntaxException {
-    Matcher parts = PREFIX.matcher(argument(term, rest));
+    Matcher parts = ADDRESS_WITH_PREFIX.matcher(argument(term, rest));
     if (!parts.matches()
         || !IPV4.matcher(parts.group(1)).matches()
         || !InetAddresses.isInetAddress(parts.group(1))) {
@@ -172,7 +173,7 @@ final class SpfRecordParser {
   }
 
   private static IpNetwork ipv6(String term, String rest) throws SpfSyntaxException {
-    Matcher parts = PREFIX.matcher(argument(term, rest));
+    Matcher parts = ADDRESS_WITH_PREFIX.matcher(argument(term, rest));
     if (!parts.matches()
         || !parts.group(1).contains(":")
         || parts.group(1).contains("%")
@@ -183,7 +184,7 @@ final class SpfRecordParser {
         sixteenOctets(InetAddresses.forString(parts.group(1))), length(term, parts.group(2), 128));
   }
 
-  /** A mapped address as one of IPv6, which Java takes for one of IPv4. */
+  /** Keeps an IPv4-mapped address as IPv6, which Java would otherwise convert to IPv4. */
   private static InetAddress sixteenOctets(InetAddress address) {
     byte[] octets = address.getAddress();
     if (octets.length == 16) {

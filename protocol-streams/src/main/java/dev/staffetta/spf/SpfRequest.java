@@ -6,22 +6,21 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * The input of an SPF check: who the client claims to be, and the sender that it claims to send
- * for.
+ * The input of an SPF check: the client, its HELO name and the envelope sender.
  *
- * @param client its address; an IPv4-mapped one is IPv4 (RFC 7208 5)
- * @param greeting what it said in HELO or EHLO
- * @param reversePath of MAIL FROM; empty: the null sender
+ * @param client the IP address; an IPv4-mapped one is converted to IPv4 (RFC 7208 5)
+ * @param greeting the name given in HELO or EHLO
+ * @param reversePath from MAIL FROM; empty for the null sender
  */
 public record SpfRequest(InetAddress client, String greeting, Optional<MailAddress> reversePath) {
-  /** Who mail is from that says no local part (RFC 7208 4.3). */
+  /** The local part used if the sender has none (RFC 7208 4.3). */
   private static final String POSTMASTER = "postmaster";
 
   public SpfRequest {
     client = unmapped(client);
   }
 
-  /** Java makes an IPv4 address of the octets of a mapped one. */
+  /** Converts an IPv4-mapped address to IPv4, as Java does when given its octets. */
   private static InetAddress unmapped(InetAddress address) {
     try {
       return InetAddress.getByAddress(address.getAddress());
@@ -30,18 +29,18 @@ public record SpfRequest(InetAddress client, String greeting, Optional<MailAddre
     }
   }
 
-  /** Which of its names is checked: that of the server where no sender is (RFC 7208 2.4). */
+  /** The identity to check: HELO for the null sender, otherwise MAIL FROM (RFC 7208 2.4). */
   SpfIdentity identity() {
     return reversePath.isPresent() ? SpfIdentity.MAIL_FROM : SpfIdentity.HELO;
   }
 
-  /** The domain that is checked, without a dot at its end. */
+  /** The domain to check, without a trailing dot. */
   String domain() {
     String domain = reversePath.map(MailAddress::domain).orElse(greeting);
     return domain.endsWith(".") ? domain.substring(0, domain.length() - 1) : domain;
   }
 
-  /** RFC 7208 4.3. */
+  /** The sender's local part, or postmaster if there is none (RFC 7208 4.3). */
   String localPart() {
     return reversePath.map(MailAddress::localPart).filter(l -> !l.isEmpty()).orElse(POSTMASTER);
   }

@@ -4,22 +4,22 @@ import java.util.Locale;
 
 /** The result code of an SPF check (RFC 7208 2.6). */
 public enum SpfResult {
-  /** There is no domain to check, or it says nothing of its servers. */
+  /** There is no valid domain to check, or it has no SPF record. */
   NONE,
-  /** The domain does not say whether the client may. */
+  /** The domain does not state whether the client is authorized. */
   NEUTRAL,
-  /** The client may send for the domain. */
+  /** The client is authorized to send for the domain. */
   PASS,
-  /** It may not. */
+  /** The client is not authorized to send for the domain. */
   FAIL,
-  /** It probably may not. */
+  /** The client is probably not authorized to send for the domain. */
   SOFTFAIL,
-  /** DNS does not answer now. */
+  /** A DNS lookup failed temporarily. */
   TEMPERROR,
-  /** What the domain published cannot be read, or asks for too much. */
+  /** The domain's records are invalid or exceed the lookup limits. */
   PERMERROR;
 
-  /** As Authentication-Results writes it (RFC 8601 2.7.2). */
+  /** The name used in Authentication-Results (RFC 8601 2.7.2). */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -1,8 +1,8 @@
 package dev.staffetta.spf;
 
-/** A record breaks the grammar (RFC 7208 12); the message says where. */
+/** A syntax error in an SPF record (RFC 7208 12); the message says where. */
 final class SpfSyntaxException extends Exception {
-  SpfSyntaxException(String what) {
-    super(what, null, false, false);
+  SpfSyntaxException(String message) {
+    super(message, null, false, false);
   }
 }

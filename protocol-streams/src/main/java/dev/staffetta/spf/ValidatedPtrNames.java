@@ -12,49 +12,48 @@ import java.util.stream.IntStream;
 /**
  * The PTR names of a client that resolve back to its address (RFC 7208 5.5).
  *
- * @param isVoid whether DNS says that it has no names at all
+ * @param isVoid whether DNS says that the client has no PTR records
  */
 public record ValidatedPtrNames(List<String> confirmed, boolean isVoid) {
-  /** Asks for them. Names that cannot be looked up now are passed over. */
-  public static CompletionStage<ValidatedPtrNames> of(InetAddress client, DnsResolver names) {
-    return names
-        .ptrNames(client)
+  /** Looks up and validates a client's PTR names, skipping those whose lookup fails. */
+  public static CompletionStage<ValidatedPtrNames> of(InetAddress client, DnsResolver dns) {
+    return dns.ptrNames(client)
         .thenCompose(
             hosts -> {
-              List<String> looked = hosts.orNone().stream().limit(SpfLimits.MAX_HOSTS).toList();
-              return ParallelLookups.all(looked, host -> addresses(host, client, names))
+              List<String> candidates = hosts.orNone().stream().limit(SpfLimits.MAX_HOSTS).toList();
+              return ParallelLookups.all(candidates, host -> addresses(host, client, dns))
                   .thenApply(
                       found ->
                           new ValidatedPtrNames(
-                              IntStream.range(0, looked.size())
+                              IntStream.range(0, candidates.size())
                                   .filter(i -> found.get(i).orNone().contains(client))
-                                  .mapToObj(looked::get)
+                                  .mapToObj(candidates::get)
                                   .toList(),
                               hosts instanceof Answer.NoRecords));
             });
   }
 
-  /** The addresses of a host that are of the client's family. */
+  /** Looks up a host's addresses in the client's address family. */
   static CompletionStage<Answer<InetAddress>> addresses(
-      String host, InetAddress client, DnsResolver names) {
+      String host, InetAddress client, DnsResolver dns) {
     if (!DnsName.isValid(host)) {
       return ParallelLookups.done(new Answer.NoRecords<>(true));
     }
-    return client instanceof Inet4Address ? names.ipv4(host) : names.ipv6(host);
+    return client instanceof Inet4Address ? dns.ipv4(host) : dns.ipv6(host);
   }
 
-  /** Whether one is this domain, or below it. */
+  /** Whether any validated name is this domain or a subdomain of it. */
   boolean hasNameIn(String domain) {
     return confirmed.stream().anyMatch(name -> isIn(name, domain));
   }
 
   private static boolean isIn(String name, String domain) {
-    String below = name.toLowerCase(Locale.ROOT);
-    String above = domain.toLowerCase(Locale.ROOT);
-    return below.equals(above) || below.endsWith("." + above);
+    String lowerName = name.toLowerCase(Locale.ROOT);
+    String lowerDomain = domain.toLowerCase(Locale.ROOT);
+    return lowerName.equals(lowerDomain) || lowerName.endsWith("." + lowerDomain);
   }
 
-  /** The one that tells most to a domain: itself, else one below it, else any (RFC 7208 7.3). */
+  /** The best name for a domain: the domain itself, else a subdomain, else any (RFC 7208 7.3). */
   String preferredFor(String domain) {
     return confirmed.stream()
         .filter(name -> name.equalsIgnoreCase(domain))
