@@ -8,7 +8,7 @@ package dev.staffetta.wire;
 final class ConnectionAbortedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  ConnectionAbortedException(String why) {
-    super(why, null, false, false);
+  ConnectionAbortedException(String reason) {
+    super(reason, null, false, false);
   }
 }

@@ -19,11 +19,12 @@ import org.apache.pekko.util.ByteString;
 /**
  * A connection as one flow between the network's bytes in and out: TLS, framing, session.
  *
- * @param engines asked for an engine when TLS starts on a connection, so that a new certificate is
- *     used from the next handshake on
- * @param handshakes where handshakes are computed: milliseconds each, never on the streams' threads
- * @param tlsFailed told why when TLS fails, on the connection's stage and before the session learns
- *     that the connection ends
+ * @param engines called each time TLS starts on a connection, so that a new certificate is used
+ *     from the next handshake on
+ * @param handshakes runs the handshake computations, which take milliseconds each and must stay off
+ *     the streams' threads
+ * @param tlsFailed receives the reason when TLS fails, on the connection's stage and before the
+ *     session learns that the connection ends
  */
 public record ConnectionFlow(
     Supplier<SSLEngine> engines,
@@ -36,12 +37,15 @@ public record ConnectionFlow(
           new CompletableFuture<>(),
           CompletableFuture.completedFuture(Done.getInstance()));
 
-  /** For servers, where a failure of TLS is the client's concern. */
+  /** Creates a flow factory for servers, which ignore TLS failures. */
   public ConnectionFlow(Supplier<SSLEngine> engines, Executor handshakes, ConnectionLimits limits) {
-    this(engines, handshakes, limits, why -> {});
+    this(engines, handshakes, limits, reason -> {});
   }
 
-  /** A session of a protocol. The flow is for one connection, as is the protocol. */
+  /**
+   * Builds the flow of a protocol session. Both the flow and the protocol serve only one
+   * connection.
+   */
   public <S, F, I, R, E> Flow<ByteString, ByteString, RunningSession> session(
       ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
     BidiFlow<SessionOutput, ByteString, ByteString, F, TlsStage.NetworkEnd> network =
@@ -58,9 +62,11 @@ public record ConnectionFlow(
   }
 
   /**
-   * A connection whose bytes are understood elsewhere; TLS and its end are as for every other.
+   * Builds a flow for a connection whose bytes are interpreted elsewhere, with the usual TLS and
+   * closing behaviour.
    *
-   * @param stream from what the client sends to what it is sent; gives what ends it in order
+   * @param stream maps the client's input to the output; its materialized value shuts it down
+   *     gracefully
    */
   public Flow<ByteString, ByteString, RunningSession> bytes(
       ConnectionInfo connection, Flow<ByteString, ByteString, Runnable> stream) {
@@ -75,14 +81,14 @@ public record ConnectionFlow(
                         shutdown, new CompletableFuture<>(), NO_SESSION.ended())));
   }
 
-  /** Says one thing and closes, for a client that gets no session. */
+  /** Builds a flow that sends one line and closes, for a client that is refused a session. */
   public Flow<ByteString, ByteString, RunningSession> refusal(
       ConnectionInfo connection, ByteString line) {
-    Source<SessionOutput, ?> farewell = Source.single(new SessionOutput.Bytes(line));
+    Source<SessionOutput, ?> refusalLine = Source.single(new SessionOutput.Bytes(line));
     return networkEnd(connection)
         .reversed()
         .join(
-            Flow.fromSinkAndSource(Sink.<ByteString>cancelled(), farewell),
+            Flow.fromSinkAndSource(Sink.<ByteString>cancelled(), refusalLine),
             (network, nothing) -> running(network, NO_SESSION));
   }
 

@@ -17,13 +17,13 @@ public record ConnectionInfo(
     boolean tls,
     boolean startTls,
     boolean offersOAuth) {
-  /** Of a connection on which clients log in by password only. */
+  /** Describes a connection on which clients log in by password only. */
   public ConnectionInfo(
       String id, InetSocketAddress local, InetSocketAddress remote, boolean tls, boolean startTls) {
     this(id, local, remote, tls, startTls, false);
   }
 
-  /** The same, with or without the mechanisms for access tokens. */
+  /** Returns a copy that does or does not offer the OAuth mechanisms. */
   public ConnectionInfo withOAuth(boolean isOffered) {
     return new ConnectionInfo(id, local, remote, tls, startTls, isOffered);
   }
