@@ -1,5 +1,7 @@
 package dev.staffetta.admin.endpoint;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -17,6 +19,16 @@ public final class AdminJson {
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
+
+  /** A node of an earlier release leaves out the fields that were added since. */
+  private static final ObjectMapper RESPONSE_MAPPER =
+      MAPPER.copy().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+
+  static {
+    RESPONSE_MAPPER
+        .configOverride(List.class)
+        .setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
+  }
 
   private AdminJson() {}
 
@@ -40,8 +52,17 @@ public final class AdminJson {
    * @throws IllegalArgumentException with what is wrong with the text
    */
   public static <T> T read(String json, Class<T> type) {
+    return read(MAPPER, json, type);
+  }
+
+  /** Reads a node's response, in which a missing number is 0, and a missing list is empty. */
+  public static <T> T readResponse(String json, Class<T> type) {
+    return read(RESPONSE_MAPPER, json, type);
+  }
+
+  private static <T> T read(ObjectMapper mapper, String json, Class<T> type) {
     try {
-      T value = MAPPER.readValue(json, type);
+      T value = mapper.readValue(json, type);
       if (value == null) {
         throw new IllegalArgumentException("the body is not a JSON object");
       }

@@ -30,7 +30,7 @@ public final class AccessClient {
   }
 
   public NewToken createToken(TokenRequest request) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("POST", "/v1/tokens", BodyPublishers.ofString(AdminJson.write(request))),
         NewToken.class);
   }
@@ -40,7 +40,8 @@ public final class AccessClient {
     Optional<String> after = Optional.empty();
     do {
       String query = query(Stream.of(parameter("domain", domain), parameter("after", after)));
-      TokenPage page = AdminJson.read(node.call("GET", "/v1/tokens" + query), TokenPage.class);
+      TokenPage page =
+          AdminJson.readResponse(node.call("GET", "/v1/tokens" + query), TokenPage.class);
       all.addAll(page.tokens());
       after = page.next();
     } while (after.isPresent());
@@ -52,7 +53,8 @@ public final class AccessClient {
   }
 
   public List<AdministratorInfo> administrators(String domain) throws CommandFailedException {
-    return List.of(AdminJson.read(node.call("GET", path(domain)), AdministratorInfo[].class));
+    return List.of(
+        AdminJson.readResponse(node.call("GET", path(domain)), AdministratorInfo[].class));
   }
 
   public void addAdministrator(String domain, String account) throws CommandFailedException {
@@ -73,7 +75,7 @@ public final class AccessClient {
                 parameter("until", filter.until()),
                 parameter("after", after),
                 Optional.of("limit=" + limit)));
-    return AdminJson.read(node.call("GET", "/v1/audit" + query), AuditPage.class);
+    return AdminJson.readResponse(node.call("GET", "/v1/audit" + query), AuditPage.class);
   }
 
   private static String path(String domain) {

@@ -35,7 +35,7 @@ public final class AccountsClient {
       throws CommandFailedException {
     String path =
         "/v1/accounts/" + segment(account) + "/junk?message-id=" + segment(messageId.strip());
-    return AdminJson.read(node.call("GET", path), SpamExplanation.class);
+    return AdminJson.readResponse(node.call("GET", path), SpamExplanation.class);
   }
 
   /** Accounts of a domain, or of all. */
@@ -70,7 +70,7 @@ public final class AccountsClient {
 
   public Quota quota(String address) throws CommandFailedException {
     String path = "/v1/accounts/" + segment(address) + "/quota";
-    return AdminJson.read(node.call("GET", path), Quota.class);
+    return AdminJson.readResponse(node.call("GET", path), Quota.class);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class AccountsClient {
 
   public List<AppPassword> appPasswords(String address) throws CommandFailedException {
     String answer = node.call("GET", appPasswordsOf(address));
-    return List.of(AdminJson.read(answer, AppPassword[].class));
+    return List.of(AdminJson.readResponse(answer, AppPassword[].class));
   }
 
   /** Makes one and tells it. */
@@ -101,7 +101,7 @@ public final class AccountsClient {
       throws CommandFailedException {
     Map<String, Object> body = new TreeMap<>(Map.of("name", name));
     opens.ifPresent(protocols -> body.put("opens", protocols));
-    return AdminJson.read(node.call("POST", appPasswordsOf(address), body), JsonNode.class)
+    return AdminJson.readResponse(node.call("POST", appPasswordsOf(address), body), JsonNode.class)
         .path("password")
         .asText();
   }
@@ -120,7 +120,7 @@ public final class AccountsClient {
 
   /** Whether pages ask an account's owner for codes. */
   public boolean hasTwoFactorAuth(String address) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", twoFactorOf(address)), JsonNode.class)
+    return AdminJson.readResponse(node.call("GET", twoFactorOf(address)), JsonNode.class)
         .path("on")
         .asBoolean();
   }
@@ -138,7 +138,7 @@ public final class AccountsClient {
 
   public LastLogin lastLogin(String address) throws CommandFailedException {
     String path = "/v1/accounts/" + segment(address) + "/last-login";
-    return AdminJson.read(node.call("GET", path), LastLogin.class);
+    return AdminJson.readResponse(node.call("GET", path), LastLogin.class);
   }
 
   public void remove(String address) throws CommandFailedException {
@@ -155,6 +155,6 @@ public final class AccountsClient {
       throws CommandFailedException {
     String path = "/v1/accounts/import?first-line=" + firstLine + "&make-domains=" + makesDomains;
     String answer = node.call("POST", path, BodyPublishers.ofString(lines));
-    return AdminJson.read(answer, AccountImporter.Result.class);
+    return AdminJson.readResponse(answer, AccountImporter.Result.class);
   }
 }

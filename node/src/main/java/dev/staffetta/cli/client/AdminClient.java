@@ -101,7 +101,7 @@ public final class AdminClient {
   }
 
   public ClusterStatus status() throws CommandFailedException {
-    return AdminJson.read(node.call("GET", "/v1/status"), ClusterStatus.class);
+    return AdminJson.readResponse(node.call("GET", "/v1/status"), ClusterStatus.class);
   }
 
   /** Wants something else of a node; a line that says what is being done. */
@@ -121,7 +121,7 @@ public final class AdminClient {
   /** Lets a machine become a node of this name, or of one that is chosen. */
   public NodeInvitation inviteNode(Optional<String> name) throws CommandFailedException {
     String path = "/v1/invitations" + query(Stream.of(parameter("name", name)));
-    return AdminJson.read(node.call("POST", path), NodeInvitation.class);
+    return AdminJson.readResponse(node.call("POST", path), NodeInvitation.class);
   }
 
   /** Starts the verification of one partition, or of all. */
@@ -129,27 +129,29 @@ public final class AdminClient {
     String path =
         "/v1/store/verify"
             + query(Stream.of(parameter("partition", partition.map(String::valueOf))));
-    return AdminJson.read(node.call("POST", path), VerificationRounds.class);
+    return AdminJson.readResponse(node.call("POST", path), VerificationRounds.class);
   }
 
   /** Starts to split partitions, up to a number or to the next doubling. */
   public SplitTarget splitStore(Optional<Integer> target) throws CommandFailedException {
     String path =
         "/v1/store/split" + query(Stream.of(parameter("to", target.map(String::valueOf))));
-    return AdminJson.read(node.call("POST", path), SplitTarget.class);
+    return AdminJson.readResponse(node.call("POST", path), SplitTarget.class);
   }
 
   private static String message(String answer) {
-    return AdminJson.read(answer, JsonNode.class).path("message").asText();
+    return AdminJson.readResponse(answer, JsonNode.class).path("message").asText();
   }
 
   public String reloadTls() throws CommandFailedException {
-    return AdminJson.read(node.call("POST", "/v1/tls-reload"), JsonNode.class).path("tls").asText();
+    return AdminJson.readResponse(node.call("POST", "/v1/tls-reload"), JsonNode.class)
+        .path("tls")
+        .asText();
   }
 
   /** Returns the time that the node accepted. */
   public String confirmClock() throws CommandFailedException {
-    return AdminJson.read(node.call("POST", "/v1/clock/confirm"), JsonNode.class)
+    return AdminJson.readResponse(node.call("POST", "/v1/clock/confirm"), JsonNode.class)
         .path("time")
         .asText();
   }

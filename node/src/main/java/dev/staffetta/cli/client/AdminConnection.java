@@ -87,7 +87,7 @@ final class AdminConnection {
       if (page.statusCode() / 100 != 2) {
         throw refused(page.body(), page.statusCode());
       }
-      List.of(AdminJson.read(page.body(), type)).forEach(action);
+      List.of(AdminJson.readResponse(page.body(), type)).forEach(action);
       next =
           page.headers()
               .firstValue(DirectoryListRoute.NEXT_CURSOR)
@@ -166,7 +166,7 @@ final class AdminConnection {
 
   CommandFailedException refused(String body, int status) {
     try {
-      String message = AdminJson.read(body, JsonNode.class).path("message").asText();
+      String message = AdminJson.readResponse(body, JsonNode.class).path("message").asText();
       if (!message.isEmpty()) {
         return new CommandFailedException(
             status == 401 ? message + "; see --data, --token and STAFFETTA_TOKEN" : message,

@@ -31,13 +31,13 @@ public final class AliasesClient {
   }
 
   public Alias alias(String address) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", "/v1/aliases/" + segment(address)), Alias.class);
+    return AdminJson.readResponse(node.call("GET", "/v1/aliases/" + segment(address)), Alias.class);
   }
 
   /** Changes the given list settings, and keeps the others. */
   public Alias changeList(String address, Map<String, Object> changes)
       throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("PATCH", "/v1/aliases/" + segment(address) + "/list", changes), Alias.class);
   }
 
@@ -55,7 +55,7 @@ public final class AliasesClient {
   /** Leads an address to these too; tells where all it leads now. */
   public Alias addAlias(String address, List<String> targets) throws CommandFailedException {
     String path = "/v1/aliases/" + segment(address);
-    return AdminJson.read(node.call("POST", path, Map.of("targets", targets)), Alias.class);
+    return AdminJson.readResponse(node.call("POST", path, Map.of("targets", targets)), Alias.class);
   }
 
   public void removeAlias(String address) throws CommandFailedException {

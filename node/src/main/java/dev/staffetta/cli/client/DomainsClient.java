@@ -50,13 +50,13 @@ public final class DomainsClient {
   /** The records that a domain should have. */
   public DomainZone records(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/records";
-    return AdminJson.read(node.call("GET", path), DomainZone.class);
+    return AdminJson.readResponse(node.call("GET", path), DomainZone.class);
   }
 
   /** Whether it has them. */
   public DomainCheckReport check(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/check";
-    return AdminJson.read(node.call("GET", path), DomainCheckReport.class);
+    return AdminJson.readResponse(node.call("GET", path), DomainCheckReport.class);
   }
 
   /** A key that a domain signs with, and the text of its TXT record. */
@@ -65,7 +65,7 @@ public final class DomainsClient {
 
   public List<DkimKey> dkimKeys(String domain) throws CommandFailedException {
     String answer = node.call("GET", "/v1/domains/" + segment(domain) + "/dkim");
-    return List.of(AdminJson.read(answer, DkimKey[].class));
+    return List.of(AdminJson.readResponse(answer, DkimKey[].class));
   }
 
   /** What others told a domain of the mail in its name. */
@@ -86,7 +86,8 @@ public final class DomainsClient {
   /** The domains that may have reports. */
   public List<String> reportedNames() throws CommandFailedException {
     try {
-      return List.of(AdminJson.read(node.call("GET", "/v1/reported-domains"), String[].class));
+      return List.of(
+          AdminJson.readResponse(node.call("GET", "/v1/reported-domains"), String[].class));
     } catch (CommandFailedException refused) {
       // Refused to a domain administrator, who has few domains, and during a rolling upgrade.
       return names();
@@ -95,7 +96,7 @@ public final class DomainsClient {
 
   public List<DmarcReportSummary> reports(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/reports";
-    return List.of(AdminJson.read(node.call("GET", path), DmarcReportSummary[].class));
+    return List.of(AdminJson.readResponse(node.call("GET", path), DmarcReportSummary[].class));
   }
 
   public DkimKey addDkimKey(String domain, Optional<String> selector, String algorithm)
@@ -103,7 +104,7 @@ public final class DomainsClient {
     Map<String, String> body = new TreeMap<>(Map.of("algorithm", algorithm));
     selector.ifPresent(wanted -> body.put("selector", wanted));
     String path = "/v1/domains/" + segment(domain) + "/dkim";
-    return AdminJson.read(node.call("POST", path, body), DkimKey.class);
+    return AdminJson.readResponse(node.call("POST", path, body), DkimKey.class);
   }
 
   public void activateDkimKey(String domain, String selector) throws CommandFailedException {
@@ -119,11 +120,11 @@ public final class DomainsClient {
   /** Who gets postmaster's mail, of the first domains. */
   public PostmasterLookup.PostmasterList postmasters() throws CommandFailedException {
     String answer = node.call("GET", "/v1/postmasters");
-    return AdminJson.read(answer, PostmasterLookup.PostmasterList.class);
+    return AdminJson.readResponse(answer, PostmasterLookup.PostmasterList.class);
   }
 
   public PostmasterLookup.PostmasterBody postmaster(String domain) throws CommandFailedException {
     String path = "/v1/postmasters/" + segment(domain);
-    return AdminJson.read(node.call("GET", path), PostmasterLookup.PostmasterBody.class);
+    return AdminJson.readResponse(node.call("GET", path), PostmasterLookup.PostmasterBody.class);
   }
 }

@@ -53,7 +53,8 @@ public final class IdentitiesClient {
   }
 
   public SuspensionResponse suspension(Subject subject, String name) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", subject.suspensionPath(name)), SuspensionResponse.class);
+    return AdminJson.readResponse(
+        node.call("GET", subject.suspensionPath(name)), SuspensionResponse.class);
   }
 
   public boolean linkAliasDomain(String domain, String target) throws CommandFailedException {
@@ -66,7 +67,7 @@ public final class IdentitiesClient {
   }
 
   public AliasDomainsResponse aliasDomains(String domain) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", "/v1/domains/" + segment(domain) + "/alias-domains"),
         AliasDomainsResponse.class);
   }
@@ -75,12 +76,12 @@ public final class IdentitiesClient {
   public ApplyResult apply(String file, boolean isDryRun, boolean prunes)
       throws CommandFailedException {
     String path = "/v1/apply?dry-run=" + isDryRun + "&prune=" + prunes;
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("POST", path, BodyPublishers.ofString(file), Duration.ofHours(2)),
         ApplyResult.class);
   }
 
   private static boolean isChanged(String response) {
-    return AdminJson.read(response, ChangeResponse.class).changed();
+    return AdminJson.readResponse(response, ChangeResponse.class).changed();
   }
 }

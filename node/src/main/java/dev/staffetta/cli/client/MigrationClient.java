@@ -38,7 +38,7 @@ public final class MigrationClient {
   }
 
   public ImportTarget begin(FolderInfo folder) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("POST", account + "/import/folders", json(folder)), ImportTarget.class);
   }
 

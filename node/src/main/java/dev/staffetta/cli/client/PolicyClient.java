@@ -32,14 +32,14 @@ public final class PolicyClient {
 
   public List<DomainSettingsRoutes.SettingDefinition> definitions() throws CommandFailedException {
     return List.of(
-        AdminJson.read(
+        AdminJson.readResponse(
             node.call("GET", "/v1/domain-settings"),
             DomainSettingsRoutes.SettingDefinition[].class));
   }
 
   public DomainSettingsRoutes.DomainSettingsBody settings(String domain)
       throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", "/v1/domains/" + segment(domain) + "/settings"),
         DomainSettingsRoutes.DomainSettingsBody.class);
   }
@@ -50,7 +50,7 @@ public final class PolicyClient {
   }
 
   public OidcRoutes.OidcCheck checkOidc(String domain) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", "/v1/domains/" + segment(domain) + "/oidc-check"),
         OidcRoutes.OidcCheck.class);
   }
@@ -61,7 +61,7 @@ public final class PolicyClient {
 
   public DomainSettingsRoutes.SendingLimitsBody sendingLimits(String account)
       throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", "/v1/accounts/" + segment(account) + "/sending-limits"),
         DomainSettingsRoutes.SendingLimitsBody.class);
   }
@@ -95,7 +95,8 @@ public final class PolicyClient {
   /** The accounts that use most of the node that is asked. */
   public List<LoadRoutes.AccountLoadBody> busiestAccounts() throws CommandFailedException {
     return List.of(
-        AdminJson.read(node.call("GET", "/v1/load/accounts"), LoadRoutes.AccountLoadBody[].class));
+        AdminJson.readResponse(
+            node.call("GET", "/v1/load/accounts"), LoadRoutes.AccountLoadBody[].class));
   }
 
   /**
@@ -104,7 +105,7 @@ public final class PolicyClient {
    * @param advances whether to start a rotation, or have a waiting one look for its records
    */
   public Rotation dkimRotation(String domain, boolean advances) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call(advances ? "POST" : "GET", "/v1/domains/" + segment(domain) + "/dkim-rotation"),
         Rotation.class);
   }
@@ -115,7 +116,7 @@ public final class PolicyClient {
     String parameters =
         AdminConnection.query(
             query.keySet().stream().map(name -> parameter(name, Optional.of(query.get(name)))));
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", "/v1/trace/events" + parameters), TraceRoutes.TraceEvents.class);
   }
 }

@@ -28,19 +28,19 @@ public final class QueueClient {
                 parameter("domain", domain),
                 parameter("after", after)));
     String answer = node.call("GET", "/v1/queue" + query);
-    return AdminJson.read(answer, QueueMessage.Page.class);
+    return AdminJson.readResponse(answer, QueueMessage.Page.class);
   }
 
   public QueueMessage message(String id) throws CommandFailedException {
     String answer = node.call("GET", "/v1/queue/" + segment(id));
-    return AdminJson.read(answer, QueueMessage.class);
+    return AdminJson.readResponse(answer, QueueMessage.class);
   }
 
   /** Changes a message that waits. */
   public QueueAdmin.Changed change(QueueAdmin.Change change, String id)
       throws CommandFailedException {
     String path = "/v1/queue/" + segment(id) + "/" + word(change);
-    return AdminJson.read(node.call("POST", path), QueueAdmin.Changed.class);
+    return AdminJson.readResponse(node.call("POST", path), QueueAdmin.Changed.class);
   }
 
   /**
@@ -62,7 +62,8 @@ public final class QueueClient {
                   parameter("submitter", submitter),
                   parameter("after", after)));
       String path = "/v1/queue/" + word(change) + query;
-      QueueAdmin.Changed some = AdminJson.read(node.call("POST", path), QueueAdmin.Changed.class);
+      QueueAdmin.Changed some =
+          AdminJson.readResponse(node.call("POST", path), QueueAdmin.Changed.class);
       changed += some.changed();
       busy += some.busy();
       silent += some.silent();
@@ -73,7 +74,7 @@ public final class QueueClient {
 
   public QueueMessage.Page trace(String message) throws CommandFailedException {
     String answer = node.call("GET", "/v1/trace?message=" + segment(message));
-    return AdminJson.read(answer, QueueMessage.Page.class);
+    return AdminJson.readResponse(answer, QueueMessage.Page.class);
   }
 
   private static String word(QueueAdmin.Change change) {

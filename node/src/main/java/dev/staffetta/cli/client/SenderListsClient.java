@@ -18,7 +18,7 @@ public final class SenderListsClient {
   public record Lists(List<String> allowed, List<String> blocked) {}
 
   public Lists lists(String account) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", path(account)), Lists.class);
+    return AdminJson.readResponse(node.call("GET", path(account)), Lists.class);
   }
 
   public void allow(String account, String sender) throws CommandFailedException {

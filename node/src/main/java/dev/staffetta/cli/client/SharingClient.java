@@ -26,7 +26,7 @@ public final class SharingClient {
   }
 
   public SharesResponse list(String account) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", path(account)), SharesResponse.class);
+    return AdminJson.readResponse(node.call("GET", path(account)), SharesResponse.class);
   }
 
   private static String path(String account) {
@@ -34,6 +34,6 @@ public final class SharingClient {
   }
 
   private static boolean isChanged(String response) {
-    return AdminJson.read(response, ChangeResponse.class).changed();
+    return AdminJson.readResponse(response, ChangeResponse.class).changed();
   }
 }

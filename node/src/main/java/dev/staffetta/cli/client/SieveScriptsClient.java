@@ -25,11 +25,12 @@ public final class SieveScriptsClient {
   public record ScriptDetails(String name, boolean active, String text) {}
 
   public List<ScriptSummary> list(String account) throws CommandFailedException {
-    return List.of(AdminJson.read(node.call("GET", rulesOf(account)), ScriptSummary[].class));
+    return List.of(
+        AdminJson.readResponse(node.call("GET", rulesOf(account)), ScriptSummary[].class));
   }
 
   public ScriptDetails show(String account, String name) throws CommandFailedException {
-    return AdminJson.read(node.call("GET", rulesOf(account, name)), ScriptDetails.class);
+    return AdminJson.readResponse(node.call("GET", rulesOf(account, name)), ScriptDetails.class);
   }
 
   public void put(String account, String name, String text) throws CommandFailedException {

@@ -26,20 +26,20 @@ public final class UndeleteClient {
                 parameter("since", request.since()),
                 parameter("replaced-drafts", request.replacedDrafts().map(String::valueOf)),
                 parameter("after", request.after())));
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("GET", path(address, "deleted") + query), UndeleteRoutes.ListResponse.class);
   }
 
   public UndeleteRoutes.UndeleteResponse undelete(
       String address, UndeleteRoutes.UndeleteBody request) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call(
             "POST", path(address, "undelete"), BodyPublishers.ofString(AdminJson.write(request))),
         UndeleteRoutes.UndeleteResponse.class);
   }
 
   public UndeleteRoutes.PurgeResponse purge(String address) throws CommandFailedException {
-    return AdminJson.read(
+    return AdminJson.readResponse(
         node.call("POST", path(address, "purge")), UndeleteRoutes.PurgeResponse.class);
   }
 

@@ -8,6 +8,7 @@ import dev.staffetta.admin.cluster.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.PlacementStatus;
 import dev.staffetta.admin.cluster.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.endpoint.AdminJson;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,17 @@ class ClusterDiagnosisTest {
                 .all())
         .as("one node that is all there is")
         .isEmpty();
+  }
+
+  @Test
+  void theStatusOfAnEarlierReleaseIsReadWithoutTheFieldsThatItLacks() {
+    ClusterStatus status =
+        diagnosis(List.of(node("node1", "up")), partition(0, "ready", "node1")).status();
+    String json = AdminJson.write(status);
+    String earlier = json.replace(",\"clockOffsetSeconds\":0", "").replace(",\"moves\":[]", "");
+
+    assertThat(earlier).doesNotContain("clockOffsetSeconds", "moves");
+    assertThat(AdminJson.readResponse(earlier, ClusterStatus.class)).isEqualTo(status);
   }
 
   @Test

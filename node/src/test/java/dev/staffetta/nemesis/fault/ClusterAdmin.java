@@ -56,7 +56,7 @@ public final class ClusterAdmin {
       String answer;
       try {
         answer = send(request(node, "/v1/status"));
-        ClusterStatus status = AdminJson.read(answer, ClusterStatus.class);
+        ClusterStatus status = AdminJson.readResponse(answer, ClusterStatus.class);
         if (condition.test(status)) {
           return status;
         }

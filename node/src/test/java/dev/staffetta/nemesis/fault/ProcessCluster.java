@@ -395,7 +395,7 @@ public final class ProcessCluster implements AutoCloseable {
             answer -> {
               Set<Integer> led = new TreeSet<>();
               for (JsonNode partition :
-                  AdminJson.read(answer.body(), JsonNode.class).path("partitions")) {
+                  AdminJson.readResponse(answer.body(), JsonNode.class).path("partitions")) {
                 if (partition.path("leader").asText().equals("node" + number)) {
                   led.add(partition.path("number").asInt());
                 }
@@ -431,7 +431,7 @@ public final class ProcessCluster implements AutoCloseable {
   private Optional<JsonNode> status(ServerProcess process) throws InterruptedException {
     try {
       String body = http.send(statusRequest(process), BodyHandlers.ofString()).body();
-      return Optional.of(AdminJson.read(body, JsonNode.class));
+      return Optional.of(AdminJson.readResponse(body, JsonNode.class));
     } catch (IOException | IllegalArgumentException noAnswer) {
       return Optional.empty();
     }

@@ -55,7 +55,7 @@ public final class StoreAudit {
     JsonNode result;
     try {
       result =
-          AdminJson.read(
+          AdminJson.readResponse(
               cluster.administer(TIMEOUT, line -> {}, "", "store", "verify", "--json"),
               JsonNode.class);
     } catch (IOException e) {
