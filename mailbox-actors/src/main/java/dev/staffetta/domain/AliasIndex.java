@@ -262,7 +262,7 @@ final class AliasIndex {
   private CompletionStage<Void> dropTarget(AliasIndexKey key) {
     return shards
         .<DomainCommand, Boolean>ask(
-            shards.entity(ShardedDirectory.DOMAINS, key.domain()),
+            shards.entity(Domain.TYPE, key.domain()),
             replyTo -> new DomainCommand.DropTarget(key.target(), replyTo))
         .thenAccept(
             wasThere -> {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
@@ -21,6 +22,9 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 public final class Domain
     extends StoredEntity<DomainCommand, DomainChange, DomainState, DomainContext> {
+  public static final EntityTypeKey<DomainCommand> TYPE =
+      EntityTypeKey.create(DomainCommand.class, "Domain");
+
   /**
    * How long one that does not exist stays to say so: who sends mail elsewhere asks for each
    * recipient twice, and recovering to answer is dear.

@@ -7,6 +7,7 @@ import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.StoredEntity;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.pcollections.TreePMap;
 
@@ -16,6 +17,9 @@ import org.pcollections.TreePMap;
  */
 public final class DomainRegistry
     extends StoredEntity<DomainRegistryCommand, DomainRegistryChange, Names, Done> {
+  public static final EntityTypeKey<DomainRegistryCommand> TYPE =
+      EntityTypeKey.create(DomainRegistryCommand.class, "DomainNames");
+
   /** The entity's id. */
   public static final String ID = "all";
 

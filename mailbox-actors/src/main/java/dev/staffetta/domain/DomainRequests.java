@@ -17,7 +17,7 @@ record DomainRequests(EntitySharding shards) {
 
   <R> CompletionStage<R> ask(
       String domain, Function<ActorRef<EntityReply<R>>, DomainCommand> command) {
-    return shards.ask(shards.entity(ShardedDirectory.DOMAINS, domain), command);
+    return shards.ask(shards.entity(Domain.TYPE, domain), command);
   }
 
   /** The aliases of a domain that have exactly this target; none if the domain is gone. */

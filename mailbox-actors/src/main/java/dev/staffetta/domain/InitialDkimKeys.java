@@ -58,7 +58,7 @@ final class InitialDkimKeys {
   /** The keys that exist, without generating one. */
   CompletionStage<DomainDkimKeys> stored(String domain) {
     return shards.ask(
-        shards.entity(ShardedDirectory.DOMAINS, domain), DomainCommand.ListDkimKeys::new);
+        shards.entity(Domain.TYPE, domain), DomainCommand.ListDkimKeys::new);
   }
 
   /** The keys, after the first one has been generated if the domain still needed it. */
@@ -79,7 +79,7 @@ final class InitialDkimKeys {
         .thenCompose(
             key ->
                 shards.<DomainCommand, Boolean>ask(
-                    shards.entity(ShardedDirectory.DOMAINS, domain),
+                    shards.entity(Domain.TYPE, domain),
                     replyTo -> new DomainCommand.AddInitialDkimKey(key, replyTo)));
   }
 }

@@ -63,7 +63,7 @@ record LegacyDirectoryListing(EntitySharding shards, Aliases aliases, Materializ
 
   private CompletionStage<List<String>> names() {
     return shards.ask(
-        shards.entity(ShardedDirectory.NAMES, DomainRegistry.ID),
+        shards.entity(DomainRegistry.TYPE, DomainRegistry.ID),
         DomainRegistryCommand.ListAll::new);
   }
 
@@ -73,7 +73,7 @@ record LegacyDirectoryListing(EntitySharding shards, Aliases aliases, Materializ
       case ACCOUNT ->
           convert(
               shards.<DomainCommand, List<String>>ask(
-                  shards.entity(ShardedDirectory.DOMAINS, domain), DomainCommand.ListAccounts::new),
+                  shards.entity(Domain.TYPE, domain), DomainCommand.ListAccounts::new),
               entry -> DirectoryKeys.account(DomainCommand.ListAccounts.parse(entry, domain)));
       case ALIAS ->
           convert(

@@ -118,7 +118,7 @@ public final class RecipientResolver {
     long asked = known.now();
     return shards
         .<DomainCommand, ResolveReply>ask(
-            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
+            shards.entity(Domain.TYPE, account.domain()),
             replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
         .thenApply(
             resolved -> {

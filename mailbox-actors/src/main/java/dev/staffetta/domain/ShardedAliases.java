@@ -216,7 +216,7 @@ final class ShardedAliases {
     return DONE.thenCompose(
         start ->
             shards.ask(
-                shards.entity(ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
+                shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
                 DomainCommand.ListAliases::new));
   }
 
@@ -272,7 +272,7 @@ final class ShardedAliases {
     return DONE.thenCompose(
             start ->
                 shards.<DomainCommand, List<Alias>>ask(
-                    shards.entity(ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
+                    shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
                     DomainCommand.ListForwards::new))
         .thenApply(all -> all.stream().map(ShardedAliases::forward).toList());
   }
@@ -327,6 +327,6 @@ final class ShardedAliases {
 
   private CompletionStage<Boolean> domain(
       String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
-    return shards.ask(shards.entity(ShardedDirectory.DOMAINS, name), command);
+    return shards.ask(shards.entity(Domain.TYPE, name), command);
   }
 }

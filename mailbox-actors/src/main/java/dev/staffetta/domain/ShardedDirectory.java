@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
@@ -58,14 +57,6 @@ import org.apache.pekko.stream.javadsl.Sink;
  * is recognized; the list's reply may then be wrong, which does not matter.
  */
 public final class ShardedDirectory implements Directory {
-  /** Names the entities of domains. */
-  public static final EntityTypeKey<DomainCommand> DOMAINS =
-      EntityTypeKey.create(DomainCommand.class, "Domain");
-
-  /** Names the list of all domains. */
-  public static final EntityTypeKey<DomainRegistryCommand> NAMES =
-      EntityTypeKey.create(DomainRegistryCommand.class, "DomainNames");
-
   private static final int MAX_PASSWORD_LENGTH = 1024;
 
   private final EntitySharding shards;
@@ -324,7 +315,7 @@ public final class ShardedDirectory implements Directory {
   public CompletionStage<List<AccountId>> accounts(String domain) {
     return checked(() -> AccountAddressValidator.domain(domain))
         .thenCompose(
-            name -> shards.ask(shards.entity(DOMAINS, name), DomainCommand.ListAccounts::new))
+            name -> shards.ask(shards.entity(Domain.TYPE, name), DomainCommand.ListAccounts::new))
         .thenApply(
             localParts ->
                 localParts.stream()
@@ -594,12 +585,12 @@ public final class ShardedDirectory implements Directory {
             isComplete ->
                 isComplete
                     ? CompletableFuture.completedStage(false)
-                    : shards.ask(shards.entity(NAMES, DomainRegistry.ID), command));
+                    : shards.ask(shards.entity(DomainRegistry.TYPE, DomainRegistry.ID), command));
   }
 
   private CompletionStage<Boolean> domain(
       String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
-    return shards.ask(shards.entity(DOMAINS, name), command);
+    return shards.ask(shards.entity(Domain.TYPE, name), command);
   }
 
   private CompletionStage<Boolean> account(

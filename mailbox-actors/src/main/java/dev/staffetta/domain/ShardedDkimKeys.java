@@ -43,7 +43,7 @@ final class ShardedDkimKeys {
                 shards
                     .ask(
                         shards.entity(
-                            ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
+                            Domain.TYPE, AccountAddressValidator.domain(domain)),
                         (org.apache.pekko.actor.typed.ActorRef<
                                     dev.staffetta.sharding.EntityReply<Boolean>>
                                 replyTo) ->
@@ -118,7 +118,7 @@ final class ShardedDkimKeys {
         .thenCompose(
             name ->
                 shards.<DomainCommand, Boolean>ask(
-                    shards.entity(ShardedDirectory.DOMAINS, name),
+                    shards.entity(Domain.TYPE, name),
                     replyTo ->
                         new DomainCommand.ActivateDkimKey(
                             selector.toLowerCase(Locale.ROOT), replyTo)))
@@ -132,7 +132,7 @@ final class ShardedDkimKeys {
         .thenCompose(
             name ->
                 shards.<DomainCommand, Boolean>ask(
-                    shards.entity(ShardedDirectory.DOMAINS, name),
+                    shards.entity(Domain.TYPE, name),
                     replyTo ->
                         new DomainCommand.RemoveDkimKey(
                             operation, selector.toLowerCase(Locale.ROOT), replyTo)))

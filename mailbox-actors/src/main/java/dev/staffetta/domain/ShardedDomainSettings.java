@@ -86,7 +86,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   private CompletionStage<Boolean> write(String name, Map<String, String> changes) {
     return shards
         .<DomainCommand, Boolean>ask(
-            shards.entity(ShardedDirectory.DOMAINS, name),
+            shards.entity(Domain.TYPE, name),
             replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
         .thenCompose(changed -> afterChange.apply(name, changes.keySet()))
         .thenCompose(done -> lookUp(name))
@@ -97,7 +97,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
     long asked = System.nanoTime();
     return shards
         .<DomainCommand, ResolveReply>ask(
-            shards.entity(ShardedDirectory.DOMAINS, name),
+            shards.entity(Domain.TYPE, name),
             replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
         .thenApply(
             reply -> {

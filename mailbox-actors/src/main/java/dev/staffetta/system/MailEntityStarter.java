@@ -7,7 +7,6 @@ import dev.staffetta.domain.Domain;
 import dev.staffetta.domain.DomainCommand;
 import dev.staffetta.domain.DomainRegistry;
 import dev.staffetta.domain.DomainRegistryCommand;
-import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.mailbox.Mailbox;
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mailbox.ShardedMailboxes;
@@ -62,13 +61,13 @@ record MailEntityStarter(
                 new ShardedCollaborators.ForAccount(shards, mailboxes, memories, places.of(entity)),
                 clock));
     shards.start(
-        ShardedDirectory.DOMAINS,
+        Domain.TYPE,
         DomainCommand.Signal.STOP,
         entity ->
             Domain.create(
                 entity.getEntityId(), settings.accounts(), postmaster, places.of(entity)));
     shards.start(
-        ShardedDirectory.NAMES,
+        DomainRegistry.TYPE,
         DomainRegistryCommand.Signal.STOP,
         entity -> DomainRegistry.create(places.of(entity)));
   }

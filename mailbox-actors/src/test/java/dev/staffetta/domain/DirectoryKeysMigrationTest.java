@@ -112,7 +112,7 @@ class DirectoryKeysMigrationTest {
     for (String domain : List.of("example.com", "example.org", "gone.example")) {
       await(
           shards.<DomainRegistryCommand, Boolean>ask(
-              shards.entity(ShardedDirectory.NAMES, DomainRegistry.ID),
+              shards.entity(DomainRegistry.TYPE, DomainRegistry.ID),
               replyTo -> new DomainRegistryCommand.Add(domain, replyTo)));
     }
     LegacyDirectoryListing legacy =
