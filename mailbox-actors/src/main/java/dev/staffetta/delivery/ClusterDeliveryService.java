@@ -1,10 +1,10 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.admission.AdmissionControl;
-import dev.staffetta.domain.AddressResolution;
-import dev.staffetta.domain.DistributionList;
-import dev.staffetta.domain.RecipientResolver;
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.entity.DistributionList;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
 import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;

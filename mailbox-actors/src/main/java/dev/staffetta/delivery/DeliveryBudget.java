@@ -1,6 +1,6 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.model.Refusal;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.DistributionList;
+import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.lists.PostingGate;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;

@@ -1,8 +1,8 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.AddressResolution;
-import dev.staffetta.domain.RecipientResolver;
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DmarcFailure;
 import dev.staffetta.model.Envelope;

@@ -2,7 +2,7 @@ package dev.staffetta.delivery;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;

@@ -3,7 +3,7 @@ package dev.staffetta.delivery;
 import dev.staffetta.dmarc.DmarcCheck;
 import dev.staffetta.dmarc.DmarcPolicy;
 import dev.staffetta.dmarc.DmarcVerdict;
-import dev.staffetta.domain.DistributionList;
+import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.lists.ListHeader;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;

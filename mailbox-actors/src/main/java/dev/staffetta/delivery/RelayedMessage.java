@@ -1,6 +1,6 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;

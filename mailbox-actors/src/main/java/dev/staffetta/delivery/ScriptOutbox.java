@@ -1,7 +1,7 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.AddressResolution;
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.lists.PostingGate;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;

@@ -1,5 +1,13 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.domain.alias.AliasIndexKey;
+import dev.staffetta.domain.dkim.DkimKeyRestorer;
+import dev.staffetta.domain.entity.DirectoryKeys;
+import dev.staffetta.domain.entity.DomainChange;
+import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.entity.DomainSerializer;
+import dev.staffetta.domain.entity.DomainState;
+import dev.staffetta.domain.entity.DomainStateReader;
 import dev.staffetta.journal.DetachedStateReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;

@@ -1,7 +1,9 @@
 /**
- * Hosted domains: the accounts and aliases of each domain, the list of all domains, and the
- * directory port through which an administrator changes them.
+ * Hosted domains. {@link dev.staffetta.domain.ShardedDirectory} implements the directory port over
+ * the subpackages.
  *
- * <p>The account itself is in {@code dev.staffetta.account}.
+ * <p>Start at {@code entity}, which holds the state of a domain. {@code recipient} reads it for
+ * each message; {@code account}, {@code alias} and {@code dkim} change it; {@code listing} pages
+ * through it. The account itself is in {@code dev.staffetta.account}.
  */
 package dev.staffetta.domain;

@@ -1,6 +1,6 @@
 package dev.staffetta.limits;
 
-import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;

@@ -2,7 +2,7 @@ package dev.staffetta.lists;
 
 import com.google.common.net.PercentEscaper;
 import dev.staffetta.dmarc.AuthorDomains;
-import dev.staffetta.domain.DistributionList;
+import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;

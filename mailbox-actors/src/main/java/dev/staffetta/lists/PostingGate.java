@@ -1,8 +1,8 @@
 package dev.staffetta.lists;
 
-import dev.staffetta.domain.AddressResolution;
-import dev.staffetta.domain.DistributionList;
-import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.entity.DistributionList;
+import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;

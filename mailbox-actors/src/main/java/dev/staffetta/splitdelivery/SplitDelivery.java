@@ -1,9 +1,9 @@
 package dev.staffetta.splitdelivery;
 
 import dev.staffetta.config.RelayRoutesSettings;
-import dev.staffetta.domain.AddressResolution;
-import dev.staffetta.domain.RecipientResolver;
-import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SettingType;

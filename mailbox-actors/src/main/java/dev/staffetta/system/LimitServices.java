@@ -2,8 +2,8 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.config.AccountSettings;
-import dev.staffetta.domain.AccountAddresses;
-import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.account.AccountAddresses;
+import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.QuotaWarnings;
 import dev.staffetta.limits.RecentNotes;

@@ -9,7 +9,7 @@ import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.RelayTlsSettings;
-import dev.staffetta.domain.DkimKeyRestorer;
+import dev.staffetta.domain.dkim.DkimKeyRestorer;
 import dev.staffetta.inbound.dmarcreports.DmarcReportService;
 import dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;

@@ -80,10 +80,10 @@ public final class MessageBenchmark {
     messages.put("append", append((ActorRef) actor));
     messages.put("appended", EntityReply.done(new Mailboxes.Appended(1_700_000_000, 4711, 12_345)));
     messages.put(
-        "resolve", samples.of(Class.forName("dev.staffetta.domain.DomainCommand$Resolve")));
+        "resolve", samples.of(Class.forName("dev.staffetta.domain.entity.DomainCommand$Resolve")));
     messages.put(
         "resolved",
-        EntityReply.done(samples.of(Class.forName("dev.staffetta.domain.ResolveReply"))));
+        EntityReply.done(samples.of(Class.forName("dev.staffetta.domain.entity.ResolveReply"))));
     messages.put(
         "told",
         samples.of(Class.forName("dev.staffetta.mailbox.MailboxNotification$EventOccurred")));

@@ -5,7 +5,7 @@ import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.Settings;
-import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;

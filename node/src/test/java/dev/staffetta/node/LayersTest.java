@@ -155,6 +155,8 @@ class LayersTest {
 
   @ArchTest static final ArchRule smtpPackagesHaveNoCycles = noCyclesIn("dev.staffetta.smtp");
 
+  @ArchTest static final ArchRule domainPackagesHaveNoCycles = noCyclesIn("dev.staffetta.domain");
+
   /** Covers the root package too, which the pattern {@code root.(*)..} would leave out. */
   private static ArchRule noCyclesIn(String root) {
     return slices()

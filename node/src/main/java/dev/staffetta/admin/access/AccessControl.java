@@ -6,7 +6,7 @@ import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;

@@ -2,7 +2,7 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
-import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;

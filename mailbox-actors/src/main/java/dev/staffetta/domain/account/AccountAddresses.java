@@ -1,0 +1,116 @@
+package dev.staffetta.domain.account;
+
+import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.AccountNoteStore;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Maps addresses to account keys and back. The domain decides who has an address; an {@link
+ * AddressNote} says which domain to ask for a key, and is read only if the last known address is
+ * not the account's any more. Thread-safe.
+ */
+public final class AccountAddresses implements AccountLocator {
+
+  private final RecipientResolver recipients;
+  private final AccountNoteStore notes;
+
+  public AccountAddresses(RecipientResolver recipients, AccountNoteStore notes) {
+    this.recipients = recipients;
+    this.notes = notes;
+  }
+
+  @Override
+  public CompletionStage<Optional<LocatedAccount>> byAddress(MailAddress address) {
+    MailAddress folded = new MailAddress(AccountId.fold(address.localPart()), address.domain());
+    return recipients
+        .resolve(address)
+        .thenApply(
+            found ->
+                found
+                    .owner()
+                    .filter(owner -> owner.mailAddress().equals(folded))
+                    .map(
+                        owner ->
+                            new LocatedAccount(
+                                owner,
+                                found instanceof AddressResolution.Account account
+                                    && account.suspension().isPresent())));
+  }
+
+  @Override
+  public CompletionStage<Optional<LocatedAccount>> byKey(AccountId account) {
+    return orElse(
+        at(account),
+        () ->
+            note(account)
+                .thenCompose(
+                    note ->
+                        orElse(
+                            at(account.withAddress(note.address())),
+                            () ->
+                                note.pending()
+                                    .map(rename -> at(account.withAddress(rename.to())))
+                                    .orElseGet(
+                                        () ->
+                                            CompletableFuture.completedStage(Optional.empty())))));
+  }
+
+  /** The account with its current address, or with its last one if it has been removed. */
+  public CompletionStage<AccountId> withCurrentAddress(AccountId account) {
+    return byKey(account)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedStage(found.get().account())
+                    : note(account).thenApply(note -> account.withAddress(note.address())));
+  }
+
+  CompletionStage<AddressNote> note(AccountId account) {
+    return notes.read(account, AddressNote.NAME).thenApply(note -> AddressNote.read(account, note));
+  }
+
+  /**
+   * Changes an account's note atomically.
+   *
+   * @param due when a rename that is still pending is to be continued
+   * @return the note afterwards
+   */
+  CompletionStage<AddressNote> changeNote(
+      AccountId account, UnaryOperator<AddressNote> change, Optional<Instant> due) {
+    return notes.change(
+        account,
+        AddressNote.NAME,
+        stored -> {
+          AddressNote before = AddressNote.read(account, stored);
+          AddressNote after = change.apply(before);
+          return after.equals(before)
+              ? AccountNoteStore.Change.none(stored, after)
+              : new AccountNoteStore.Change<>(after.toNote(), due, after);
+        });
+  }
+
+  void onRenameDue(Function<AccountId, CompletionStage<Void>> resume) {
+    notes.onDue(AddressNote.NAME, resume);
+  }
+
+  private CompletionStage<Optional<LocatedAccount>> at(AccountId account) {
+    return byAddress(account.mailAddress())
+        .thenApply(found -> found.filter(located -> located.account().equals(account)));
+  }
+
+  private static <T> CompletionStage<Optional<T>> orElse(
+      CompletionStage<Optional<T>> first, Supplier<CompletionStage<Optional<T>>> second) {
+    return first.thenCompose(
+        found -> found.isPresent() ? CompletableFuture.completedStage(found) : second.get());
+  }
+}

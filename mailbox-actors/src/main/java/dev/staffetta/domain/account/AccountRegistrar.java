@@ -1,0 +1,130 @@
+package dev.staffetta.domain.account;
+
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Lists accounts in their domains, and chooses the keys of new ones. Thread-safe. */
+public final class AccountRegistrar {
+
+  private final Store store;
+  private final DomainRequests domains;
+  private final AccountAddresses addresses;
+  private final RollingUpgradeGate upgrade;
+  private final Function<AccountId, CompletionStage<Void>> dropOldReferences;
+
+  public AccountRegistrar(
+      Store store,
+      EntitySharding shards,
+      AccountAddresses addresses,
+      RollingUpgradeGate upgrade,
+      Function<AccountId, CompletionStage<Void>> dropOldReferences) {
+    this.dropOldReferences = dropOldReferences;
+    this.store = store;
+    this.domains = new DomainRequests(shards);
+    this.addresses = addresses;
+    this.upgrade = upgrade;
+  }
+
+  /**
+   * An account that is listed.
+   *
+   * @param isNew whether this call listed it
+   */
+  public record Listed(AccountId account, boolean isNew) {}
+
+  /**
+   * Lists a new account, unless its address is listed already. Its key is its address, unless a
+   * renamed or recoverable account has that key.
+   */
+  public CompletionStage<Listed> listNew(String address) {
+    AccountId plain = new AccountId(address);
+    if (!upgrade.isOpen(Feature.ACCOUNT_KEYS)) {
+      return add(plain).thenApply(isNew -> new Listed(plain, isNew));
+    }
+    return isKeyFree(plain)
+        .thenApply(isFree -> isFree ? plain : plain.withFreshKey())
+        .thenCompose(
+            wanted ->
+                add(wanted)
+                    .thenCompose(
+                        isNew ->
+                            isNew
+                                ? CompletableFuture.completedStage(new Listed(wanted, true))
+                                : domains
+                                    .entryAt(plain.mailAddress())
+                                    .thenApply(
+                                        entry ->
+                                            new Listed(
+                                                new AccountId(
+                                                    address,
+                                                    entry
+                                                        .orElseThrow(
+                                                            () ->
+                                                                new Refusal(
+                                                                    Refusal.Code.UNAVAILABLE,
+                                                                    address
+                                                                        + " is being changed, try again"))
+                                                        .key()),
+                                                false))));
+  }
+
+  /**
+   * Lists a removed account again, at the address of this id, which need not be its last one. May
+   * be repeated. Refused with {@link Refusal.Code#ALREADYEXISTS} if the address is somebody else's.
+   */
+  public CompletionStage<Void> list(AccountId account) {
+    return upgrade
+        .orRefuse(
+            Feature.ACCOUNT_KEYS,
+            () -> dropOldReferences.apply(account).thenCompose(dropped -> add(account)))
+        .thenCompose(isNew -> domains.entryOf(account))
+        .thenCompose(
+            entry -> {
+              if (entry.isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.ALREADYEXISTS,
+                    "another account has the address " + account + " now");
+              }
+              return addresses.changeNote(
+                  account, note -> AddressNote.settled(account.address()), Optional.empty());
+            })
+        .thenAccept(note -> {});
+  }
+
+  private CompletionStage<Boolean> add(AccountId account) {
+    String key = account.key().equals(account.address()) ? "" : account.key();
+    return domains.ask(
+        account.domain(),
+        replyTo -> new DomainCommand.AddAccount(account.localPart(), key, replyTo));
+  }
+
+  /** An entity is started only for a key that has been used, so a bulk import starts none. */
+  private CompletionStage<Boolean> isKeyFree(AccountId account) {
+    byte[] history = StoreKeys.highest(Account.TYPE.name() + "|" + account.key());
+    return store
+        .getAtLeader(store.partitionOf(account.key()), List.of(history))
+        .thenCompose(
+            values ->
+                values.get(0).isEmpty()
+                    ? CompletableFuture.completedStage(true)
+                    : domains
+                        .shards()
+                        .ask(
+                            domains.shards().entity(Account.TYPE, account.key()),
+                            AccountCommand.IsKeyFree::new));
+  }
+}

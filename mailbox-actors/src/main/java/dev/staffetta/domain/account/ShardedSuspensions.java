@@ -1,0 +1,130 @@
+package dev.staffetta.domain.account;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.account.auth.SessionRevoker;
+import dev.staffetta.domain.entity.AliasDomainDecisions;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.entity.IdentityDecisions;
+import dev.staffetta.domain.recipient.AccountLookupCache;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.LogoutReason;
+import dev.staffetta.model.Suspension;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Suspensions;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@link Suspensions} over the domain entities. Each is one write to the domain, which logins and
+ * deliveries learn of with the address lookup that they make anyway.
+ */
+public final class ShardedSuspensions implements Suspensions {
+
+  private final DomainRequests domains;
+  private final DomainSettingsStore settings;
+  private final AccountRenamer renamer;
+
+  private final SessionRevoker sessions;
+  private final RollingUpgradeGate upgrade;
+
+  public ShardedSuspensions(
+      DomainRequests domains,
+      DomainSettingsStore settings,
+      AccountRenamer renamer,
+      SessionRevoker sessions,
+      RollingUpgradeGate upgrade) {
+    this.domains = domains;
+    this.settings = settings;
+    this.renamer = renamer;
+
+    this.sessions = sessions;
+    this.upgrade = upgrade;
+  }
+
+  @Override
+  public CompletionStage<Boolean> suspend(AccountId account, Suspension suspension) {
+    return enforce(
+        set(account, Optional.of(suspension), suspension.isByOperator()),
+        () -> sessions.revoke(account, LogoutReason.SUSPENDED));
+  }
+
+  @Override
+  public CompletionStage<Boolean> resume(AccountId account, boolean isOperator) {
+    return enforce(set(account, Optional.empty(), isOperator), () -> {});
+  }
+
+  /** In the middle of a rename two domains list the account, so that is completed first. */
+  private CompletionStage<Boolean> set(
+      AccountId account, Optional<Suspension> suspension, boolean isOperator) {
+    return upgrade
+        .orRefuse(Feature.SUSPENSION, () -> renamer.settled(account))
+        .thenCompose(
+            current ->
+                domains.ask(
+                    current.domain(),
+                    replyTo ->
+                        new DomainCommand.SetSuspension(
+                            current.localPart(), current.key(), suspension, isOperator, replyTo)));
+  }
+
+  @Override
+  public CompletionStage<Optional<Suspension>> of(AccountId account) {
+    return upgrade.isOpen(Feature.SUSPENSION)
+        ? domains
+            .entryOf(account)
+            .thenApply(
+                entry ->
+                    entry
+                        .orElseThrow(() -> IdentityDecisions.noAccount(account.address()))
+                        .suspension())
+        : CompletableFuture.completedStage(Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Boolean> suspendDomain(String domain, boolean defersMail) {
+    return enforce(
+        settings
+            .current(domain)
+            .thenCompose(
+                found -> {
+                  AliasDomainDecisions.requireOrdinary(domain, found);
+                  return settings.change(
+                      domain,
+                      Map.of(
+                          DomainSettings.SUSPENSION.name(),
+                          new Suspension(defersMail, true).inbound()));
+                }),
+        () -> sessions.revokeDomain(AccountAddressValidator.domain(domain)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> resumeDomain(String domain) {
+    return enforce(settings.change(domain, Map.of(DomainSettings.SUSPENSION.name(), "")), () -> {});
+  }
+
+  @Override
+  public CompletionStage<Optional<Suspension>> ofDomain(String domain) {
+    return settings.current(domain).thenApply(found -> found.get(DomainSettings.SUSPENSION));
+  }
+
+  /**
+   * Ends sessions at once, and again when no node admits one by what it knew before. Also if
+   * nothing changed: an earlier attempt may have died after its write.
+   */
+  private static CompletionStage<Boolean> enforce(
+      CompletionStage<Boolean> change, Runnable endSessions) {
+    return change.thenCompose(
+        changed -> {
+          endSessions.run();
+          return AccountLookupCache.awaitLeaseExpiry()
+              .thenRun(endSessions)
+              .thenApply(ended -> changed);
+        });
+  }
+}

@@ -1,0 +1,66 @@
+package dev.staffetta.domain.account;
+
+import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.recipient.AccountLookupCache;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sievefilter.FilterSettingsStore;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tells domains which of their accounts have Sieve scripts. A domain includes that flag when it
+ * resolves a recipient, so mail for an account without a script costs no extra query.
+ *
+ * <p>Scripts are stored with the account, not the domain, and the two cannot be written atomically.
+ * So the flag is set before a script is stored and cleared after it is gone; a crash in between
+ * only causes needless script lookups. Each period in which an account has scripts is numbered, so
+ * that a late request to end one period does not end the next.
+ */
+public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccountRegistry {
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final DomainRequests domains;
+  private final AccountAddresses addresses;
+
+  public SieveFlagUpdater(EntitySharding shards, AccountAddresses addresses) {
+    this.domains = new DomainRequests(shards);
+    this.addresses = addresses;
+  }
+
+  @Override
+  public CompletionStage<Void> begin(AccountId account, long time) {
+    return addresses
+        .withCurrentAddress(account)
+        .thenCompose(
+            current ->
+                domains.<Boolean>ask(
+                    current.domain(),
+                    replyTo ->
+                        new DomainCommand.EnableFiltering(current.localPart(), time, replyTo)))
+        .thenCompose(hadNone -> hadNone ? AccountLookupCache.awaitLeaseExpiry() : DONE);
+  }
+
+  /** Nothing is cleared for a removed account, whose address may be another's by now. */
+  @Override
+  public CompletionStage<Void> end(AccountId account, long time) {
+    return addresses
+        .byKey(account)
+        .thenCompose(
+            found ->
+                found
+                    .map(AccountLocator.LocatedAccount::account)
+                    .map(
+                        current ->
+                            domains
+                                .<Boolean>ask(
+                                    current.domain(),
+                                    replyTo ->
+                                        new DomainCommand.DisableFiltering(
+                                            current.localPart(), time, replyTo))
+                                .thenAccept(ended -> {}))
+                    .orElse(DONE));
+  }
+}

@@ -1,0 +1,208 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Records which targets in other domains may send as an alias: those that were accounts or aliases
+ * here when they were added, which takes authority over both domains. Thread-safe.
+ *
+ * <pre>
+ * 62  alias's domain 0  target 0  alias's local part
+ * </pre>
+ *
+ * <p>The value is the generation of the target's domain, so a grant ends when that is removed, or
+ * {@link #DENIED}. A record is written before the reference, and outlives it, so that restoring an
+ * alias grants nothing new. For a reference of release 0.2.0 the {@link AliasIndex} decides.
+ */
+public final class AliasGrants {
+  private static final String DENIED = "denied";
+  private static final String NEVER_REMOVED = "0";
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final Store store;
+  private final RecipientResolver recipients;
+  private final DomainRemovals removals;
+
+  public AliasGrants(Store store, RecipientResolver recipients) {
+    this.store = store;
+    this.recipients = recipients;
+    this.removals = new DomainRemovals(store);
+  }
+
+  /**
+   * Records targets that are about to be added to an alias.
+   *
+   * @param keepsEarlier whether a target that has a record keeps it
+   */
+  CompletionStage<Void> record(MailAddress alias, List<MailAddress> targets, boolean keepsEarlier) {
+    List<MailAddress> foreign =
+        targets.stream().filter(target -> !target.domain().equals(alias.domain())).toList();
+    if (foreign.isEmpty()) {
+      return DONE;
+    }
+    List<byte[]> keys =
+        foreign.stream().map(target -> key(alias.domain(), target, alias.localPart())).toList();
+    List<CompletableFuture<String>> values =
+        foreign.stream().map(target -> valueFor(target).toCompletableFuture()).toList();
+    return CompletableFuture.allOf(values.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(known -> store.getAtLeader(store.partitionOf(alias.domain()), keys))
+        .thenCompose(
+            earlier -> {
+              WriteBatch.Builder batch = WriteBatch.builder();
+              for (int i = 0; i < keys.size(); i++) {
+                if (!keepsEarlier || earlier.get(i).isEmpty()) {
+                  batch.put(keys.get(i), utf8(values.get(i).join()));
+                }
+              }
+              return write(alias.domain(), batch);
+            });
+  }
+
+  /** Lets an account that is about to move to another domain keep its old address. */
+  public CompletionStage<Void> grant(MailAddress alias, MailAddress target) {
+    return alias.domain().equals(target.domain())
+        ? DONE
+        : generation(target.domain())
+            .thenCompose(now -> write(alias.domain(), target, Map.of(alias.localPart(), now)));
+  }
+
+  /**
+   * Whether a target in another domain may send as an alias.
+   *
+   * @param alias may have a {@code +detail}
+   * @param owner the account that the target is; empty: it is an alias
+   */
+  CompletionStage<Boolean> isGranted(
+      MailAddress alias, MailAddress target, Optional<AccountId> owner) {
+    // Creating an account drops the references to earlier holders of its address. Creating an alias
+    // does not, nor does renaming an account to that alias.
+    boolean wasCreatedThere = owner.filter(it -> it.key().equals(it.address())).isPresent();
+    String localPart = AccountId.fold(alias.localPart());
+    List<byte[]> keys =
+        Stream.of(localPart, DomainDecisions.withoutDetail(localPart))
+            .map(name -> key(alias.domain(), target, name))
+            .toList();
+    return store
+        .getAtLeader(store.partitionOf(alias.domain()), keys)
+        .thenApply(values -> values.stream().flatMap(Optional::stream).findFirst())
+        .thenCompose(
+            value ->
+                generation(target.domain())
+                    .thenCompose(
+                        now -> {
+                          if (value.isPresent()) {
+                            return CompletableFuture.completedStage(text(value.get()).equals(now));
+                          }
+                          return wasCreatedThere || now.equals(NEVER_REMOVED)
+                              ? wasAlwaysLocal(alias.domain(), target)
+                              : CompletableFuture.completedStage(false);
+                        }));
+  }
+
+  /**
+   * Gives a renamed account's new address the rights of its old one, alias by alias, so that it
+   * gains none on an alias that already had the new address as a target.
+   *
+   * @param aliases those of the domain that have {@code from} as a target
+   * @param account with its old address
+   */
+  CompletionStage<Void> carryOver(
+      String domain,
+      List<MailAddress> aliases,
+      AccountId account,
+      MailAddress from,
+      MailAddress to) {
+    return generation(to.domain())
+        .thenCompose(
+            now -> {
+              Map<String, String> records = new HashMap<>();
+              CompletionStage<?> decided = DONE;
+              for (MailAddress alias : aliases) {
+                decided =
+                    decided
+                        .thenCompose(
+                            previous ->
+                                from.domain().equals(domain)
+                                    ? CompletableFuture.completedStage(true)
+                                    : isGranted(alias, from, Optional.of(account)))
+                        .thenAccept(
+                            isGranted -> records.put(alias.localPart(), isGranted ? now : DENIED));
+              }
+              return decided.thenCompose(all -> write(domain, to, records));
+            });
+  }
+
+  private CompletionStage<String> valueFor(MailAddress target) {
+    return recipients
+        .resolve(target)
+        .thenCompose(
+            found ->
+                AliasIndex.isNamed(found)
+                    ? generation(target.domain())
+                    : CompletableFuture.completedStage(DENIED));
+  }
+
+  private CompletionStage<String> generation(String domain) {
+    return removals
+        .last(domain)
+        .thenApply(
+            last -> last.map(Instant::toEpochMilli).map(String::valueOf).orElse(NEVER_REMOVED));
+  }
+
+  /** Whether somebody here had the target each time that the domain referred to it. */
+  private CompletionStage<Boolean> wasAlwaysLocal(String domain, MailAddress target) {
+    String name = name(target);
+    return store
+        .getAtLeader(
+            store.partitionOf(name),
+            List.of(
+                new AliasIndexKey(name, true, domain, target).bytes(),
+                new AliasIndexKey(name, false, domain, target).bytes()))
+        .thenApply(keys -> keys.get(0).isPresent() && keys.get(1).isEmpty());
+  }
+
+  private CompletionStage<Void> write(
+      String domain, MailAddress target, Map<String, String> valuesByAlias) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    valuesByAlias.forEach((alias, value) -> batch.put(key(domain, target, alias), utf8(value)));
+    return write(domain, batch);
+  }
+
+  private CompletionStage<Void> write(String domain, WriteBatch.Builder batch) {
+    return batch.changes() == 0
+        ? DONE
+        : store.writeAtLeader(store.partitionOf(domain), batch.build());
+  }
+
+  /** The names of the index have an {@code @}, so a domain is never one of them. */
+  private static byte[] key(String domain, MailAddress target, String alias) {
+    return utf8(AliasIndexKey.KIND + String.join("\0", domain, name(target), alias));
+  }
+
+  private static String name(MailAddress target) {
+    return new AccountId(target.localPart() + "@" + target.domain()).address();
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,283 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.entity.Domain;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the aliases and forwards that lead to an address, and the lists that name it as a sender,
+ * in any domain, without reading all domains. With it a removed account leaves them, so that the
+ * next owner of its name gets none of their mail.
+ *
+ * <p>A key is written before the reference that it stands for and deleted after it. A crash may so
+ * leave a key without a reference, which is harmless. Thread-safe.
+ */
+public final class AliasIndex {
+  private static final Logger log = LoggerFactory.getLogger(AliasIndex.class);
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final Store store;
+  private final EntitySharding shards;
+  private final RecipientResolver recipients;
+  private final AliasGrants grants;
+  private final Materializer materializer;
+
+  public AliasIndex(
+      Store store,
+      EntitySharding shards,
+      RecipientResolver recipients,
+      AliasGrants grants,
+      Materializer materializer) {
+    this.store = store;
+    this.shards = shards;
+    this.recipients = recipients;
+    this.grants = grants;
+    this.materializer = materializer;
+  }
+
+  /**
+   * Notes that a domain is about to refer to targets.
+   *
+   * @param isOld whether the references exist already, so that a local target which nobody has is
+   *     that of a removed account
+   */
+  public CompletionStage<Void> add(String domain, List<MailAddress> targets, boolean isOld) {
+    return Source.from(targets)
+        .mapAsync(
+            16,
+            target ->
+                recipients
+                    .resolve(target)
+                    .thenCombine(
+                        recipients.withoutAliasDomain(target),
+                        (found, real) ->
+                            keys(
+                                domain,
+                                target,
+                                real.domain(),
+                                isOld
+                                    ? !(found instanceof AddressResolution.NoSuchDomain)
+                                    : isNamed(found))))
+        .mapConcat(keys -> keys)
+        .grouped(1_000)
+        .mapAsync(1, keys -> write(keys).thenApply(written -> keys))
+        .run(materializer)
+        .thenAccept(done -> {});
+  }
+
+  /** Notes that a list of a domain is about to name senders; {@code isOld} as for {@link #add}. */
+  CompletionStage<Void> addSenders(String domain, ListPolicy policy, boolean isOld) {
+    return add(
+        domain,
+        policy.senders().stream().filter(one -> !one.localPart().equals("*")).toList(),
+        isOld);
+  }
+
+  /**
+   * Under the target itself, and under its name without a {@code +detail}.
+   *
+   * @param targetDomain the target's, or the one that it is an alias domain of
+   */
+  private static List<AliasIndexKey> keys(
+      String domain, MailAddress target, String targetDomain, boolean isBound) {
+    return Stream.of(target.localPart(), DomainDecisions.withoutDetail(target.localPart()))
+        .distinct()
+        .map(localPart -> new AccountId(localPart + "@" + targetDomain).address())
+        .map(name -> new AliasIndexKey(name, isBound, domain, target))
+        .toList();
+  }
+
+  /** Whether an address is an account or an alias of its own. */
+  static boolean isNamed(AddressResolution found) {
+    return found.owner().isPresent()
+        || (found instanceof AddressResolution.Alias alias
+            && alias.kind() == AddressResolution.Alias.Kind.NAMED);
+  }
+
+  private CompletionStage<Void> write(List<AliasIndexKey> keys) {
+    Map<Integer, WriteBatch.Builder> batches = new HashMap<>();
+    for (AliasIndexKey key : keys) {
+      batches
+          .computeIfAbsent(store.partitionOf(key.name()), partition -> WriteBatch.builder())
+          .put(key.bytes(), new byte[0]);
+    }
+    return CompletableFuture.allOf(
+        batches.entrySet().stream()
+            .map(
+                batch ->
+                    store
+                        .writeAtLeader(batch.getKey(), batch.getValue().build())
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Notes that a domain is about to refer to an account's future address. */
+  public CompletionStage<Void> addBound(String domain, MailAddress target) {
+    return write(keys(domain, target, target.domain(), true));
+  }
+
+  /**
+   * Points all aliases and forwards that lead to a renamed account's old address at its new one, so
+   * that they outlive the alias of the old address. A {@code +detail} is kept.
+   */
+  public CompletionStage<Void> retarget(AccountId from, AccountId to) {
+    return recipients
+        .resolve(from.mailAddress())
+        .thenCompose(
+            ofOld ->
+                forEachKey(
+                    from,
+                    AliasIndexKey.prefix(from.address()),
+                    key -> {
+                      String detail =
+                          key.target()
+                              .localPart()
+                              .substring(
+                                  Math.min(
+                                      from.localPart().length(),
+                                      key.target().localPart().length()));
+                      MailAddress replacement =
+                          new MailAddress(to.localPart() + detail, to.domain());
+                      return ifResolvesAs(
+                          key,
+                          ofOld,
+                          () ->
+                              carryOverGrants(key, from, replacement)
+                                  .thenCompose(granted -> addBound(key.domain(), replacement))
+                                  .thenCompose(
+                                      indexed ->
+                                          new DomainRequests(shards)
+                                              .<Boolean>ask(
+                                                  key.domain(),
+                                                  replyTo ->
+                                                      new DomainCommand.ReplaceTarget(
+                                                          key.target(), replacement, replyTo)))
+                                  .thenAccept(wasThere -> {}));
+                    }));
+  }
+
+  private CompletionStage<Void> carryOverGrants(
+      AliasIndexKey key, AccountId account, MailAddress replacement) {
+    if (replacement.domain().equals(key.domain())) {
+      return DONE;
+    }
+    return new DomainRequests(shards)
+        .aliasesWithTarget(key.domain(), key.target())
+        .thenCompose(
+            aliases -> grants.carryOver(key.domain(), aliases, account, key.target(), replacement));
+  }
+
+  /** Takes an account that is about to be removed out of all aliases and forwards. */
+  public CompletionStage<Void> beforeRemoval(AccountId account) {
+    return recipients
+        .resolve(account.mailAddress())
+        .thenCompose(
+            found ->
+                found.owner().equals(Optional.of(account))
+                    ? dropAll(account, AliasIndexKey.prefix(account.address()), found)
+                    : DONE);
+  }
+
+  /**
+   * Drops what still refers to an earlier owner of a new account's name: a removed alias, or an
+   * account that was removed before there was an index.
+   */
+  public CompletionStage<Void> beforeCreation(AccountId account) {
+    byte[] prefix = AliasIndexKey.boundPrefix(account.address());
+    return first(account, prefix)
+        .thenCompose(
+            key ->
+                key.isEmpty()
+                    ? DONE
+                    : recipients
+                        .resolve(account.mailAddress())
+                        .thenCompose(
+                            found -> isNamed(found) ? DONE : dropAll(account, prefix, found)));
+  }
+
+  private CompletionStage<Void> dropAll(
+      AccountId account, byte[] prefix, AddressResolution ofAccount) {
+    return forEachKey(account, prefix, key -> ifResolvesAs(key, ofAccount, () -> dropTarget(key)));
+  }
+
+  /** Handles each key, and then deletes it. */
+  private CompletionStage<Void> forEachKey(
+      AccountId account, byte[] prefix, Function<AliasIndexKey, CompletionStage<Void>> handle) {
+    return Source.repeat(NotUsed.getInstance())
+        .mapAsync(
+            1,
+            again ->
+                first(account, prefix)
+                    .thenCompose(
+                        key ->
+                            key.isEmpty()
+                                ? CompletableFuture.completedStage(false)
+                                : handle
+                                    .apply(key.get())
+                                    .thenCompose(handled -> delete(key.get()))
+                                    .thenApply(deleted -> true)))
+        .takeWhile(hadOne -> hadOne)
+        .run(materializer)
+        .thenAccept(done -> {});
+  }
+
+  private CompletionStage<Optional<AliasIndexKey>> first(AccountId account, byte[] prefix) {
+    return store
+        .firstKeysAtLeader(store.partitionOf(account.address()), List.of(prefix))
+        .thenApply(
+            keys -> keys.stream().flatMap(Optional::stream).findFirst().map(AliasIndexKey::parse));
+  }
+
+  /** A target with a {@code +detail} stays if it is an account or alias of its own. */
+  private CompletionStage<Void> ifResolvesAs(
+      AliasIndexKey key, AddressResolution ofAccount, Supplier<CompletionStage<Void>> change) {
+    return recipients
+        .resolve(key.target())
+        .thenCompose(found -> found.equals(ofAccount) || !isNamed(found) ? change.get() : DONE);
+  }
+
+  private CompletionStage<Void> delete(AliasIndexKey key) {
+    return store.writeAtLeader(
+        store.partitionOf(key.name()),
+        WriteBatch.builder().markFreesSpace().delete(key.bytes()).build());
+  }
+
+  private CompletionStage<Void> dropTarget(AliasIndexKey key) {
+    return shards
+        .<DomainCommand, Boolean>ask(
+            shards.entity(Domain.TYPE, key.domain()),
+            replyTo -> new DomainCommand.DropTarget(key.target(), replyTo))
+        .thenAccept(
+            wasThere -> {
+              if (wasThere) {
+                log.info(
+                    "Removed {} from the aliases, list senders and forwards of {}",
+                    key.target(),
+                    key.domain());
+              }
+            });
+  }
+}

@@ -1,0 +1,52 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.model.MailAddress;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A key of the {@link AliasIndex}, with an empty value. It is in the partition of its name.
+ *
+ * <pre>
+ * 62  name 0  "bound" or "loose" 0  domain 0  target's local part 0  target's domain
+ * </pre>
+ *
+ * @param name the address of the account that the target is or may become, in lower case
+ * @param isBound whether somebody had that name when the reference was made
+ * @param domain has an alias or a forward with the target, or a list that names it as a sender
+ * @param target as the domain stores it
+ */
+public record AliasIndexKey(String name, boolean isBound, String domain, MailAddress target) {
+  static final String KIND = String.valueOf((char) 0x62);
+
+  /** What the keys of a name begin with. */
+  public static byte[] prefix(String name) {
+    return utf8(KIND + name + "\0");
+  }
+
+  /** What its bound keys begin with. */
+  static byte[] boundPrefix(String name) {
+    return utf8(KIND + name + "\0bound\0");
+  }
+
+  public static AliasIndexKey parse(byte[] key) {
+    String[] parts = new String(key, 1, key.length - 1, StandardCharsets.UTF_8).split("\0", -1);
+    return new AliasIndexKey(
+        parts[0], parts[1].equals("bound"), parts[2], new MailAddress(parts[3], parts[4]));
+  }
+
+  byte[] bytes() {
+    return utf8(
+        KIND
+            + String.join(
+                "\0",
+                name,
+                isBound ? "bound" : "loose",
+                domain,
+                target.localPart(),
+                target.domain()));
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+
+/**
+ * Adds the aliases, forwards and list senders that earlier releases stored to the {@link
+ * AliasIndex}: once in the life of a cluster, when all nodes maintain the index and it is first
+ * needed. It resumes after a crash. Thread-safe.
+ */
+public final class AliasIndexMigration {
+  /** In partition 0: the last domain that was indexed, or {@link #COMPLETE}. */
+  private static final byte[] PROGRESS = {0x63};
+
+  /** In partition 0: present once the named senders of lists are indexed. */
+  private static final byte[] SENDERS_INDEXED = {0x63, 'S'};
+
+  private static final String COMPLETE = "*";
+  private static final int DOMAINS_PER_STEP = 100;
+
+  private final Store store;
+  private final DirectoryListing listing;
+  private final RollingUpgradeGate upgrade;
+  private final AliasIndex index;
+  private final Materializer materializer;
+
+  /** The last attempt; guarded by this object. */
+  private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(false);
+
+  /** The same for the senders of lists. */
+  private CompletableFuture<Boolean> sendersAttempt = CompletableFuture.completedFuture(false);
+
+  public AliasIndexMigration(
+      Store store,
+      DirectoryListing listing,
+      RollingUpgradeGate upgrade,
+      AliasIndex index,
+      Materializer materializer) {
+    this.store = store;
+    this.listing = listing;
+    this.upgrade = upgrade;
+    this.index = index;
+    this.materializer = materializer;
+  }
+
+  /**
+   * Completes the index if need be; false while an upgrade is under way, when it cannot be used.
+   */
+  public CompletionStage<Boolean> complete() {
+    return completeTargets()
+        .thenCompose(isComplete -> completeSenders().thenApply(any -> isComplete));
+  }
+
+  /** As {@link #complete}, without the senders of lists. */
+  synchronized CompletionStage<Boolean> completeTargets() {
+    if (!upgrade.isOpen(Feature.ALIAS_INDEX)) {
+      return CompletableFuture.completedStage(false);
+    }
+    if (attempt.isCompletedExceptionally() || !attempt.getNow(true)) {
+      attempt =
+          store
+              .getAtLeader(0, List.of(PROGRESS))
+              .thenApply(
+                  found ->
+                      found.get(0).map(last -> new String(last, StandardCharsets.UTF_8)).orElse(""))
+              .thenCompose(
+                  last ->
+                      last.equals(COMPLETE)
+                          ? CompletableFuture.completedStage(true)
+                          : indexAfter(last))
+              .toCompletableFuture();
+    }
+    return attempt.copy();
+  }
+
+  private synchronized CompletionStage<Boolean> completeSenders() {
+    if (upgrade.isOpen(Feature.LIST_SENDER_INDEX)
+        && (sendersAttempt.isCompletedExceptionally() || !sendersAttempt.getNow(true))) {
+      sendersAttempt =
+          store
+              .getAtLeader(0, List.of(SENDERS_INDEXED))
+              .thenCompose(
+                  found ->
+                      found.get(0).isPresent()
+                          ? CompletableFuture.completedStage(true)
+                          : indexSenders())
+              .toCompletableFuture();
+    }
+    return sendersAttempt.copy();
+  }
+
+  private CompletionStage<Boolean> indexSenders() {
+    return DirectoryListing.all(DirectoryListing.Query.ALL, listing::aliases)
+        .filter(alias -> !alias.policy().senders().isEmpty())
+        .mapAsync(
+            8,
+            list ->
+                index
+                    .addSenders(list.address().domain(), list.policy(), true)
+                    .thenApply(done -> list))
+        .run(materializer)
+        .thenCompose(done -> note(SENDERS_INDEXED, COMPLETE));
+  }
+
+  private CompletionStage<Boolean> indexAfter(String last) {
+    return DirectoryListing.all(DirectoryListing.Query.ALL.withAfter(last), listing::domains)
+        .mapAsync(8, domain -> index(domain).thenApply(done -> domain))
+        .grouped(DOMAINS_PER_STEP)
+        .mapAsync(1, domains -> note(PROGRESS, domains.get(domains.size() - 1)))
+        .run(materializer)
+        .thenCompose(done -> note(PROGRESS, COMPLETE));
+  }
+
+  private CompletionStage<Void> index(String domain) {
+    DirectoryListing.Query query = DirectoryListing.Query.ALL.withDomain(domain);
+    return DirectoryListing.all(query, listing::aliases)
+        .mapConcat(Alias::targets)
+        .concat(DirectoryListing.all(query, listing::forwards).mapConcat(Aliases.Forward::targets))
+        .runWith(Sink.seq(), materializer)
+        .thenCompose(targets -> index.add(domain, targets.stream().distinct().toList(), true));
+  }
+
+  private CompletionStage<Boolean> note(byte[] key, String progress) {
+    WriteBatch batch =
+        WriteBatch.builder()
+            .markFreesSpace()
+            .put(key, progress.getBytes(StandardCharsets.UTF_8))
+            .build();
+    return store.writeAtLeader(0, batch).thenApply(written -> true);
+  }
+}

@@ -1,0 +1,155 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AliasDomains;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * {@link AliasDomains} over the domain entities. The target lists an alias domain before that names
+ * its target, and until after it has stopped. A crash may so leave a listed name that is no alias;
+ * it is never shown, and dropped when it is in the way.
+ */
+public final class ShardedAliasDomains implements AliasDomains {
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final DomainRequests domains;
+  private final DomainSettingsStore settings;
+  private final RollingUpgradeGate upgrade;
+
+  public ShardedAliasDomains(
+      DomainRequests domains, DomainSettingsStore settings, RollingUpgradeGate upgrade) {
+    this.domains = domains;
+    this.settings = settings;
+    this.upgrade = upgrade;
+  }
+
+  @Override
+  public CompletionStage<Boolean> link(String domain, String target) {
+    return upgrade.orRefuse(
+        Feature.ALIAS_DOMAINS,
+        () ->
+            DONE.thenCompose(
+                start ->
+                    linkValid(
+                        AccountAddressValidator.domain(domain),
+                        AccountAddressValidator.domain(target))));
+  }
+
+  private CompletionStage<Boolean> linkValid(String domain, String target) {
+    if (domain.equals(target)) {
+      throw new Refusal(Refusal.Code.CANNOT, domain + " cannot be an alias of itself");
+    }
+    return dropStale(domain)
+        .thenCompose(dropped -> list(target, domain, true))
+        .thenCompose(
+            listed ->
+                setTarget(domain, target)
+                    .exceptionallyCompose(
+                        failure ->
+                            Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
+                                ? CompletableFuture.failedStage(failure)
+                                : list(target, domain, false)
+                                    .thenCompose(
+                                        unlisted -> CompletableFuture.failedStage(failure))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> unlink(String domain) {
+    return targetOf(domain)
+        .thenCompose(
+            target -> {
+              String name = AccountAddressValidator.domain(domain);
+              return target.isEmpty()
+                  ? CompletableFuture.completedStage(false)
+                  : setTarget(name, "")
+                      .thenCompose(changed -> list(target.get(), name, false))
+                      .thenApply(unlisted -> true);
+            });
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> targetOf(String domain) {
+    return settings.current(domain).thenApply(found -> found.get(DomainSettings.ALIAS_OF));
+  }
+
+  @Override
+  public CompletionStage<List<String>> of(String target) {
+    return settings
+        .current(target)
+        .thenCompose(
+            found -> select(found.aliasDomains(), AccountAddressValidator.domain(target), true));
+  }
+
+  /** Unlinks an alias domain that is about to be removed, or tidies the list of a target. */
+  public CompletionStage<Void> beforeRemoval(String domain) {
+    return settingsOrNone(domain)
+        .thenCompose(
+            found ->
+                found.get(DomainSettings.ALIAS_OF).isPresent()
+                    ? unlink(domain).thenAccept(unlinked -> {})
+                    : dropStale(domain));
+  }
+
+  private CompletionStage<Void> dropStale(String target) {
+    return settingsOrNone(target)
+        .thenCompose(found -> select(found.aliasDomains(), target, false))
+        .thenCompose(
+            stale -> {
+              CompletionStage<Void> all = DONE;
+              for (String name : stale) {
+                all =
+                    all.thenCompose(before -> list(target, name, false).thenAccept(unlisted -> {}));
+              }
+              return all;
+            });
+  }
+
+  /** Those of the names that are, or are not, aliases of the target. */
+  private CompletionStage<List<String>> select(
+      List<String> names, String target, boolean isLinked) {
+    CompletionStage<Stream<String>> all = CompletableFuture.completedStage(Stream.empty());
+    for (String name : names) {
+      all =
+          all.thenCombine(
+              settingsOrNone(name),
+              (before, found) ->
+                  found.get(DomainSettings.ALIAS_OF).equals(Optional.of(target)) == isLinked
+                      ? Stream.concat(before, Stream.of(name))
+                      : before);
+    }
+    return all.thenApply(Stream::toList);
+  }
+
+  private CompletionStage<DomainSettings> settingsOrNone(String domain) {
+    return settings
+        .current(domain)
+        .exceptionally(
+            failure -> {
+              if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return DomainSettings.NONE;
+            });
+  }
+
+  private CompletionStage<Boolean> list(String target, String alias, boolean isListed) {
+    return domains.ask(
+        target, replyTo -> new DomainCommand.ListAliasDomain(alias, isListed, replyTo));
+  }
+
+  private CompletionStage<Boolean> setTarget(String domain, String target) {
+    return domains.ask(domain, replyTo -> new DomainCommand.SetAliasTarget(target, replyTo));
+  }
+}

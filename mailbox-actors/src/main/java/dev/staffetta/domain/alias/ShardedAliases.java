@@ -1,0 +1,339 @@
+package dev.staffetta.domain.alias;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.domain.entity.AccountForward;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.entity.DistributionList;
+import dev.staffetta.domain.entity.Domain;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.ports.Aliases.Forward;
+import dev.staffetta.ports.Aliases.Postmaster;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The changes and lists of {@link Aliases}, over the domain entities. Each change is a single write
+ * to one domain.
+ */
+public final class ShardedAliases {
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final EntitySharding shards;
+  private final RecipientResolver recipients;
+  private final AliasIndex index;
+  private final AliasGrants grants;
+  private final RollingUpgradeGate upgrade;
+
+  public ShardedAliases(
+      EntitySharding shards,
+      RecipientResolver recipients,
+      AliasIndex index,
+      AliasGrants grants,
+      RollingUpgradeGate upgrade) {
+    this.upgrade = upgrade;
+    this.index = index;
+    this.grants = grants;
+    this.shards = shards;
+    this.recipients = recipients;
+  }
+
+  public CompletionStage<Void> addAlias(MailAddress address, List<MailAddress> targets) {
+    return lead(address, targets, true).thenAccept(name -> {});
+  }
+
+  public CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets) {
+    return lead(address, targets, false)
+        .thenCompose(
+            name ->
+                recipients
+                    .resolve(name)
+                    .thenApply(
+                        now ->
+                            now instanceof AddressResolution.Alias alias
+                                ? new Alias(
+                                    name,
+                                    alias.targets(),
+                                    alias.list().map(DistributionList::policy))
+                                : new Alias(name, targets)));
+  }
+
+  /** A node of the previous release would ignore the policy, and let anyone post. */
+  public CompletionStage<Void> setListPolicy(
+      MailAddress address, List<MailAddress> targets, ListPolicy policy) {
+    return DONE.thenApply(
+            start ->
+                targets.isEmpty()
+                    ? policy.requireValidFor(ours(address))
+                    : policy.requireRestorableFor(ours(address)))
+        .thenCompose(
+            valid ->
+                upgrade.orRefuse(
+                    Feature.DISTRIBUTION_LISTS,
+                    () -> writeListPolicy(ours(address), targets, valid)))
+        .thenAccept(isChanged -> {});
+  }
+
+  private CompletionStage<Boolean> writeListPolicy(
+      MailAddress name, List<MailAddress> targets, ListPolicy policy) {
+    return index
+        .addSenders(name.domain(), policy, false)
+        .thenCompose(indexed -> recorded(name, targets, true))
+        .thenCompose(
+            checked ->
+                domain(
+                    name.domain(),
+                    replyTo ->
+                        new DomainCommand.SetListPolicy(
+                            name.localPart(), checked, policy, replyTo)));
+  }
+
+  /** The address as it is kept. */
+  private CompletionStage<MailAddress> lead(
+      MailAddress address, List<MailAddress> targets, boolean replaces) {
+    return DONE.thenApply(start -> ours(address))
+        .thenCompose(
+            name ->
+                recorded(name, targets, replaces)
+                    .thenCompose(
+                        checked ->
+                            domain(
+                                name.domain(),
+                                replyTo ->
+                                    new DomainCommand.AddAlias(
+                                        name.localPart(), checked, replaces, replyTo)))
+                    .thenApply(isNew -> name));
+  }
+
+  /**
+   * The targets of an alias as they are kept, once it is recorded which may send as it. Replacing
+   * the targets gives those that stay no new right.
+   */
+  private CompletionStage<List<MailAddress>> recorded(
+      MailAddress alias, List<MailAddress> targets, boolean replaces) {
+    return checked(alias, targets)
+        .thenCompose(
+            kept ->
+                recipients
+                    .resolve(alias)
+                    .thenApply(
+                        found ->
+                            replaces
+                                    && found instanceof AddressResolution.Alias old
+                                    && AliasIndex.isNamed(old)
+                                ? old.targets()
+                                : List.<MailAddress>of())
+                    .thenCompose(
+                        before ->
+                            grants.record(alias, added(before, kept), replaces && before.isEmpty()))
+                    .thenApply(done -> kept));
+  }
+
+  /** An outside address was stored as it was typed, and is folded once its domain is hosted. */
+  private static List<MailAddress> added(List<MailAddress> before, List<MailAddress> after) {
+    Set<MailAddress> known =
+        before.stream().map(ShardedAliases::folded).collect(Collectors.toSet());
+    return after.stream().filter(target -> !known.contains(folded(target))).toList();
+  }
+
+  private static MailAddress folded(MailAddress address) {
+    return new MailAddress(AccountId.fold(address.localPart()), address.domain());
+  }
+
+  private static MailAddress ours(MailAddress address) {
+    return new MailAddress(
+        AccountAddressValidator.localPart(address.localPart()),
+        AccountAddressValidator.domain(address.domain()));
+  }
+
+  /**
+   * The targets as they are kept, once they are in the index. Each is somebody here, or in another
+   * domain; none leads back at once.
+   */
+  private CompletionStage<List<MailAddress>> checked(
+      MailAddress address, List<MailAddress> targets) {
+    List<CompletableFuture<MailAddress>> checks =
+        targets.stream()
+            .map(
+                target ->
+                    recipients
+                        .withoutAliasDomain(target)
+                        .thenCompose(meant -> checked(address, meant))
+                        .toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> checks.stream().map(CompletableFuture::join).toList())
+        .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
+  }
+
+  /**
+   * Whether unknown addresses go to an old server. The lookup of one has just cached the answer.
+   */
+  private boolean isSplit(String domain) {
+    return recipients
+        .settingsCache()
+        .find(domain)
+        .flatMap(settings -> settings.get(DomainSettings.SPLIT_DELIVERY_HOST))
+        .isPresent();
+  }
+
+  private CompletionStage<MailAddress> checked(MailAddress address, MailAddress target) {
+    if (target.toString().equalsIgnoreCase(address.toString())) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.CANNOT, "the address " + address + " would lead to itself"));
+    }
+    return recipients
+        .resolve(target)
+        .thenApply(
+            resolution -> {
+              if (resolution instanceof AddressResolution.NoSuchDomain) {
+                // An address elsewhere; one that can be none is refused. What its local part means
+                // is for that domain to say (RFC 5321 2.3.11).
+                return new MailAddress(
+                    target.localPart(), AccountAddressValidator.domain(target.domain()));
+              }
+              if (resolution instanceof AddressResolution.Unknown
+                  && (!isSplit(target.domain()) || target.hasSourceRoute())) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT, "there is no account or alias " + target + " here");
+              }
+              return folded(target);
+            });
+  }
+
+  public CompletionStage<List<Alias>> aliases(String domain) {
+    return DONE.thenCompose(
+        start ->
+            shards.ask(
+                shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
+                DomainCommand.ListAliases::new));
+  }
+
+  public CompletionStage<Void> removeAlias(MailAddress address) {
+    ContentId operation = ContentId.random();
+    return DONE.thenApply(start -> ours(address))
+        .thenCompose(
+            name ->
+                domain(
+                    name.domain(),
+                    replyTo -> new DomainCommand.RemoveAlias(operation, name.localPart(), replyTo)))
+        .thenAccept(
+            wasThere -> {
+              if (!wasThere) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no alias " + address);
+              }
+            });
+  }
+
+  public CompletionStage<Void> forward(Forward forward) {
+    return forward(forward, true);
+  }
+
+  public CompletionStage<Forward> extendForward(Forward forward) {
+    return forward(forward, false)
+        .thenCompose(done -> recipients.resolve(forward.account().mailAddress()))
+        .thenApply(
+            now ->
+                now instanceof AddressResolution.Forwarded there
+                    ? new Forward(there.account(), there.targets(), there.keepsCopy())
+                    : forward);
+  }
+
+  private CompletionStage<Void> forward(Forward forward, boolean replaces) {
+    return DONE.thenApply(start -> ours(forward.account().mailAddress()))
+        .thenCompose(
+            name ->
+                checked(name, forward.targets())
+                    .thenCompose(
+                        checked ->
+                            domain(
+                                name.domain(),
+                                replyTo ->
+                                    new DomainCommand.ForwardAccount(
+                                        name.localPart(),
+                                        new AccountForward(checked, forward.keepsCopy()),
+                                        replaces,
+                                        replyTo))))
+        .thenAccept(isNew -> {});
+  }
+
+  public CompletionStage<List<Forward>> forwards(String domain) {
+    return DONE.thenCompose(
+            start ->
+                shards.<DomainCommand, List<Alias>>ask(
+                    shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
+                    DomainCommand.ListForwards::new))
+        .thenApply(all -> all.stream().map(ShardedAliases::forward).toList());
+  }
+
+  /** One that leads back to itself, too, keeps a copy. */
+  private static Forward forward(Alias alias) {
+    return new Forward(
+        new AccountId(alias.address().toString()),
+        alias.targets().stream().filter(target -> !target.equals(alias.address())).toList(),
+        alias.targets().contains(alias.address()));
+  }
+
+  public CompletionStage<Void> removeForward(AccountId account) {
+    ContentId operation = ContentId.random();
+    return DONE.thenApply(start -> ours(account.mailAddress()))
+        .thenCompose(
+            name ->
+                domain(
+                    name.domain(),
+                    replyTo -> new DomainCommand.EndForward(operation, name.localPart(), replyTo)))
+        .thenAccept(
+            wasThere -> {
+              if (!wasThere) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT, "the mail of " + account + " is not forwarded");
+              }
+            });
+  }
+
+  public CompletionStage<Postmaster> postmaster(String domain) {
+    return DONE.thenApply(start -> AccountAddressValidator.domain(domain))
+        .thenCompose(
+            name ->
+                recipients
+                    .resolve(new MailAddress(DomainDecisions.POSTMASTER, name))
+                    .thenApply(resolution -> postmaster(name, resolution)));
+  }
+
+  private static Postmaster postmaster(String domain, AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.NoSuchDomain) {
+      throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
+    }
+    if (resolution instanceof AddressResolution.Alias alias) {
+      boolean isNamed = alias.kind() != AddressResolution.Alias.Kind.FIRST_ACCOUNT;
+      return new Postmaster(domain, alias.targets(), isNamed);
+    }
+    MailAddress own = new MailAddress(DomainDecisions.POSTMASTER, domain);
+    return resolution instanceof AddressResolution.Unknown
+        ? new Postmaster(domain, List.of(), false)
+        : new Postmaster(domain, List.of(own), true);
+  }
+
+  private CompletionStage<Boolean> domain(
+      String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
+    return shards.ask(shards.entity(Domain.TYPE, name), command);
+  }
+}

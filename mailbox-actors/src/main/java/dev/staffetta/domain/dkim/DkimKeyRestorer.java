@@ -1,0 +1,76 @@
+package dev.staffetta.domain.dkim;
+
+import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.domain.SavedDomain;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainDkimKey;
+import dev.staffetta.domain.entity.DomainDkimKeys;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Gives a domain the DKIM keys that it had in a backup, so that its DNS records stay valid. */
+public final class DkimKeyRestorer {
+  private final DomainRequests domains;
+
+  public DkimKeyRestorer(EntitySharding shards) {
+    this.domains = new DomainRequests(shards);
+  }
+
+  /**
+   * Adds {@link SavedDomain#dkimKeys} to a domain that has no keys, and returns the selectors of
+   * those that it then still lacks.
+   *
+   * @param isBeingRestored then they are added beside others, which completes an interrupted call
+   */
+  public CompletionStage<List<String>> restore(
+      String domain, List<String> saved, boolean isBeingRestored) {
+    List<DomainDkimKey> keys = saved.stream().map(DkimKeyRestorer::decode).toList();
+    return domains
+        .<DomainDkimKeys>ask(domain, DomainCommand.ListDkimKeys::new)
+        .thenCompose(
+            current -> {
+              Map<String, String> records = new HashMap<>();
+              current.keys().forEach(key -> records.put(key.selector(), key.record()));
+              List<String> lacking = new ArrayList<>();
+              CompletionStage<Void> added = CompletableFuture.completedStage(null);
+              for (DomainDkimKey key : keys) {
+                if (records.isEmpty()
+                    || (isBeingRestored && !records.containsKey(key.selector()))) {
+                  added = added.thenCompose(done -> add(domain, key));
+                } else if (!key.record().equals(records.get(key.selector()))) {
+                  lacking.add(key.selector());
+                }
+              }
+              return added.thenApply(done -> lacking);
+            });
+  }
+
+  public static String encode(DomainDkimKey key) {
+    return String.join(
+        "\n", key.selector(), key.algorithm().name(), key.privateKey(), key.record());
+  }
+
+  private static DomainDkimKey decode(String text) {
+    String[] fields = text.split("\n", -1);
+    if (fields.length != 4) {
+      throw new IllegalArgumentException("not a saved DKIM key");
+    }
+    return new DomainDkimKey(
+        fields[0], DkimAlgorithm.valueOf(fields[1]), false, fields[2], fields[3]);
+  }
+
+  /** The first key of an algorithm signs. */
+  private CompletionStage<Void> add(String domain, DomainDkimKey key) {
+    ContentId operation = ContentId.random();
+    return domains
+        .<Boolean>ask(domain, replyTo -> new DomainCommand.AddDkimKey(operation, key, replyTo))
+        .thenAccept(added -> {});
+  }
+}

@@ -1,0 +1,88 @@
+package dev.staffetta.domain.dkim;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.domain.entity.Domain;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainDkimKey;
+import dev.staffetta.domain.entity.DomainDkimKeys;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntitySharding;
+import java.time.Clock;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Reads a domain's DKIM keys, and generates a new domain's first key when it is first shown or
+ * used. An RSA key takes a noticeable amount of CPU time, which adding many domains must not cost.
+ * Of keys that several nodes generate at once, the domain keeps the first. Thread-safe.
+ */
+final class InitialDkimKeys {
+  /** One thread for the process, so that many new domains take at most one core. */
+  private static final Executor GENERATOR =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(1_000),
+          new ThreadFactoryBuilder().setNameFormat("dkim-key-generator").setDaemon(true).build());
+
+  /** Differs from the default of a key that is added by hand on the same day. */
+  private static final String SELECTOR_PREFIX = "mail";
+
+  private final EntitySharding shards;
+  private final Clock clock;
+  private final Map<String, CompletableFuture<Boolean>> generating = new ConcurrentHashMap<>();
+
+  InitialDkimKeys(EntitySharding shards, Clock clock) {
+    this.shards = shards;
+    this.clock = clock;
+  }
+
+  /** Runs a key generation on the generator's thread; refused while too many wait. */
+  static CompletableFuture<DomainDkimKey> generate(Supplier<DomainDkimKey> generation) {
+    try {
+      return CompletableFuture.supplyAsync(generation, GENERATOR);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(
+          new Refusal(
+              Refusal.Code.UNAVAILABLE, "too many DKIM keys are being generated, try again later"));
+    }
+  }
+
+  /** The keys that exist, without generating one. */
+  CompletionStage<DomainDkimKeys> stored(String domain) {
+    return shards.ask(shards.entity(Domain.TYPE, domain), DomainCommand.ListDkimKeys::new);
+  }
+
+  /** The keys, after the first one has been generated if the domain still needed it. */
+  CompletionStage<DomainDkimKeys> complete(String domain, DomainDkimKeys stored) {
+    if (!stored.needsInitialKey()) {
+      return CompletableFuture.completedStage(stored);
+    }
+    CompletableFuture<Boolean> added = generating.computeIfAbsent(domain, this::add);
+    return added
+        .whenComplete((done, failure) -> generating.remove(domain, added))
+        .thenCompose(done -> stored(domain));
+  }
+
+  private CompletableFuture<Boolean> add(String domain) {
+    DkimAlgorithm algorithm = DkimAlgorithm.RSA_SHA256;
+    return generate(
+            () -> ShardedDkimKeys.key(ShardedDkimKeys.today(SELECTOR_PREFIX, clock), algorithm))
+        .thenCompose(
+            key ->
+                shards.<DomainCommand, Boolean>ask(
+                    shards.entity(Domain.TYPE, domain),
+                    replyTo -> new DomainCommand.AddInitialDkimKey(key, replyTo)));
+  }
+}

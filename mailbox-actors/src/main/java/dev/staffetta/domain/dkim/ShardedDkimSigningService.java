@@ -1,0 +1,130 @@
+package dev.staffetta.domain.dkim;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.dkim.DkimSigner;
+import dev.staffetta.dkim.DkimSigningKey;
+import dev.staffetta.domain.entity.DomainDkimKey;
+import dev.staffetta.domain.entity.DomainDkimKeys;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.sharding.EntitySharding;
+import java.security.GeneralSecurityException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link DkimSigningService} using the keys in the domain entities. Each node caches a domain's
+ * keys briefly, so a change takes effect everywhere once the cache entries expire.
+ */
+public final class ShardedDkimSigningService implements DkimSigningService {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardedDkimSigningService.class);
+
+  private static final Duration CACHE_TTL = Duration.ofSeconds(30);
+  private static final Duration MAX_KEY_WAIT = Duration.ofSeconds(10);
+
+  /** Senders choose the domains, so there may be many. */
+  private static final int MAX_CACHED = 10_000;
+
+  private final InitialDkimKeys initial;
+  private final Clock clock;
+  private final Materializer materializer;
+  private final Map<String, CachedKeys> known = new ConcurrentHashMap<>();
+
+  private record CachedKeys(List<DkimSigningKey> keys, long untilNanos) {}
+
+  public ShardedDkimSigningService(EntitySharding shards, Clock clock, Materializer materializer) {
+    this.initial = new InitialDkimKeys(shards, clock);
+    this.clock = clock;
+    this.materializer = materializer;
+  }
+
+  @Override
+  public CompletionStage<Optional<ByteString>> sign(
+      String fromDomain, Source<ByteString, NotUsed> message) {
+    return keys(fromDomain.toLowerCase(Locale.ROOT))
+        .thenCompose(
+            keys ->
+                keys.isEmpty()
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : DkimSigner.sign(keys, clock.instant(), message, materializer));
+  }
+
+  private CompletionStage<List<DkimSigningKey>> keys(String domain) {
+    if (!AccountAddressValidator.isDomain(domain)) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    CachedKeys remembered = known.get(domain);
+    if (remembered != null && System.nanoTime() - remembered.untilNanos() < 0) {
+      return CompletableFuture.completedStage(remembered.keys());
+    }
+    return initial
+        .stored(domain)
+        .thenCompose(stored -> withInitialKey(domain, stored))
+        .thenApply(all -> signing(domain, all))
+        .exceptionally(ShardedDkimSigningService::noneIfNoDomain)
+        .thenApply(keys -> remember(domain, keys));
+  }
+
+  /** Mail does not fail, or wait long, for a key that it did not have before: it goes unsigned. */
+  private CompletionStage<DomainDkimKeys> withInitialKey(String domain, DomainDkimKeys stored) {
+    return initial
+        .complete(domain, stored)
+        .toCompletableFuture()
+        .orTimeout(MAX_KEY_WAIT.toSeconds(), TimeUnit.SECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.warn("the first DKIM key of {} is not ready; its mail is not signed yet", domain);
+              return stored;
+            });
+  }
+
+  private List<DkimSigningKey> remember(String domain, List<DkimSigningKey> keys) {
+    if (known.size() >= MAX_CACHED) {
+      known.clear();
+    }
+    known.put(domain, new CachedKeys(keys, System.nanoTime() + CACHE_TTL.toNanos()));
+    return keys;
+  }
+
+  private static List<DkimSigningKey> noneIfNoDomain(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof Refusal refusal && refusal.code() == Refusal.Code.NONEXISTENT) {
+      return List.of();
+    }
+    throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+  }
+
+  private static List<DkimSigningKey> signing(String domain, DomainDkimKeys all) {
+    List<DkimSigningKey> keys = new ArrayList<>();
+    for (DomainDkimKey key : all.keys()) {
+      if (key.isActive()) {
+        try {
+          byte[] pkcs8 = Base64.getDecoder().decode(key.privateKey());
+          keys.add(
+              new DkimSigningKey(
+                  domain, key.selector(), key.algorithm(), key.algorithm().privateKey(pkcs8)));
+        } catch (GeneralSecurityException e) {
+          LOG.error("cannot read DKIM key {} of {}; nothing is signed with it", key, domain, e);
+        }
+      }
+    }
+    return List.copyOf(keys);
+  }
+}

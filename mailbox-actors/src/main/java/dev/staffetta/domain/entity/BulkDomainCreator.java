@@ -1,0 +1,81 @@
+package dev.staffetta.domain.entity;
+
+import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.journal.InitialEventWriter;
+import dev.staffetta.model.AccountId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Creates a domain that has never existed together with its accounts by writing their first events,
+ * without starting an entity. Such a domain has no limits, no used account keys and no aliases that
+ * refer to it, so nothing needs to be looked up. As always the accounts are listed first, and a
+ * repeated import creates those that a crash left out.
+ */
+public final class BulkDomainCreator {
+  private final ActorSystem<?> system;
+  private final InitialEventWriter events;
+  private final BulkAccountCreator accounts;
+
+  public BulkDomainCreator(ActorSystem<?> system, BulkAccountCreator accounts) {
+    this.system = system;
+    this.events = new InitialEventWriter(system);
+    this.accounts = accounts;
+  }
+
+  /**
+   * Returns the accounts that were created; none if the domain has existed before.
+   *
+   * @param hashes in the order of creation
+   */
+  public CompletionStage<Set<AccountId>> create(
+      String domain, Map<AccountId, PasswordHash> hashes) {
+    return events
+        .write(DomainStateReader.persistenceId(domain), firstEvents(domain, hashes.keySet()))
+        .thenCompose(
+            isWritten ->
+                isWritten ? createAccounts(hashes) : CompletableFuture.completedStage(Set.of()));
+  }
+
+  private List<DomainChange> firstEvents(String domain, Set<AccountId> listed) {
+    DomainState state = DomainState.absent(domain);
+    List<DomainChange> changes = new ArrayList<>(DomainDecisions.create(state).changes());
+    for (DomainChange change : changes) {
+      state = change.applyTo(state);
+    }
+    for (AccountId account : listed) {
+      changes.addAll(
+          DomainDecisions.addAccount(
+                  state, new DomainCommand.AddAccount(account.localPart(), "", system.ignoreRef()))
+              .changes());
+    }
+    return changes;
+  }
+
+  private CompletionStage<Set<AccountId>> createAccounts(Map<AccountId, PasswordHash> hashes) {
+    List<CompletableFuture<Optional<AccountId>>> created =
+        hashes.entrySet().stream()
+            .map(
+                entry ->
+                    accounts
+                        .create(entry.getKey(), entry.getValue())
+                        .handle(
+                            (isNew, failure) ->
+                                Optional.of(entry.getKey())
+                                    .filter(account -> failure == null && isNew))
+                        .toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(created.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done ->
+                created.stream().flatMap(one -> one.join().stream()).collect(Collectors.toSet()));
+  }
+}

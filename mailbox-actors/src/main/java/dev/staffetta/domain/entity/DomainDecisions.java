@@ -1,0 +1,224 @@
+package dev.staffetta.domain.entity;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Suspension;
+import dev.staffetta.sharding.CommandDecision;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The command handlers of a domain, as pure functions of its state. */
+public final class DomainDecisions {
+  /** RFC 5321 4.5.1. */
+  public static final String POSTMASTER = "postmaster";
+
+  /** Divides a local part from a detail that its owner gave to somebody (RFC 5233 1). */
+  private static final char DETAIL = '+';
+
+  /** The alias of all local parts that are nobody else's. */
+  private static final String CATCH_ALL = "*";
+
+  private DomainDecisions() {}
+
+  static CommandDecision<DomainChange, Boolean> create(DomainState state) {
+    return state.exists()
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.Created(true)));
+  }
+
+  static CommandDecision<DomainChange, Boolean> remove(DomainState state) {
+    AliasDomainDecisions.requireNoAliasDomains(state);
+    if (!state.accounts().isEmpty()) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "%s still has %d accounts, remove them first"
+              .formatted(state.name(), state.accounts().size()));
+    }
+    // Each alias has an event of its own, which deletes its keys.
+    Stream<DomainChange> aliases =
+        state.aliases().keySet().stream().map(DomainChange.AliasRemoved::new);
+    return state.exists()
+        ? CommandDecision.answer(
+            true, Stream.concat(aliases, Stream.of(new DomainChange.Removed())).toList())
+        : CommandDecision.answer(false);
+  }
+
+  static CommandDecision<DomainChange, Boolean> addAccount(
+      DomainState state, DomainCommand.AddAccount command) {
+    requireExists(state);
+    AliasDomainDecisions.requireOrdinary(state);
+    String localPart = command.localPart();
+    if (state.aliases().containsKey(localPart)) {
+      throw new Refusal(
+          Refusal.Code.ALREADYEXISTS, localPart + "@" + state.name() + " is an alias");
+    }
+    if (!state.accounts().has(localPart)) {
+      SettingsDecisions.requireRoomForAccount(state);
+    }
+    return state.accounts().has(localPart)
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(
+            true, List.of(new DomainChange.AccountAdded(localPart, command.key(), "")));
+  }
+
+  static CommandDecision<DomainChange, Boolean> removeAccount(
+      DomainState state, DomainCommand.RemoveAccount command) {
+    boolean isListed =
+        command.key().isEmpty()
+            ? state.accounts().has(command.localPart())
+            : IdentityDecisions.isListed(state, command.localPart(), command.key());
+    return isListed
+        ? CommandDecision.answer(
+            true, List.of(new DomainChange.AccountRemoved(command.localPart())))
+        : CommandDecision.answer(false);
+  }
+
+  /**
+   * Who has a local part.
+   *
+   * @param postmaster for a domain that has none of its own
+   */
+  static AddressResolution resolve(
+      DomainState state, String localPart, Optional<MailAddress> postmaster) {
+    if (!state.exists()) {
+      return new AddressResolution.NoSuchDomain();
+    }
+    Optional<String> target = state.settings().get(DomainSettings.ALIAS_OF);
+    if (target.isPresent()) {
+      return new AddressResolution.AliasDomain(target.get());
+    }
+    AddressResolution found = resolveHere(state, localPart, postmaster);
+    return found instanceof AddressResolution.Alias alias
+            && state
+                .settings()
+                .get(DomainSettings.SUSPENSION)
+                .filter(Suspension::defersMail)
+                .isPresent()
+        ? new AddressResolution.Alias(alias.targets(), alias.kind(), true, alias.list())
+        : found;
+  }
+
+  private static AddressResolution resolveHere(
+      DomainState state, String localPart, Optional<MailAddress> postmaster) {
+    Optional<AddressResolution> exact = lookUp(state, localPart);
+    if (exact.isPresent()) {
+      return exact.get();
+    }
+    String base = withoutDetail(localPart);
+    return lookUp(state, base)
+        .or(() -> base.equals(POSTMASTER) ? postmaster(state, postmaster) : Optional.empty())
+        .or(() -> alias(state, CATCH_ALL, AddressResolution.Alias.Kind.ANYBODY))
+        .orElseGet(AddressResolution.Unknown::new);
+  }
+
+  /**
+   * What a domain calls an address of which it said this: only its own words, none of a sender's.
+   */
+  public static MailAddress name(MailAddress address, AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.Account found) {
+      return found.account().mailAddress();
+    }
+    if (resolution instanceof AddressResolution.Forwarded forwarded) {
+      return forwarded.account().mailAddress();
+    }
+    if (resolution instanceof AddressResolution.Alias alias) {
+      boolean isAnybody = alias.kind() == AddressResolution.Alias.Kind.ANYBODY;
+      String name = AccountId.fold(withoutDetail(address.localPart()));
+      return new MailAddress(isAnybody ? CATCH_ALL : name, address.domain());
+    }
+    return address;
+  }
+
+  public static String withoutDetail(String localPart) {
+    int detail = localPart.indexOf(DETAIL);
+    return detail > 0 ? localPart.substring(0, detail) : localPart;
+  }
+
+  private static Optional<AddressResolution> lookUp(DomainState state, String localPart) {
+    if (state.accounts().has(localPart)) {
+      return Optional.of(account(state, localPart));
+    }
+    return localPart.equals(POSTMASTER) && isOrphaned(state)
+        ? Optional.empty()
+        : alias(state, localPart, AddressResolution.Alias.Kind.NAMED);
+  }
+
+  private static Optional<AddressResolution> alias(
+      DomainState state, String localPart, AddressResolution.Alias.Kind kind) {
+    return Optional.ofNullable(state.aliases().get(localPart))
+        .map(
+            targets ->
+                new AddressResolution.Alias(
+                    targets,
+                    kind,
+                    false,
+                    state
+                        .list(localPart)
+                        .map(
+                            policy ->
+                                new DistributionList(
+                                    new MailAddress(localPart, state.name()), policy))));
+  }
+
+  /** Whether all whom postmaster's alias leads to were accounts here, and are no more. */
+  private static boolean isOrphaned(DomainState state) {
+    return state.aliases().getOrDefault(POSTMASTER, List.of()).stream()
+        .noneMatch(target -> !target.domain().equals(state.name()) || isThere(state, target));
+  }
+
+  private static boolean isThere(DomainState state, MailAddress target) {
+    return Stream.of(target.localPart(), withoutDetail(target.localPart()))
+        .map(AccountId::fold)
+        .anyMatch(name -> state.accounts().has(name) || state.aliases().containsKey(name));
+  }
+
+  /**
+   * RFC 5321 4.5.1: every domain takes mail for its postmaster. Where nobody is named its first
+   * account gets it: whoever made the domain, as a rule.
+   */
+  private static Optional<AddressResolution> postmaster(
+      DomainState state, Optional<MailAddress> configured) {
+    MailAddress own = new MailAddress(POSTMASTER, state.name());
+    if (configured.isPresent() && !configured.get().toString().equalsIgnoreCase(own.toString())) {
+      return Optional.of(new AddressResolution.Alias(List.of(configured.get())));
+    }
+    return state
+        .accounts()
+        .first()
+        .map(
+            first ->
+                new AddressResolution.Alias(
+                    List.of(new MailAddress(first, state.name())),
+                    AddressResolution.Alias.Kind.FIRST_ACCOUNT));
+  }
+
+  private static AddressResolution account(DomainState state, String localPart) {
+    AccountId account = state.accounts().id(localPart, state.name());
+    boolean hasRules = state.accounts().ruled().containsKey(localPart);
+    Optional<Suspension> suspension =
+        Suspension.stricter(
+            state.accounts().suspension(localPart),
+            state.settings().get(DomainSettings.SUSPENSION));
+    if (suspension.isPresent()) {
+      // It forwards nothing, and keeps the mail instead.
+      return new AddressResolution.Account(account, hasRules, suspension);
+    }
+    return state
+        .accounts()
+        .forward(localPart)
+        .<AddressResolution>map(
+            forward ->
+                new AddressResolution.Forwarded(
+                    account, forward.targets(), forward.keepsCopy(), hasRules))
+        .orElseGet(() -> new AddressResolution.Account(account, hasRules));
+  }
+
+  static void requireExists(DomainState state) {
+    if (!state.exists()) {
+      throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + state.name());
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.staffetta.domain.entity;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Sends commands to domain entities by name. */
+public record DomainRequests(EntitySharding shards) {
+
+  public <R> CompletionStage<R> ask(
+      String domain, Function<ActorRef<EntityReply<R>>, DomainCommand> command) {
+    return shards.ask(shards.entity(Domain.TYPE, domain), command);
+  }
+
+  /** The aliases of a domain that have exactly this target; none if the domain is gone. */
+  public CompletionStage<List<MailAddress>> aliasesWithTarget(String domain, MailAddress target) {
+    return this.<List<Alias>>ask(domain, DomainCommand.ListAliases::new)
+        .exceptionally(
+            failure -> {
+              if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return List.of();
+            })
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(alias -> alias.targets().contains(target))
+                    .map(Alias::address)
+                    .toList());
+  }
+
+  /** What its domain holds now for an address; empty: no account has it. */
+  public CompletionStage<Optional<AccountEntry>> entryAt(MailAddress address) {
+    return this.<AccountEntry>ask(
+            address.domain(),
+            replyTo -> new DomainCommand.GetAccountEntry(address.localPart(), replyTo))
+        .handle(
+            (entry, failure) -> {
+              if (failure != null && Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return Optional.ofNullable(entry);
+            });
+  }
+
+  /** The same; empty too if another account has the address. */
+  public CompletionStage<Optional<AccountEntry>> entryOf(AccountId account) {
+    return entryAt(account.mailAddress())
+        .thenApply(found -> found.filter(entry -> entry.key().equals(account.key())));
+  }
+}

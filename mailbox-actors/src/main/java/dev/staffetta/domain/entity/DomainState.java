@@ -1,0 +1,192 @@
+package dev.staffetta.domain.entity;
+
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.IdempotencyLog;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.pcollections.TreePMap;
+
+/**
+ * The state of a domain. Immutable; a new state results only from applying a {@link DomainChange},
+ * and shares the unchanged parts, since a domain may have a hundred thousand accounts.
+ *
+ * @param name lower-case
+ * @param aliases local parts, lower-case, and where they lead
+ * @param lists the policies of those aliases that are distribution lists
+ * @param dkimKeys by selector
+ * @param needsDkimKey whether its first DKIM key is yet to be generated
+ * @param operations changes of late that must not be made twice
+ */
+public record DomainState(
+    String name,
+    boolean exists,
+    DomainAccounts accounts,
+    TreePMap<String, List<MailAddress>> aliases,
+    TreePMap<String, ListPolicy> lists,
+    TreePMap<String, DomainDkimKey> dkimKeys,
+    boolean needsDkimKey,
+    DomainSettings settings,
+    IdempotencyLog<Boolean> operations) {
+  /** Before the first change. */
+  public static DomainState absent(String name) {
+    return new DomainState(
+        name,
+        false,
+        DomainAccounts.NONE,
+        TreePMap.empty(),
+        TreePMap.empty(),
+        TreePMap.empty(),
+        false,
+        DomainSettings.NONE,
+        IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY));
+  }
+
+  DomainState withAccount(String localPart) {
+    return withAccounts(accounts.with(localPart));
+  }
+
+  DomainState withoutAccount(String localPart) {
+    return withAccounts(accounts.without(localPart));
+  }
+
+  /** Mail for the account goes elsewhere, too or instead. */
+  DomainState withForward(String localPart, AccountForward forward) {
+    return withAccounts(accounts.withForward(localPart, forward));
+  }
+
+  DomainState withoutForward(String localPart) {
+    return withAccounts(accounts.withoutForward(localPart));
+  }
+
+  /** Mail for the account is sorted by rules of its own. */
+  DomainState withRules(String localPart, long time) {
+    return withAccounts(accounts.withRules(localPart, time));
+  }
+
+  DomainState withoutRules(String localPart) {
+    return withAccounts(accounts.withoutRules(localPart));
+  }
+
+  DomainState withAccounts(DomainAccounts newAccounts) {
+    return copy(copy -> copy.accounts = newAccounts);
+  }
+
+  DomainState withAlias(String localPart, List<MailAddress> targets) {
+    return copy(copy -> copy.aliases = aliases.plus(localPart, List.copyOf(targets)));
+  }
+
+  DomainState withoutAlias(String localPart) {
+    return withList(localPart, Optional.empty())
+        .copy(copy -> copy.aliases = aliases.minus(localPart));
+  }
+
+  public Optional<ListPolicy> list(String localPart) {
+    return Optional.ofNullable(lists.get(localPart));
+  }
+
+  DomainState withList(String localPart, Optional<ListPolicy> policy) {
+    return copy(
+        copy ->
+            copy.lists =
+                policy
+                    .map(set -> lists.plus(localPart, set))
+                    .orElseGet(() -> lists.minus(localPart)));
+  }
+
+  /** The domain, empty, whether it exists or not. */
+  DomainState emptied(boolean newExists) {
+    return copy(
+        copy -> {
+          copy.exists = newExists;
+          copy.accounts = DomainAccounts.NONE;
+          copy.aliases = TreePMap.empty();
+          copy.lists = TreePMap.empty();
+          copy.dkimKeys = TreePMap.empty();
+          copy.needsDkimKey = false;
+          copy.settings = DomainSettings.NONE;
+        });
+  }
+
+  DomainState withOperation(ContentId operation) {
+    return copy(copy -> copy.operations = operations.plus(operation, true));
+  }
+
+  DomainState withDkimKey(DomainDkimKey key) {
+    return withDkimKeys(dkimKeys.plus(key.selector(), key)).withNeedForDkimKey(false);
+  }
+
+  DomainState withNeedForDkimKey(boolean needsKey) {
+    return copy(copy -> copy.needsDkimKey = needsKey);
+  }
+
+  DomainState withSettings(DomainSettings newSettings) {
+    return copy(copy -> copy.settings = newSettings);
+  }
+
+  DomainState withoutDkimKey(String selector) {
+    return withDkimKeys(dkimKeys.minus(selector));
+  }
+
+  /** This key signs, no other of its algorithm does. */
+  DomainState withActiveDkimKey(String selector) {
+    DomainDkimKey active = dkimKeys.get(selector);
+    if (active == null) {
+      return this;
+    }
+    TreePMap<String, DomainDkimKey> changed = dkimKeys;
+    for (DomainDkimKey key : dkimKeys.values()) {
+      if (key.algorithm() == active.algorithm()) {
+        changed = changed.plus(key.selector(), key.withActive(key.selector().equals(selector)));
+      }
+    }
+    return withDkimKeys(changed);
+  }
+
+  private DomainState withDkimKeys(TreePMap<String, DomainDkimKey> newKeys) {
+    return copy(copy -> copy.dkimKeys = newKeys);
+  }
+
+  /** This state with something else in it. */
+  private DomainState copy(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
+    change.accept(copy);
+    return copy.build();
+  }
+
+  /**
+   * A state in the making, the one place where all of it is copied. Changed only by the method that
+   * makes it, before anybody else sees it.
+   */
+  private static final class Builder {
+    private final String name;
+    private boolean exists;
+    private DomainAccounts accounts;
+    private TreePMap<String, List<MailAddress>> aliases;
+    private TreePMap<String, ListPolicy> lists;
+    private TreePMap<String, DomainDkimKey> dkimKeys;
+    private boolean needsDkimKey;
+    private DomainSettings settings;
+    private IdempotencyLog<Boolean> operations;
+
+    Builder(DomainState from) {
+      name = from.name;
+      exists = from.exists;
+      accounts = from.accounts;
+      aliases = from.aliases;
+      lists = from.lists;
+      dkimKeys = from.dkimKeys;
+      needsDkimKey = from.needsDkimKey;
+      settings = from.settings;
+      operations = from.operations;
+    }
+
+    DomainState build() {
+      return new DomainState(
+          name, exists, accounts, aliases, lists, dkimKeys, needsDkimKey, settings, operations);
+    }
+  }
+}

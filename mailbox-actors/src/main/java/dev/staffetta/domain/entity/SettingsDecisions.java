@@ -1,0 +1,43 @@
+package dev.staffetta.domain.entity;
+
+import dev.staffetta.model.DomainSetting;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandDecision;
+import java.util.List;
+import java.util.Map;
+
+/** Changes a domain's settings and enforces its count limits, as pure functions of its state. */
+final class SettingsDecisions {
+  private SettingsDecisions() {}
+
+  static CommandDecision<DomainChange, Boolean> change(
+      DomainState state, Map<String, String> changes) {
+    DomainDecisions.requireExists(state);
+    DomainSettings changed = state.settings().with(changes);
+    return changed.equals(state.settings())
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.SettingsChanged(changed)));
+  }
+
+  /** Refuses one more account than the limit allows. */
+  static void requireRoomForAccount(DomainState state) {
+    requireRoom(state, DomainSettings.MAX_ACCOUNTS, state.accounts().size(), "accounts");
+  }
+
+  /** Refuses one more alias than the limit allows. */
+  static void requireRoomForAlias(DomainState state) {
+    requireRoom(state, DomainSettings.MAX_ALIASES, state.aliases().size(), "aliases");
+  }
+
+  private static void requireRoom(
+      DomainState state, DomainSetting<Integer> setting, int count, String things) {
+    int limit = state.settings().get(setting).orElse(Integer.MAX_VALUE);
+    if (count >= limit) {
+      throw new Refusal(
+          Refusal.Code.LIMIT,
+          "%s has reached its limit of %d %s (%s)"
+              .formatted(state.name(), limit, things, setting.name()));
+    }
+  }
+}

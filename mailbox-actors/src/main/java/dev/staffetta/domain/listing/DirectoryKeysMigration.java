@@ -1,0 +1,241 @@
+package dev.staffetta.domain.listing;
+
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
+import dev.staffetta.domain.entity.DirectoryKeys;
+import dev.staffetta.domain.entity.DirectoryKeys.Entry;
+import dev.staffetta.domain.entity.DirectoryKeys.Kind;
+import dev.staffetta.domain.entity.DomainState;
+import dev.staffetta.domain.entity.DomainStateReader;
+import dev.staffetta.journal.KeyChangingEvent.KeyChange;
+import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DirectoryListing.Query;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the {@link DirectoryKeys} match the domains that the previous release stored or changed.
+ * Once all nodes are upgraded, each partition's leader compares its domains with their keys and
+ * corrects them. A correction requires that the domain has not changed since it was read. Progress
+ * is stored, so the next leader resumes. Thread-safe.
+ */
+public final class DirectoryKeysMigration {
+  private static final Logger log = LoggerFactory.getLogger(DirectoryKeysMigration.class);
+
+  /** In each partition: the last domain that was compared, or {@link #COMPLETE}. */
+  private static final byte[] PROGRESS = {0x65};
+
+  private static final byte[] COMPLETE = {'*'};
+  private static final int DOMAINS_PER_STEP = 200;
+  private static final int CHANGES_PER_BATCH = 500;
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  private final ActorSystem<?> system;
+  private final Store store;
+  private final RollingUpgradeGate upgrade;
+  private final DomainStateReader states;
+  private final Set<Integer> running = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
+
+  public DirectoryKeysMigration(ActorSystem<?> system, Store store) {
+    this.system = system;
+    this.store = store;
+    this.upgrade = new RollingUpgradeGate(system);
+    this.states = new DomainStateReader(system);
+  }
+
+  /** Migrates, in the background, the partitions that this node leads now or later. */
+  public void start() {
+    var unused =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                Duration.ZERO, INTERVAL, this::resume, system.executionContext());
+  }
+
+  /**
+   * Whether the keys of all partitions can be relied on. Once true, it stays so and costs nothing.
+   */
+  public CompletionStage<Boolean> isComplete() {
+    CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+    for (int partition = 0; partition < store.partitions(); partition++) {
+      if (!complete.contains(partition)) {
+
+        all =
+            all.thenCombine(
+                progress(partition).thenApply(DirectoryKeysMigration::isComplete),
+                Boolean::logicalAnd);
+      }
+    }
+    return all;
+  }
+
+  private static boolean isComplete(Optional<byte[]> progress) {
+    return progress.filter(value -> Arrays.equals(value, COMPLETE)).isPresent();
+  }
+
+  private CompletionStage<Optional<byte[]>> progress(int partition) {
+    return store
+        .getAtLeader(partition, List.of(PROGRESS))
+        .thenApply(
+            values -> {
+              if (isComplete(values.get(0))) {
+                complete.add(partition);
+              }
+              return values.get(0);
+            });
+  }
+
+  private void resume() {
+    if (complete.size() == store.partitions() || !upgrade.isOpenAndUp(Feature.DOMAIN_INDEX)) {
+      return;
+    }
+    IntStream.range(0, store.partitions())
+        .filter(
+            partition ->
+                !complete.contains(partition) && store.leads(partition) && running.add(partition))
+        .forEach(
+            partition ->
+                migrate(partition)
+                    .whenComplete(
+                        (done, failure) -> {
+                          running.remove(partition);
+                          if (failure != null) {
+                            log.info(
+                                "Indexing the domains of partition {} was interrupted and will resume: {}",
+                                partition,
+                                failure.toString());
+                          }
+                        }));
+  }
+
+  private CompletionStage<Void> migrate(int partition) {
+    return store
+        .barrier(partition)
+        .thenCompose(passed -> store.read(partition, this::nextStep))
+        .thenCompose(
+            step -> {
+              if (step.isEmpty()) {
+                complete.add(partition);
+                return CompletableFuture.completedStage(null);
+              }
+              return CompletableFuture.allOf(
+                      step.get().corrections().stream()
+                          .map(batch -> store.write(partition, batch).toCompletableFuture())
+                          .toArray(CompletableFuture<?>[]::new))
+                  .thenCompose(written -> store.write(partition, step.get().progress()))
+                  .thenCompose(written -> migrate(partition));
+            });
+  }
+
+  private record Step(List<WriteBatch> corrections, WriteBatch progress) {}
+
+  private Optional<Step> nextStep(ReplicaReader replica) {
+    Optional<byte[]> last = replica.get(PROGRESS);
+    if (isComplete(last)) {
+      return Optional.empty();
+    }
+    WriteBatch.Builder progress =
+        WriteBatch.builder().markFreesSpace().requireUnchanged(PROGRESS, last);
+    // Removed domains too: they may have left keys behind.
+    List<String> domains =
+        StoreJournal.idsAfter(
+            replica,
+            DomainStateReader.persistenceId(""),
+            last.map(name -> new String(name, StandardCharsets.UTF_8)).orElse(""),
+            DOMAINS_PER_STEP);
+    if (domains.isEmpty()) {
+      if (replica.get(StoreKeys.cleanupCursor()).isPresent()) {
+        // The clean-up would subtract the other half from counters that no longer include it.
+        throw new Refusal(
+            Refusal.Code.UNAVAILABLE, "the partition is being cleaned up after a split");
+      }
+      correctCounters(replica, progress);
+      return Optional.of(new Step(List.of(), progress.put(PROGRESS, COMPLETE).build()));
+    }
+    progress.put(PROGRESS, domains.get(domains.size() - 1).getBytes(StandardCharsets.UTF_8));
+    return Optional.of(
+        new Step(
+            domains.stream().flatMap(domain -> corrections(replica, domain)).toList(),
+            progress.build()));
+  }
+
+  private Stream<WriteBatch> corrections(ReplicaReader replica, String domain) {
+    VersionedState<DomainState> state = states.read(replica, domain);
+    Set<Entry> missing = new LinkedHashSet<>(DirectoryKeys.entries(state.state()));
+    Set<Map.Entry<Kind, String>> wanted =
+        missing.stream()
+            .map(entry -> Map.entry(entry.kind(), entry.name()))
+            .collect(Collectors.toSet());
+    List<List<KeyChange>> changes = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      try (KeyValueScan scan =
+          replica.scan(DirectoryKeys.range(kind, Query.ALL.withDomain(domain)).orElseThrow())) {
+        while (scan.hasNext()) {
+          Entry stored = DirectoryKeys.parse(kind, scan.next());
+          missing.remove(stored);
+          if (!wanted.contains(Map.entry(kind, stored.name()))) {
+            changes.add(DirectoryKeys.delete(kind, stored.name()));
+          }
+        }
+      }
+    }
+    if (missing.contains(DirectoryKeys.domain(domain))) {
+      changes.add(List.of(DirectoryKeys.firstCertificateCheck(domain).put()));
+    }
+    missing.forEach(entry -> changes.add(entry.put()));
+    return Lists.partition(changes, CHANGES_PER_BATCH).stream()
+        .map(
+            some -> {
+              WriteBatch.Builder batch =
+                  WriteBatch.builder()
+                      .requireEquals(
+                          StoreKeys.highest(DomainStateReader.persistenceId(domain)),
+                          Longs.toByteArray(state.sequenceNumber()));
+              some.stream().flatMap(List::stream).forEach(change -> change.writeTo(batch));
+              return batch.build();
+            });
+  }
+
+  /** One scan sees counters and keys at the same moment, and later events change both alike. */
+  private static void correctCounters(ReplicaReader replica, WriteBatch.Builder batch) {
+    try (KeyValueScan scan = replica.scan(DirectoryKeys.countersAndCounted())) {
+      scan.forEachRemaining(
+          pair -> {
+            for (Kind kind : List.of(Kind.DOMAIN, Kind.ACCOUNT)) {
+              byte[] counter = DirectoryKeys.counter(kind);
+              if (Arrays.equals(pair.key(), counter)) {
+                batch.add(counter, -Longs.fromByteArray(pair.value()));
+              } else if (DirectoryKeys.all(kind).contains(pair.key())) {
+                batch.add(counter, 1);
+              }
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.staffetta.domain.recipient;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How an expansion reached its remote addresses, and where it had to stop.
+ *
+ * @param namedBy for a remote address, the alias or account that has it as a target; none if the
+ *     sender named it
+ * @param incomplete the recipients that lead to more addresses, or through more levels, than one
+ *     message may reach
+ */
+public record ExpansionPaths(Map<MailAddress, MailAddress> namedBy, Set<MailAddress> incomplete) {
+  public ExpansionPaths {
+    namedBy = Map.copyOf(namedBy);
+    incomplete = Set.copyOf(incomplete);
+  }
+
+  ExpansionPaths withOrigin(MailAddress origin) {
+    return new ExpansionPaths(namedBy, incomplete.isEmpty() ? incomplete : Set.of(origin));
+  }
+
+  /** The same, for addresses that an account's script has named. */
+  ExpansionPaths redirectedBy(AccountId account, Set<MailAddress> remote) {
+    Map<MailAddress, MailAddress> all = new HashMap<>(namedBy);
+    remote.forEach(address -> all.putIfAbsent(address, account.mailAddress()));
+    return new ExpansionPaths(all, Set.of());
+  }
+}

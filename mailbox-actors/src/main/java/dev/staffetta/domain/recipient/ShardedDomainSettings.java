@@ -1,0 +1,113 @@
+package dev.staffetta.domain.recipient;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.domain.entity.AddressResolution;
+import dev.staffetta.domain.entity.Domain;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.entity.ResolveReply;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * {@link DomainSettingsStore} over the domain entities. Settings are read by an address lookup,
+ * which a node of the previous release answers too, without any.
+ */
+public final class ShardedDomainSettings implements DomainSettingsStore {
+  private final EntitySharding shards;
+  private final DomainSettingsCache cache;
+  private final RecipientResolver recipients;
+  private final RollingUpgradeGate upgrade;
+  private final BiFunction<String, Set<String>, CompletionStage<Void>> afterChange;
+
+  /**
+   * @param recipients fills the cache as it resolves addresses
+   * @param afterChange is given the domain and the names of the settings of each change
+   */
+  public ShardedDomainSettings(
+      EntitySharding shards,
+      RecipientResolver recipients,
+      RollingUpgradeGate upgrade,
+      BiFunction<String, Set<String>, CompletionStage<Void>> afterChange) {
+    this.shards = shards;
+    this.cache = recipients.settingsCache();
+    this.recipients = recipients;
+    this.upgrade = upgrade;
+    this.afterChange = afterChange;
+  }
+
+  @Override
+  public CompletionStage<DomainSettings> cached(String domain) {
+    String name = domain.toLowerCase(Locale.ROOT);
+    if (!AccountAddressValidator.isDomain(name)) {
+      return CompletableFuture.completedStage(DomainSettings.NONE);
+    }
+    return recipients
+        .localSettings(name)
+        .thenCompose(
+            local ->
+                local
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> lookUp(name).thenApply(ResolveReply::domainSettings)));
+  }
+
+  @Override
+  public CompletionStage<DomainSettings> current(String domain) {
+    return CompletableFuture.completedStage(domain)
+        .thenApply(AccountAddressValidator::domain)
+        .thenCompose(this::lookUp)
+        .thenApply(
+            reply -> {
+              if (reply.resolution() instanceof AddressResolution.NoSuchDomain) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
+              }
+              return reply.domainSettings();
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> change(String domain, Map<String, String> changes) {
+    return current(domain)
+        .thenCompose(
+            before ->
+                // Also validates, so that oversized input is never sent to another node.
+                before.with(changes).equals(before)
+                    ? CompletableFuture.completedStage(false)
+                    : upgrade.orRefuse(
+                        Feature.DOMAIN_SETTINGS,
+                        () -> write(AccountAddressValidator.domain(domain), changes)));
+  }
+
+  private CompletionStage<Boolean> write(String name, Map<String, String> changes) {
+    return shards
+        .<DomainCommand, Boolean>ask(
+            shards.entity(Domain.TYPE, name),
+            replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
+        .thenCompose(changed -> afterChange.apply(name, changes.keySet()))
+        .thenCompose(done -> lookUp(name))
+        .thenApply(refreshed -> true);
+  }
+
+  private CompletionStage<ResolveReply> lookUp(String name) {
+    long asked = System.nanoTime();
+    return shards
+        .<DomainCommand, ResolveReply>ask(
+            shards.entity(Domain.TYPE, name),
+            replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
+        .thenApply(
+            reply -> {
+              cache.put(name, reply.domainSettings(), asked);
+              return reply;
+            });
+  }
+}

@@ -1,0 +1,77 @@
+package dev.staffetta.domain.registry;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.domain.registry.DomainRegistryChange.Added;
+import dev.staffetta.domain.registry.DomainRegistryChange.Names;
+import dev.staffetta.domain.registry.DomainRegistryChange.Removed;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityMessage;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.StateQuery;
+import dev.staffetta.sharding.StoredEntity;
+import dev.staffetta.sharding.TextChunkedReply;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A command or query for the list of all domains. */
+@JsonTypeName("DomainNamesCommand")
+public sealed interface DomainRegistryCommand extends EntityMessage {
+  /** A command that may change the list; answered with whether it did. */
+  sealed interface Change
+      extends DomainRegistryCommand, EntityCommand<Names, DomainRegistryChange, Done, Boolean> {}
+
+  /** Lists a domain. */
+  record Add(String name, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
+    @Override
+    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done nothingElse) {
+      return names.byName().containsKey(name)
+          ? CommandDecision.answer(false)
+          : CommandDecision.answer(true, List.of(new Added(name)));
+    }
+  }
+
+  /** Lists a domain no more. */
+  record Remove(String name, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
+    @Override
+    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done nothingElse) {
+      return names.byName().containsKey(name)
+          ? CommandDecision.answer(true, List.of(new Removed(name)))
+          : CommandDecision.answer(false);
+    }
+  }
+
+  /** All names, ascending. */
+  record ListAll(ActorRef<EntityReply<List<String>>> replyTo)
+      implements DomainRegistryCommand, StateQuery<Names, Done, List<String>> {
+    @Override
+    public List<String> answer(Names names, Done nothingElse) {
+      return List.copyOf(names.byName().keySet());
+    }
+
+    @Override
+    public Optional<ChunkedReply<List<String>>> chunked(List<String> answer, Names names) {
+      return Optional.of(new TextChunkedReply(answer));
+    }
+  }
+
+  /**
+   * What the store has of the list.
+   *
+   * @param sequenceNumber of the last change; empty: nobody can say
+   */
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements DomainRegistryCommand, StoredEntity.StoreCheckResult {}
+
+  /** To itself. */
+  enum Signal implements DomainRegistryCommand, LocalOnly {
+    /** Write what has been gathered. */
+    FLUSH,
+    /** Leave. */
+    STOP
+  }
+}
