@@ -10,16 +10,17 @@ import java.util.TreeMap;
 /**
  * Static routes for destinations that are not looked up in DNS: the section {@code relay.routes}.
  *
- * @param byDomain the domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
+ * @param byDomain by lower-case domain; a leading dot matches all subdomains, and {@code *} all
+ *     other domains
  */
 public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
-  /** What is spoken there. */
+  /** The protocol of a route. */
   public enum RouteProtocol {
     SMTP,
     LMTP
   }
 
-  /** When there is TLS. */
+  /** Whether and when a route uses TLS. */
   public enum Tls {
     NONE,
     OPPORTUNISTIC,
@@ -28,12 +29,12 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
   }
 
   /**
-   * A user's name and password.
+   * The credentials for a route.
    *
-   * @param password never shown
+   * @param password never displayed
    */
   public record Login(String user, String password) {
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "Login[" + user + "]";
@@ -41,10 +42,10 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
   }
 
   /**
-   * A server and how to speak with it.
+   * A server and how to connect to it.
    *
-   * @param host its name, or an address
-   * @param verify whether its certificate must be good for its name
+   * @param host its name or IP address
+   * @param verify whether its certificate must be valid for its name
    */
   public record ConfiguredRoute(
       String host,
@@ -76,7 +77,7 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
     byDomain = Map.copyOf(byDomain);
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code relay.routes} section. */
   static RelayRoutesSettings from(ConfigObject section) {
     Map<String, ConfiguredRoute> byDomain = new TreeMap<>();
     PerDomainSections.of(
@@ -90,7 +91,7 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
       throw new IllegalArgumentException("a route must have a host, not " + route.root().keySet());
     }
     Tls tls = PerDomainSections.choice(route, "tls", Tls.OPPORTUNISTIC);
-    boolean isSure = tls == Tls.REQUIRED || tls == Tls.IMPLICIT;
+    boolean isTlsMandatory = tls == Tls.REQUIRED || tls == Tls.IMPLICIT;
     RouteProtocol dialect = PerDomainSections.choice(route, "dialect", RouteProtocol.SMTP);
     int defaultPort = tls == Tls.IMPLICIT ? 465 : dialect == RouteProtocol.LMTP ? 24 : 25;
     return new ConfiguredRoute(
@@ -98,7 +99,7 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
         route.hasPath("port") ? route.getInt("port") : defaultPort,
         dialect,
         tls,
-        route.hasPath("verify") ? route.getBoolean("verify") : isSure,
+        route.hasPath("verify") ? route.getBoolean("verify") : isTlsMandatory,
         route.hasPath("user")
             ? Optional.of(new Login(route.getString("user"), password(route)))
             : Optional.empty(),

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 /**
  * The retry schedule for deferred outbound mail: the section {@code relay.schedule}.
  *
- * @param probeAfter the first pause of a destination that failed
- * @param usual of all destinations that have none of their own
- * @param byDomain by domain, lower-case; {@code .example.net}: all below it
- * @param traceDays how many days it is known what became of a message
+ * @param probeAfter the initial backoff of a destination that failed
+ * @param usual the delays for destinations without their own
+ * @param byDomain by lower-case domain; a leading dot matches all subdomains
+ * @param traceDays how many days the outcome of a message is kept
  */
 public record RelayScheduleSettings(
     Duration probeAfter, RetryDelays usual, Map<String, RetryDelays> byDomain, int traceDays) {
-  private static final String KEYS = "first-retry, last-retry, warn-after, give-up-after";
+  private static final String DOMAIN_KEYS = "first-retry, last-retry, warn-after, give-up-after";
 
   public RelayScheduleSettings {
     if (probeAfter.toMillis() < 1) {
@@ -29,12 +29,12 @@ public record RelayScheduleSettings(
   }
 
   /**
-   * For a destination.
+   * The retry schedule for one destination.
    *
-   * @param firstRetry pause after the first attempt; each later one is twice as long
-   * @param lastRetry the longest pause
-   * @param warnAfter when the sender is told of a delay
-   * @param giveUpAfter when the sender is told that it failed
+   * @param firstRetry the delay after the first attempt; each later delay doubles
+   * @param lastRetry the maximum delay
+   * @param warnAfter when the sender gets a delay notification
+   * @param giveUpAfter when the message expires and bounces
    */
   public record RetryDelays(
       Duration firstRetry, Duration lastRetry, Duration warnAfter, Duration giveUpAfter) {
@@ -55,28 +55,30 @@ public record RelayScheduleSettings(
     }
   }
 
-  /** What a destination is tried by. */
+  /** The retry schedule that applies to a destination. */
   public RetryDelays of(String destination) {
     return PerDomainSections.find(byDomain, destination).orElse(usual);
   }
 
   static RelayScheduleSettings from(Config section) {
-    RetryDelays usual = pauses(section);
-    if (usual.giveUpAfter().compareTo(usual.warnAfter()) < 0) {
+    RetryDelays defaults = readDelays(section);
+    if (defaults.giveUpAfter().compareTo(defaults.warnAfter()) < 0) {
       throw new IllegalArgumentException(
           "give-up-after must be at least warn-after ("
-              + usual.warnAfter()
+              + defaults.warnAfter()
               + "), not "
-              + usual.giveUpAfter());
+              + defaults.giveUpAfter());
     }
     Map<String, RetryDelays> byDomain = new TreeMap<>();
-    PerDomainSections.of(section.getObject("by-domain"), "schedule", KEYS)
-        .forEach((domain, own) -> byDomain.put(domain, own(domain, own, section)));
+    PerDomainSections.of(section.getObject("by-domain"), "schedule", DOMAIN_KEYS)
+        .forEach(
+            (domain, domainSection) ->
+                byDomain.put(domain, domainDelays(domain, domainSection, section)));
     return new RelayScheduleSettings(
-        section.getDuration("probe-after"), usual, byDomain, section.getInt("trace-days"));
+        section.getDuration("probe-after"), defaults, byDomain, section.getInt("trace-days"));
   }
 
-  private static RetryDelays pauses(Config section) {
+  private static RetryDelays readDelays(Config section) {
     return new RetryDelays(
         section.getDuration("first-retry"),
         section.getDuration("last-retry"),
@@ -84,16 +86,16 @@ public record RelayScheduleSettings(
         section.getDuration("give-up-after"));
   }
 
-  /** What it does not have is the usual. */
-  private static RetryDelays own(String domain, Config own, Config usual) {
+  /** Reads a domain's schedule, taking missing values from the defaults. */
+  private static RetryDelays domainDelays(String domain, Config domainSection, Config defaults) {
     try {
-      RetryDelays pauses = pauses(own.withFallback(usual));
-      boolean isWarningAfterEnd = pauses.giveUpAfter().compareTo(pauses.warnAfter()) < 0;
-      if (isWarningAfterEnd && own.hasPath("warn-after")) {
+      RetryDelays delays = readDelays(domainSection.withFallback(defaults));
+      boolean isWarningAfterEnd = delays.giveUpAfter().compareTo(delays.warnAfter()) < 0;
+      if (isWarningAfterEnd && domainSection.hasPath("warn-after")) {
         throw new IllegalArgumentException(
-            "give-up-after must be at least warn-after (" + pauses.warnAfter() + ")");
+            "give-up-after must be at least warn-after (" + delays.warnAfter() + ")");
       }
-      return pauses;
+      return delays;
     } catch (IllegalArgumentException | ConfigException e) {
       throw new IllegalArgumentException(
           "the schedule of '" + domain + "' is wrong: " + e.getMessage(), e);

@@ -7,9 +7,9 @@ import java.util.Locale;
 /**
  * Outbound mail settings: the section {@code relay}.
  *
- * @param port of servers found by DNS
- * @param ownNames names of hosts, lower-case, and addresses that lead to this cluster
- * @param sourceAddresses to connect from, one of a family at most
+ * @param port the port of servers found in DNS
+ * @param ownNames the lower-case host names and addresses that lead to this cluster
+ * @param sourceAddresses the local addresses to connect from, at most one per address family
  */
 public record RelaySettings(
     int port,
@@ -35,7 +35,7 @@ public record RelaySettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code relay} section. */
   public static RelaySettings from(Config section) {
     return new RelaySettings(
         section.getInt("port"),

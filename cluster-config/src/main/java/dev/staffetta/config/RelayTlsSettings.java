@@ -12,18 +12,19 @@ import java.util.regex.Pattern;
 /**
  * TLS settings for outbound connections to servers found in DNS: the section {@code relay.tls}.
  *
- * @param policies by domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
- * @param report empty: nothing is counted and nobody is told
+ * @param policies by lower-case domain; a leading dot matches all subdomains, and {@code *} all
+ *     other domains
+ * @param report the sender of TLS reports; if empty, sessions are neither counted nor reported
  */
 public record RelayTlsSettings(
     Map<String, Policy> policies, MtaSts mtaSts, Optional<Report> report) {
-  /** What a connection's TLS must be. */
+  /** The TLS requirement for a destination. */
   public enum Mode {
-    /** What DANE, MTA-STS, or else opportunism ask for. */
+    /** Follow DANE or MTA-STS if published, otherwise use opportunistic TLS. */
     AUTOMATIC,
     /** Plain text. */
     NONE,
-    /** Whatever is offered. */
+    /** TLS if the server offers it. */
     OPPORTUNISTIC,
     /** TLS with any certificate. */
     REQUIRED,
@@ -32,9 +33,10 @@ public record RelayTlsSettings(
   }
 
   /**
-   * For a destination.
+   * The TLS policy for one destination.
    *
-   * @param names that the certificate may have, for {@link Mode#VERIFIED}; empty: the MX host's
+   * @param names the names acceptable in the certificate, for {@link Mode#VERIFIED}; if empty, the
+   *     MX host's name
    */
   public record Policy(Mode mode, List<String> names) {
     public Policy {
@@ -47,11 +49,11 @@ public record RelayTlsSettings(
   }
 
   /**
-   * Policies that domains publish (RFC 8461): the section {@code mta-sts}.
+   * Fetching of MTA-STS policies (RFC 8461): the section {@code mta-sts}.
    *
-   * @param timeout of fetching a policy, all in all
-   * @param retryAfter when it could not be fetched
-   * @param cacheSize policies kept
+   * @param timeout the total time limit for fetching a policy
+   * @param retryAfter the wait after a failed fetch
+   * @param cacheSize the number of cached policies
    */
   public record MtaSts(boolean enabled, Duration timeout, Duration retryAfter, int cacheSize) {
     public MtaSts {
@@ -70,9 +72,10 @@ public record RelayTlsSettings(
   /**
    * Reports to other domains (RFC 8460): the section {@code reports}.
    *
-   * @param organization that sends the mail
-   * @param contact for questions: an address
-   * @param from address that reports come from; of the same domain, which signs them (RFC 8460 3)
+   * @param organization the name of the reporting organization
+   * @param contact an address for questions
+   * @param from the sender address of reports, in the same domain as the contact; that domain signs
+   *     them (RFC 8460 3)
    */
   public record Report(String organization, String contact, String from) {
     private static final Pattern ADDRESS =
@@ -101,7 +104,7 @@ public record RelayTlsSettings(
       }
     }
 
-    /** The domain that reports are of: what it says of itself, and signs. */
+    /** The reporting domain, which reports name as their submitter and which signs them. */
     public String submitter() {
       return domain(from);
     }
@@ -119,7 +122,7 @@ public record RelayTlsSettings(
     policies = Map.copyOf(policies);
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code relay.tls} section. */
   static RelayTlsSettings from(Config section) {
     Config mtaSts = section.getConfig("mta-sts");
     return new RelayTlsSettings(
@@ -132,7 +135,7 @@ public record RelayTlsSettings(
         report(section.getConfig("reports")));
   }
 
-  /** Of a section with the three, or none of them. */
+  /** Reads a section that sets all of organization, contact and from; empty if it sets none. */
   static Optional<Report> report(Config section) {
     String organization = section.getString("organization");
     String contact = section.getString("contact");

@@ -39,7 +39,7 @@ public record Settings(
   /**
    * Reads every section.
    *
-   * @param staffetta what is under {@code staffetta}, every key present
+   * @param staffetta the configuration under {@code staffetta}, with every key present
    */
   static Settings from(Config staffetta) {
     return new Settings(
@@ -68,21 +68,24 @@ public record Settings(
         AdminSettings.from(staffetta.getConfig("admin")));
   }
 
-  /** What is under {@code staffetta} in reference.conf: every key with its default. */
+  /** The {@code staffetta} section of reference.conf: every key with its default. */
   static Config reference() {
     return ConfigFactory.parseURL(referenceConf(), ConfigParseOptions.defaults())
         .resolve()
         .getConfig(ROOT);
   }
 
-  /** The one beside this class: every library has a file of that name. */
+  /**
+   * Locates the reference.conf packaged with this class, since other libraries have a file of that
+   * name too.
+   */
   private static URL referenceConf() {
-    String ownName = Settings.class.getName().replace('.', '/') + ".class";
-    URL own = Settings.class.getResource("/" + ownName);
+    String classFile = Settings.class.getName().replace('.', '/') + ".class";
+    URL classUrl = Settings.class.getResource("/" + classFile);
     try {
-      return new URL(own.toString().replace(ownName, "reference.conf"));
+      return new URL(classUrl.toString().replace(classFile, "reference.conf"));
     } catch (MalformedURLException e) {
-      throw new IllegalStateException("no reference.conf beside " + own, e);
+      throw new IllegalStateException("no reference.conf beside " + classUrl, e);
     }
   }
 }

@@ -31,96 +31,108 @@ import java.util.stream.Collectors;
  * include}, comments.
  */
 public final class SettingsLoader {
-  /** What the library says of a file that is required and missing; it looked everywhere. */
-  private static final String NOT_FOUND = "^(.*?): java.io.IOException: resource not found .*";
+  /** Matches the config library's error message for a required include that is missing. */
+  private static final String MISSING_INCLUDE_MESSAGE =
+      "^(.*?): java.io.IOException: resource not found .*";
 
-  private final Config reference;
-  private final Consumer<Config> reader;
+  private final Config defaultConfig;
+  private final Consumer<Config> sectionReader;
   private final SettingsSchema schema;
 
   /**
-   * @param reference every key with its default
-   * @param reader reads all sections, and throws IllegalArgumentException where a value is out of
-   *     its range
+   * Creates a loader.
+   *
+   * @param defaultConfig every key with its default
+   * @param sectionReader reads all sections, and throws IllegalArgumentException if a value is out
+   *     of range
    */
-  SettingsLoader(Config reference, Consumer<Config> reader) {
-    this.reference = reference;
-    this.reader = reader;
-    this.schema = SettingsSchema.infer(reference, reader);
+  SettingsLoader(Config defaultConfig, Consumer<Config> sectionReader) {
+    this.defaultConfig = defaultConfig;
+    this.sectionReader = sectionReader;
+    this.schema = SettingsSchema.infer(defaultConfig, sectionReader);
   }
 
-  /** The defaults alone. */
+  /** The default settings. */
   public static Settings defaults() {
     return Settings.from(Settings.reference());
   }
 
-  /** The settings of a file, checked. */
+  /** Loads and validates a settings file. */
   public static Settings load(Path file) throws InvalidSettingsException {
-    Config reference = Settings.reference();
-    return Settings.from(new SettingsLoader(reference, Settings::from).read(file));
+    Config defaultConfig = Settings.reference();
+    return Settings.from(new SettingsLoader(defaultConfig, Settings::from).read(file));
   }
 
-  /** The settings of a text in HOCON, checked: for what a program writes. */
+  /** Parses and validates HOCON text, such as generated settings. */
   public static Settings parse(String hocon) throws InvalidSettingsException {
-    Config reference = Settings.reference();
-    SettingsLoader loader = new SettingsLoader(reference, Settings::from);
-    return Settings.from(loader.checked(ConfigFactory.parseString(hocon), "settings"));
+    Config defaultConfig = Settings.reference();
+    SettingsLoader loader = new SettingsLoader(defaultConfig, Settings::from);
+    return Settings.from(loader.validate(ConfigFactory.parseString(hocon), "settings"));
   }
 
   Config read(Path file) throws InvalidSettingsException {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      String why = Files.exists(file) ? "cannot be read as a file" : "no such file";
-      throw invalid(new SettingsProblem(file.toString(), "", why));
+      String reason = Files.exists(file) ? "cannot be read as a file" : "no such file";
+      throw invalid(new SettingsProblem(file.toString(), "", reason));
     }
     Config parsed;
     try {
-      // A mere name has no directory in which what it includes would be looked for.
+      // Use the absolute path: a bare file name has no directory to resolve includes against.
       parsed =
           ConfigFactory.parseFile(
               file.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException e) {
       throw invalid(problem(file.toString(), e));
     }
-    return checked(parsed, file.toString());
+    return validate(parsed, file.toString());
   }
 
-  /** What is under {@code staffetta}, every key present. */
-  private Config checked(Config parsed, String name) throws InvalidSettingsException {
-    Config own;
+  /**
+   * Validates a parsed file and returns its {@code staffetta} section, completed with the defaults.
+   */
+  private Config validate(Config parsed, String sourceName) throws InvalidSettingsException {
+    Config fileConfig;
     try {
       Config defaults =
-          reference.atPath(Settings.ROOT).withFallback(LegacySettingNames.references());
-      // A value that stands under a former name is found by today's too.
+          defaultConfig.atPath(Settings.ROOT).withFallback(LegacySettingNames.references());
+      // Let substitutions find a value under its current name even if it is set under a legacy
+      // name.
       Config renamed = LegacySettingNames.translateLegacyKeys(resolved(parsed, defaults));
-      own = LegacySettingNames.migrate(resolved(parsed, renamed.withFallback(defaults)));
+      fileConfig = LegacySettingNames.migrate(resolved(parsed, renamed.withFallback(defaults)));
     } catch (ConfigException e) {
-      throw invalid(problem(name, e));
+      throw invalid(problem(sourceName, e));
     }
-    KeyValidator walk = new KeyValidator(own, name);
-    own.root().forEach(walk::root);
-    Config sound = walk.validValues().withFallback(reference);
-    List<SettingsProblem> problems = walk.problems;
-    problems.addAll(rangeProblems(sound, walk.values, name));
+    KeyValidator validator = new KeyValidator(fileConfig, sourceName);
+    fileConfig.root().forEach(validator::root);
+    Config valid = validator.validValues().withFallback(defaultConfig);
+    List<SettingsProblem> problems = validator.problems;
+    problems.addAll(rangeProblems(valid, validator.values, sourceName));
     if (!problems.isEmpty()) {
       problems.sort(Comparator.comparingInt(SettingsLoader::line));
       throw new InvalidSettingsException(problems);
     }
-    return sound;
+    return valid;
   }
 
-  /** A file's own keys; what they refer to may be among the defaults. */
+  /**
+   * Resolves a file's substitutions, which may refer to defaults, and returns only the file's own
+   * keys.
+   */
   private static Config resolved(Config parsed, Config defaults) {
     try {
       return parsed.resolveWith(parsed.withFallback(defaults));
     } catch (ConfigException.BugOrBroken e) {
-      // The library takes a key that is set twice, as 'port = 25, port = ${?PORT}', only from what
-      // it resolves by itself.
+      // The config library cannot resolve a key that is set twice, as in 'port = 25, port =
+      // ${?PORT}', against another config.
       return parsed.resolve(
           ConfigResolveOptions.defaults().appendResolver(new DefaultsResolver(defaults.resolve())));
     }
   }
 
-  /** Knows what a file refers to and does not say; null, as the library wants it: nor does this. */
+  /**
+   * Resolves substitutions from the defaults; returns null for an unknown path, as the library
+   * requires.
+   */
   private record DefaultsResolver(Config values) implements ConfigResolver {
     @Override
     public ConfigValue lookup(String path) {
@@ -134,74 +146,77 @@ public final class SettingsLoader {
   }
 
   /**
-   * What is wrong with values whose types are right: as long as all of them together cannot be
-   * read, the one without which there is another complaint, or none, is a culprit, and is left out.
+   * Finds the well-typed values that are out of range. While reading fails, the value whose reset
+   * to its default changes or removes the error is reported, and then reset.
    */
   private List<SettingsProblem> rangeProblems(
-      Config all, Map<String, ConfigValue> values, String name) {
+      Config all, Map<String, ConfigValue> values, String sourceName) {
     List<SettingsProblem> problems = new ArrayList<>();
     Map<String, ConfigValue> suspects = new LinkedHashMap<>(values);
     Config rest = all;
-    Optional<String> complaint = complaint(rest);
-    while (complaint.isPresent()) {
-      Optional<String> culprit = culprit(rest, suspects.keySet(), complaint);
+    Optional<String> error = validationError(rest);
+    while (error.isPresent()) {
+      Optional<String> culprit = culprit(rest, suspects.keySet(), error);
       if (culprit.isEmpty()) {
-        problems.add(new SettingsProblem(name, "", complaint.get()));
+        problems.add(new SettingsProblem(sourceName, "", error.get()));
         return problems;
       }
       String path = culprit.get();
       problems.add(
           new SettingsProblem(
-              place(suspects.remove(path), name),
+              locationOf(suspects.remove(path), sourceName),
               Settings.ROOT + "." + path,
-              withoutKey(path, complaint.get())));
-      rest = rest.withValue(path, reference.getValue(path));
-      complaint = complaint(rest);
+              withoutKey(path, error.get())));
+      rest = rest.withValue(path, defaultConfig.getValue(path));
+      error = validationError(rest);
     }
     return problems;
   }
 
   private Optional<String> culprit(
-      Config all, Collection<String> suspects, Optional<String> complaint) {
-    Optional<String> rule = complaint.map(SettingsLoader::rule);
+      Config all, Collection<String> suspects, Optional<String> error) {
+    Optional<String> rule = error.map(SettingsLoader::rule);
     return suspects.stream()
         .filter(
             path ->
-                !complaint(all.withValue(path, reference.getValue(path)))
+                !validationError(all.withValue(path, defaultConfig.getValue(path)))
                     .map(SettingsLoader::rule)
                     .equals(rule))
         .findFirst()
         .or(() -> culpritAmongSeveral(all, suspects, rule));
   }
 
-  /** Where several break the same rule, without one of them there is the same complaint. */
+  /**
+   * Finds a culprit when several values break the same rule, so that resetting one leaves the error
+   * unchanged.
+   */
   private Optional<String> culpritAmongSeveral(
       Config all, Collection<String> suspects, Optional<String> rule) {
     return suspects.stream()
         .filter(
             path ->
-                complaint(reference.withValue(path, all.getValue(path)))
+                validationError(defaultConfig.withValue(path, all.getValue(path)))
                     .map(SettingsLoader::rule)
                     .equals(rule))
         .findFirst();
   }
 
-  /** Which rule was broken, without the value that broke it. */
-  private static String rule(String complaint) {
-    return complaint.replaceFirst(",? not .*", "");
+  /** The rule in an error message, without the offending value. */
+  private static String rule(String error) {
+    return error.replaceFirst(",? not .*", "");
   }
 
-  /** What the settings' records say against the values; empty: nothing. */
-  private Optional<String> complaint(Config all) {
+  /** The error that the settings records raise for these values; empty if they are valid. */
+  private Optional<String> validationError(Config all) {
     try {
-      reader.accept(all);
+      sectionReader.accept(all);
       return Optional.empty();
     } catch (ConfigException | IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
-  /** A record may name the key in its sentence; the problem names it already. */
+  /** Removes a leading key name from a message, since the problem already names the key. */
   private static String withoutKey(String path, String message) {
     String start = message.substring(0, Math.max(0, message.indexOf(' ')));
     return !start.isEmpty() && ("." + path).endsWith("." + start)
@@ -209,60 +224,64 @@ public final class SettingsLoader {
         : message;
   }
 
-  /** One file's way through its keys, gathering what is wrong with names and types. */
+  /** Walks one file's keys, collecting unknown names and type errors. */
   private final class KeyValidator {
-    private final Config own;
-    private final String name;
+    private final Config fileConfig;
+    private final String sourceName;
     private final List<SettingsProblem> problems = new ArrayList<>();
 
     /** Values of the right type, by path. */
     private final Map<String, ConfigValue> values = new LinkedHashMap<>();
 
-    KeyValidator(Config own, String name) {
-      this.own = own;
-      this.name = name;
+    KeyValidator(Config fileConfig, String sourceName) {
+      this.fileConfig = fileConfig;
+      this.sourceName = sourceName;
     }
 
     void root(String key, ConfigValue value) {
       if (!key.equals(Settings.ROOT)) {
         problems.add(
             new SettingsProblem(
-                place(value, name), key, "unknown key; all settings are inside 'staffetta { }'"));
+                locationOf(value, sourceName),
+                key,
+                "unknown key; all settings are inside 'staffetta { }'"));
       } else if (value instanceof ConfigObject section) {
         section("", section);
       } else {
         problems.add(
-            new SettingsProblem(place(value, name), Settings.ROOT, "must be a section in { }"));
+            new SettingsProblem(
+                locationOf(value, sourceName), Settings.ROOT, "must be a section in { }"));
       }
     }
 
-    /** The file's values of known keys and right types. */
+    /** The file's values that have known keys and correct types. */
     Config validValues() {
-      Config sound = ConfigFactory.empty();
+      Config valid = ConfigFactory.empty();
       for (Map.Entry<String, ConfigValue> entry : values.entrySet()) {
-        sound = sound.withValue(entry.getKey(), entry.getValue());
+        valid = valid.withValue(entry.getKey(), entry.getValue());
       }
-      return sound;
+      return valid;
     }
 
     void section(String path, ConfigObject section) {
       for (Map.Entry<String, ConfigValue> entry : section.entrySet()) {
-        String below = (path.isEmpty() ? "" : path + ".") + ConfigUtil.joinPath(entry.getKey());
+        String childPath = (path.isEmpty() ? "" : path + ".") + ConfigUtil.joinPath(entry.getKey());
         ConfigValue value = entry.getValue();
-        if (schema.isKey(below)) {
-          value(below, value);
-        } else if (!schema.isSection(below)) {
-          add(below, value, unknown(path, entry.getKey()));
+        if (schema.isKey(childPath)) {
+          value(childPath, value);
+        } else if (!schema.isSection(childPath)) {
+          add(childPath, value, unknown(path, entry.getKey()));
         } else if (value instanceof ConfigObject inner) {
-          section(below, inner);
+          section(childPath, inner);
         } else {
-          add(below, value, "must be a section in { } with " + names(below));
+          add(childPath, value, "must be a section in { } with " + names(childPath));
         }
       }
     }
 
     private void value(String path, ConfigValue value) {
-      Optional<String> problem = schema.typeProblem(own.getConfig(Settings.ROOT), path, value);
+      Optional<String> problem =
+          schema.typeProblem(fileConfig.getConfig(Settings.ROOT), path, value);
       if (problem.isPresent()) {
         add(path, value, problem.get());
       } else {
@@ -274,7 +293,8 @@ public final class SettingsLoader {
       String known = "unknown key; allowed here: " + names(section);
       return SpellingSuggester.suggest(key, schema.namesBelow(section).keySet())
           .map(
-              meant -> "unknown key, did you mean '" + meant + "'? Allowed here: " + names(section))
+              suggestion ->
+                  "unknown key, did you mean '" + suggestion + "'? Allowed here: " + names(section))
           .orElse(known);
     }
 
@@ -284,17 +304,18 @@ public final class SettingsLoader {
 
     private void add(String path, ConfigValue value, String explanation) {
       problems.add(
-          new SettingsProblem(place(value, name), Settings.ROOT + "." + path, explanation));
+          new SettingsProblem(
+              locationOf(value, sourceName), Settings.ROOT + "." + path, explanation));
     }
   }
 
-  /** File and line, or whatever else the value came from. */
-  private static String place(ConfigValue value, String name) {
+  /** The file and line of a value, or a description of another origin. */
+  private static String locationOf(ConfigValue value, String sourceName) {
     ConfigOrigin origin = value.origin();
     if (origin.lineNumber() < 1) {
-      return name + " (" + origin.description() + ")";
+      return sourceName + " (" + origin.description() + ")";
     }
-    String file = Optional.ofNullable(origin.filename()).orElse(name);
+    String file = Optional.ofNullable(origin.filename()).orElse(sourceName);
     return file + ":" + origin.lineNumber();
   }
 
@@ -303,14 +324,14 @@ public final class SettingsLoader {
     return afterColon.matches("[0-9]{1,9}") ? Integer.parseInt(afterColon) : 0;
   }
 
-  private static SettingsProblem problem(String name, ConfigException e) {
+  private static SettingsProblem problem(String sourceName, ConfigException e) {
     int line = e.origin() == null ? 0 : e.origin().lineNumber();
-    // The message starts with the origin, which the place says already.
+    // Strip the origin from the message, since the problem already gives the location.
     String message =
         e.getMessage()
             .replaceFirst("^.*?: [0-9]+: ", "")
-            .replaceFirst(NOT_FOUND, "included file $1 not found");
-    return new SettingsProblem(line < 1 ? name : name + ":" + line, "", message);
+            .replaceFirst(MISSING_INCLUDE_MESSAGE, "included file $1 not found");
+    return new SettingsProblem(line < 1 ? sourceName : sourceName + ":" + line, "", message);
   }
 
   private static InvalidSettingsException invalid(SettingsProblem problem) {

@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 final class SettingsSchema {
   private static final Pattern BARE_NUMBER = Pattern.compile("[0-9]*[1-9][0-9]*(\\.[0-9]+)?");
 
-  private final SortedMap<String, GetterCall> reads = new TreeMap<>();
+  private final SortedMap<String, GetterCall> getterCallsByPath = new TreeMap<>();
 
   private SettingsSchema() {}
 
-  /** A getter that was called, and with what: the path, and perhaps a class or a unit. */
+  /** A recorded getter call with its arguments: the path, and perhaps a class or a unit. */
   private record GetterCall(Method getter, List<Object> arguments) {
     String path() {
       return (String) arguments.get(pathIndex());
@@ -47,30 +47,33 @@ final class SettingsSchema {
     }
   }
 
-  /** Watches {@code reader} read the reference. */
+  /**
+   * Infers the schema by recording the getters that {@code reader} calls on the reference
+   * configuration.
+   */
   static SettingsSchema infer(Config reference, Consumer<Config> reader) {
     SettingsSchema schema = new SettingsSchema();
-    reader.accept(schema.watched(reference, ""));
+    reader.accept(schema.recordingProxy(reference, ""));
     return schema;
   }
 
-  private Config watched(Config config, String prefix) {
-    InvocationHandler watcher =
+  private Config recordingProxy(Config config, String prefix) {
+    InvocationHandler recorder =
         (proxy, method, arguments) -> {
           if (arguments == null || !method.getName().startsWith("get")) {
             return call(method, config, arguments);
           }
-          GetterCall read = new GetterCall(method, List.of(arguments));
-          String path = prefix + read.path();
+          GetterCall getterCall = new GetterCall(method, List.of(arguments));
+          String path = prefix + getterCall.path();
           if (method.getName().equals("getConfig")) {
-            return watched(config.getConfig(read.path()), path + ".");
+            return recordingProxy(config.getConfig(getterCall.path()), path + ".");
           }
-          reads.put(path, read);
+          getterCallsByPath.put(path, getterCall);
           return call(method, config, arguments);
         };
     return (Config)
         Proxy.newProxyInstance(
-            Config.class.getClassLoader(), new Class<?>[] {Config.class}, watcher);
+            Config.class.getClassLoader(), new Class<?>[] {Config.class}, recorder);
   }
 
   private static Object call(Method method, Config config, Object[] arguments) throws Throwable {
@@ -83,24 +86,24 @@ final class SettingsSchema {
 
   /** All keys that have a value, by their full path. */
   Iterable<String> keys() {
-    return reads.keySet();
+    return getterCallsByPath.keySet();
   }
 
-  /** Whether this path has a value of a known type, so that it need not be looked into. */
+  /** Whether the path is a key with a known type, rather than a section to descend into. */
   boolean isKey(String path) {
-    return reads.containsKey(path);
+    return getterCallsByPath.containsKey(path);
   }
 
   /** Whether keys are known below this path. */
   boolean isSection(String path) {
-    return reads.keySet().stream().anyMatch(key -> key.startsWith(path + "."));
+    return getterCallsByPath.keySet().stream().anyMatch(key -> key.startsWith(path + "."));
   }
 
-  /** What may stand directly below a section; the empty path is the root. */
+  /** The names allowed directly below a section; the empty path is the root. */
   SortedMap<String, String> namesBelow(String section) {
     String prefix = section.isEmpty() ? "" : section + ".";
     SortedMap<String, String> names = new TreeMap<>();
-    for (String key : reads.keySet()) {
+    for (String key : getterCallsByPath.keySet()) {
       if (key.startsWith(prefix)) {
         String name = key.substring(prefix.length()).replaceFirst("\\..*", "");
         names.put(name, prefix + name);
@@ -109,44 +112,44 @@ final class SettingsSchema {
     return names;
   }
 
-  /** What is wrong with the type of a key's value; empty: nothing. */
+  /** The type error of a key's value; empty if there is none. */
   Optional<String> typeProblem(Config config, String path, ConfigValue value) {
-    GetterCall read = reads.get(path);
-    Optional<String> strict = strictProblem(read, value);
+    GetterCall getterCall = getterCallsByPath.get(path);
+    Optional<String> strict = strictProblem(getterCall, value);
     if (strict.isPresent()) {
       return strict;
     }
     try {
-      read.repeat(config, path);
+      getterCall.repeat(config, path);
       return Optional.empty();
     } catch (ConfigException e) {
-      return Optional.of(mustBe(read, value));
+      return Optional.of(mustBe(getterCall, value));
     } catch (Throwable e) {
       throw new IllegalStateException("cannot read " + path, e);
     }
   }
 
-  /** What HOCON's getters would take but is more likely a mistake. */
-  private static Optional<String> strictProblem(GetterCall read, ConfigValue value) {
-    String getter = read.getter().getName();
+  /** Rejects values that HOCON's getters would accept but that are probably mistakes. */
+  private static Optional<String> strictProblem(GetterCall getterCall, ConfigValue value) {
+    String getter = getterCall.getter().getName();
     boolean isNumber = value.valueType() == ConfigValueType.NUMBER;
     Object plain = value.unwrapped();
     if (getter.equals("getDuration") && BARE_NUMBER.matcher(String.valueOf(plain)).matches()) {
-      return Optional.of(mustBe(read, value) + "; add a unit");
+      return Optional.of(mustBe(getterCall, value) + "; add a unit");
     }
     boolean isWhole = getter.equals("getInt") || getter.equals("getLong");
     if (isWhole && isNumber && ((Number) plain).doubleValue() % 1 != 0) {
-      return Optional.of(mustBe(read, value));
+      return Optional.of(mustBe(getterCall, value));
     }
     return Optional.empty();
   }
 
-  private static String mustBe(GetterCall read, ConfigValue value) {
-    return "must be " + allowed(read) + ", not " + written(value);
+  private static String mustBe(GetterCall getterCall, ConfigValue value) {
+    return "must be " + allowed(getterCall) + ", not " + describe(value);
   }
 
-  private static String allowed(GetterCall read) {
-    return switch (read.getter().getName()) {
+  private static String allowed(GetterCall getterCall) {
+    return switch (getterCall.getter().getName()) {
       case "getInt", "getLong" -> "a whole number";
       case "getDouble", "getNumber" -> "a number";
       case "getBoolean" -> "true or false";
@@ -158,15 +161,17 @@ final class SettingsSchema {
       case "getIntList", "getLongList" -> "a list of whole numbers such as [1, 2]";
       case "getEnum" ->
           "one of "
-              + Arrays.stream(((Class<?>) read.arguments().get(0)).getEnumConstants())
+              + Arrays.stream(((Class<?>) getterCall.arguments().get(0)).getEnumConstants())
                   .map(Object::toString)
                   .collect(Collectors.joining(", "));
       default ->
-          "of another type (" + read.getter().getName().substring(3).toLowerCase(Locale.ROOT) + ")";
+          "of another type ("
+              + getterCall.getter().getName().substring(3).toLowerCase(Locale.ROOT)
+              + ")";
     };
   }
 
-  private static String written(ConfigValue value) {
+  private static String describe(ConfigValue value) {
     return switch (value.valueType()) {
       case OBJECT -> "a section in { }";
       case LIST -> "a list in [ ]";

@@ -4,20 +4,21 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * SMTP receive and submission: the section {@code smtp}.
+ * SMTP reception and submission: the section {@code smtp}.
  *
- * @param maxMessageSizeInOctets of a message as the client sends it (RFC 1870)
- * @param maxRecipients of one message
+ * @param maxMessageSizeInOctets measured as the client sends the message (RFC 1870)
+ * @param maxRecipients per message
  * @param maxCommandLineInOctets without CRLF; AUTH may be longer
- * @param maxFaults bad commands before the session is ended
- * @param maxRefusedRecipients before the session is ended
- * @param maxFailedAuthentications before the session is ended
- * @param maxReceivedFields that a message may bring (RFC 5321 6.3)
- * @param loginTimeout how long a client that submits mail may take to log in
- * @param commandTimeout how long a client may be silent between commands
- * @param dataTimeout how long it may be silent in a message
- * @param deliveryTimeout how long a message that is whole may take into its mailboxes
- * @param postmasterDomain where mail for {@code <postmaster>} goes; empty: the host's own
+ * @param maxFaults the number of bad commands that ends a session
+ * @param maxRefusedRecipients the number of refused recipients that ends a session
+ * @param maxFailedAuthentications the number of failed logins that ends a session
+ * @param maxReceivedFields the hop limit for loop detection (RFC 5321 6.3)
+ * @param loginTimeout how long a submission client may take to log in
+ * @param commandTimeout how long a client may be idle between commands
+ * @param dataTimeout how long a client may be idle within a message
+ * @param deliveryTimeout the time limit for delivering a complete message to its mailboxes
+ * @param postmasterDomain the domain that gets mail for {@code <postmaster>}; if empty, the host's
+ *     own
  * @param submissionFromAnySender whether MAIL may name an address that is not the account's
  * @param submissionFromAnyAuthor whether From may name an address that is not the account's
  */
@@ -37,18 +38,21 @@ public record SmtpSettings(
     boolean submissionFromAnySender,
     boolean submissionFromAnyAuthor) {
 
-  /** RFC 5321 4.5.3.1.7. */
+  /** The message size that every server must accept (RFC 5321 4.5.3.1.7). */
   private static final long MIN_MESSAGE_SIZE = 64 * 1024;
 
-  /** RFC 5321 4.5.3.1.8. */
+  /** The number of recipients that every server must accept (RFC 5321 4.5.3.1.8). */
   private static final int MIN_RECIPIENTS = 100;
 
-  /** RFC 5321 4.5.3.1.4, and what MAIL needs more by RFC 1870, 6152, 6531 and 4954. */
+  /**
+   * The line length of RFC 5321 4.5.3.1.4, plus the MAIL parameters of RFC 1870, 6152, 6531 and
+   * 4954.
+   */
   private static final int MIN_COMMAND_LINE_LENGTH = 1100;
 
   private static final int MAX_COMMAND_LINE_LENGTH = 12288;
 
-  /** RFC 5321 4.5.3.2.7. */
+  /** The minimum server timeout of RFC 5321 4.5.3.2.7. */
   private static final Duration MIN_COMMAND_TIMEOUT = Duration.ofMinutes(5);
 
   public SmtpSettings {
@@ -79,7 +83,7 @@ public record SmtpSettings(
     postmasterDomain = DomainName.normalize(postmasterDomain);
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code smtp} section. */
   public static SmtpSettings from(Config section) {
     return new SmtpSettings(
         section.getBytes("max-message-size"),

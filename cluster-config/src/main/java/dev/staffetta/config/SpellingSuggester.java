@@ -8,16 +8,16 @@ import java.util.Optional;
 final class SpellingSuggester {
   private SpellingSuggester() {}
 
-  /** The known name nearest to what was written; empty when none is near. */
-  static Optional<String> suggest(String written, Collection<String> known) {
-    int mostEdits = Math.max(2, written.length() / 3);
+  /** The known name closest to the given one; empty if none is close. */
+  static Optional<String> suggest(String misspelled, Collection<String> known) {
+    int maxEdits = Math.max(2, misspelled.length() / 3);
     return known.stream()
-        .min(Comparator.comparingInt(name -> edits(written, name)))
-        .filter(name -> edits(written, name) <= mostEdits);
+        .min(Comparator.comparingInt(name -> editDistance(misspelled, name)))
+        .filter(name -> editDistance(misspelled, name) <= maxEdits);
   }
 
-  /** Levenshtein's distance: insertions, deletions and replacements. */
-  private static int edits(String from, String to) {
+  /** The Levenshtein distance: insertions, deletions and replacements. */
+  private static int editDistance(String from, String to) {
     int[] previous = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {
       previous[j] = j;

@@ -8,14 +8,14 @@ import java.util.OptionalInt;
  * Settings of the replicated store: the section {@code staffetta.store}. {@code reference.conf}
  * explains each setting and its default.
  *
- * @param configuredPartitions at the creation of the cluster; empty: whatever the data directory or
- *     the cluster being joined has
- * @param replicas of each partition
- * @param selfHealAfter of downtime, after which a node's replicas are rebuilt elsewhere; zero:
+ * @param configuredPartitions the partition count when the cluster is created; if empty, that of
+ *     the data directory or of the cluster being joined
+ * @param replicas per partition
+ * @param selfHealAfter the downtime after which a node's replicas are rebuilt elsewhere; zero for
  *     never
- * @param cluster name of the cluster; empty: made up, or what the directory says
- * @param queueBytes of writes that may wait in one partition
- * @param writeTimeout after which a write's outcome is given up as unknown
+ * @param cluster the cluster's name; if empty, generated or taken from the data directory
+ * @param queueBytes the maximum size of the writes waiting in one partition
+ * @param writeTimeout after which a write's outcome is reported as unknown
  */
 public record StoreSettings(
     OptionalInt configuredPartitions,
@@ -32,7 +32,7 @@ public record StoreSettings(
     Volumes volumes,
     Scrub scrub,
     Split split) {
-  /** Of a new cluster, unless configured otherwise. */
+  /** The number of partitions of a new cluster, unless configured otherwise. */
   public static final int DEFAULT_PARTITIONS = 3;
 
   public static final int MAX_PARTITIONS = 256;
@@ -76,22 +76,22 @@ public record StoreSettings(
 
   private static final long MEBIBYTE = 1 << 20;
 
-  private static void require(boolean holds, String key, String right, Object wrong) {
-    if (!holds) {
-      throw new IllegalArgumentException(key + " must be " + right + ", not " + wrong);
+  private static void require(boolean condition, String key, String expected, Object actual) {
+    if (!condition) {
+      throw new IllegalArgumentException(key + " must be " + expected + ", not " + actual);
     }
   }
 
   /**
    * Section {@code raft}.
    *
-   * @param host where peers reach this node
-   * @param port to listen on, 0: any
-   * @param bindAddress to listen on, empty: the host
-   * @param electionTimeout of a follower that hears nothing
-   * @param segmentBytes of one file of the log
-   * @param cutAfterBytes of entries after which LevelDB is synced and the log cut
-   * @param retainBytes of log, over all partitions, that are kept for replicas that are away
+   * @param host the name or address at which peers reach this node
+   * @param port the port to listen on; 0 for any
+   * @param bindAddress the address to listen on; if empty, the host
+   * @param electionTimeout how long a follower waits without hearing from a leader
+   * @param segmentBytes the size of one log segment
+   * @param cutAfterBytes the size of entries after which LevelDB is synced and the log is truncated
+   * @param retainBytes the log size, over all partitions, that is kept for offline replicas
    */
   public record Raft(
       String host,
@@ -121,10 +121,10 @@ public record StoreSettings(
   /**
    * Section {@code leveldb}.
    *
-   * @param nativeLibrary whether to use it where there is one
-   * @param writeBufferBytes of one partition
-   * @param cacheBytes of all partitions
-   * @param maxOpenFiles of one partition
+   * @param nativeLibrary whether to use the native library where available
+   * @param writeBufferBytes per partition
+   * @param cacheBytes for all partitions together
+   * @param maxOpenFiles per partition
    */
   public record LevelDb(
       boolean nativeLibrary,
@@ -146,10 +146,10 @@ public record StoreSettings(
   /**
    * Section {@code contents}.
    *
-   * @param inlineBytes up to which a content travels in its event
-   * @param grace for which an unreferenced content is kept
-   * @param sweepInterval between two looks for unreferenced contents
-   * @param headerCacheBytes of heap for the header cache
+   * @param inlineBytes the size up to which a content is stored inline in its event
+   * @param grace how long an unreferenced content is kept
+   * @param sweepInterval the time between sweeps for unreferenced contents
+   * @param headerCacheBytes the heap size of the header cache
    */
   public record Contents(
       int inlineBytes, Duration grace, Duration sweepInterval, long headerCacheBytes) {
@@ -169,10 +169,11 @@ public record StoreSettings(
   /**
    * Section {@code disk}.
    *
-   * @param refuseBelowBytes of free space, no new mail
-   * @param stopBelowBytes of free space, the node stops
-   * @param checkInterval between two looks at the free space
-   * @param slowFsync from this latency on, the disk is compared with the other nodes'; zero: never
+   * @param refuseBelowBytes the free space below which new mail is refused
+   * @param stopBelowBytes the free space below which the node stops
+   * @param checkInterval the time between checks of the free space
+   * @param slowFsync the fsync latency from which the disk is compared with the other nodes'; zero
+   *     for never
    */
   public record Disk(
       long refuseBelowBytes, long stopBelowBytes, Duration checkInterval, Duration slowFsync) {
@@ -189,11 +190,11 @@ public record StoreSettings(
   }
 
   /**
-   * Section {@code transfers}: whole partitions on their way to a replica that lacks one.
+   * Section {@code transfers}: copying whole partitions to new replicas.
    *
-   * @param bytesPerSecond that the node sends at most, and that it receives at most
-   * @param atOnce that the node sends at most, and that it receives at most
-   * @param roomFactor times a partition's size must be free for it to come
+   * @param bytesPerSecond the node's rate limit, for sending and for receiving separately
+   * @param atOnce the node's maximum number of concurrent transfers, in each direction
+   * @param roomFactor the free space required to receive a partition, as a multiple of its size
    */
   public record Transfers(long bytesPerSecond, int atOnce, double roomFactor) {
     public Transfers {
@@ -211,9 +212,9 @@ public record StoreSettings(
   /**
    * Section {@code volumes}: the files that hold message bodies.
    *
-   * @param sizeBytes at which a volume is full
+   * @param sizeBytes the size at which a volume is full
    * @param compactAbove the fraction of garbage at which a volume is compacted
-   * @param eraseWithin after which a volume with any garbage is compacted
+   * @param eraseWithin the time after which a volume with any garbage is compacted
    */
   public record Volumes(long sizeBytes, double compactAbove, Duration eraseWithin) {
     public Volumes {
@@ -234,8 +235,8 @@ public record StoreSettings(
   /**
    * Section {@code scrub}: background verification.
    *
-   * @param interval between two verifications of a partition; zero: none are scheduled
-   * @param bytesPerSecond that a node reads for scheduled ones
+   * @param interval the time between verifications of a partition; zero disables scheduled ones
+   * @param bytesPerSecond a node's read rate limit for scheduled verifications
    */
   public record Scrub(Duration interval, long bytesPerSecond) {
     public Scrub {
@@ -248,7 +249,7 @@ public record StoreSettings(
    * Section {@code split}.
    *
    * @param isAutomatic whether partitions split without a command
-   * @param aboveBytes the size of a replica at which they do
+   * @param aboveBytes the replica size at which a partition splits automatically
    */
   public record Split(boolean isAutomatic, long aboveBytes) {
     public Split {
@@ -256,7 +257,7 @@ public record StoreSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code store} section. */
   public static StoreSettings from(Config section) {
     Config raft = section.getConfig("raft");
     Config levelDb = section.getConfig("leveldb");

@@ -8,16 +8,16 @@ import java.util.Optional;
 /**
  * The certificate of the listeners: the section {@code tls}.
  *
- * @param files empty: the node makes a certificate for itself
- * @param reloadInterval how often the files are looked at
+ * @param files if empty, the node generates its own certificate
+ * @param reloadInterval how often the files are checked for changes
  * @param handshakeTimeout how long a handshake may take
  */
 public record TlsSettings(
     Optional<Files> files, Duration reloadInterval, Duration handshakeTimeout) {
   /**
-   * Where certificate and key are, in PEM.
+   * The PEM files of the certificate and key.
    *
-   * @param certificate the server's certificate, then those of its issuers
+   * @param certificate the server's certificate, followed by those of its issuers
    * @param key its private key, not encrypted: PKCS#8, PKCS#1 or SEC1
    */
   public record Files(Path certificate, Path key) {}
@@ -31,7 +31,7 @@ public record TlsSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code tls} section. */
   public static TlsSettings from(Config section) {
     String certificate = section.getString("certificate");
     String key = section.getString("key");

@@ -4,17 +4,18 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * The section {@code staffetta.mailboxes.undelete}. {@code reference.conf} explains each setting.
+ * Retention of deleted mail: the section {@code staffetta.mailboxes.undelete}. {@code
+ * reference.conf} explains each setting.
  *
- * @param retention for how long deleted mail can be restored; zero: it is not kept
+ * @param retention how long deleted mail can be restored; zero keeps none
  * @param quotaFactor an account keeps deleted mail up to this multiple of its quota
- * @param sweepInterval between two checks for what has expired
+ * @param sweepInterval the time between sweeps for expired mail
  */
 public record UndeleteSettings(Duration retention, int quotaFactor, Duration sweepInterval) {
   private static final Duration MAX_RETENTION = Duration.ofDays(36_500);
 
   public UndeleteSettings {
-    // A number without a unit is read as milliseconds, which nobody means.
+    // A number without a unit is read as milliseconds, which is never intended here.
     if (!retention.isZero()
         && (retention.toSeconds() < 1 || retention.compareTo(MAX_RETENTION) > 0)) {
       throw new IllegalArgumentException(
@@ -28,7 +29,7 @@ public record UndeleteSettings(Duration retention, int quotaFactor, Duration swe
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code mailboxes.undelete} section. */
   public static UndeleteSettings from(Config section) {
     return new UndeleteSettings(
         section.getDuration("retention"),

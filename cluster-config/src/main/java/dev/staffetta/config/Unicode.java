@@ -14,16 +14,22 @@ public final class Unicode {
 
   private Unicode() {}
 
-  /** In a long text, a capital sigma at the end of a word becomes σ instead of ς. */
+  /**
+   * Converts to lower case. In a long text, a capital sigma at the end of a word becomes σ instead
+   * of ς.
+   */
   public static String toLowerCase(String text) {
-    return convert(text, piece -> piece.toLowerCase(Locale.ROOT));
+    return convert(text, segment -> segment.toLowerCase(Locale.ROOT));
   }
 
   public static String toUpperCase(String text) {
-    return convert(text, piece -> piece.toUpperCase(Locale.ROOT));
+    return convert(text, segment -> segment.toUpperCase(Locale.ROOT));
   }
 
-  /** A run of marks far longer than any script has is normalized in pieces (compare UAX 15, 13). */
+  /**
+   * Normalizes text. A run of marks far longer than any script has is normalized in segments
+   * (compare UAX 15, 13).
+   */
   public static String normalize(String text, Normalizer.Form form) {
     StringBuilder normalized = new StringBuilder();
     int start = 0;

@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 /**
  * HTTP on the listeners {@code web} and {@code http}: the section {@code web}.
  *
- * @param idleTimeout after which a connection is closed on which nothing is sent either way
- * @param headerTimeout how long the header of a request may take to come
- * @param requestTimeout how long an answer may take to begin
- * @param origins of other sites whose pages may use what is served
- * @param nodes origins at which people find the mail page on each node
+ * @param idleTimeout after which a connection without traffic in either direction is closed
+ * @param headerTimeout how long a request's header may take to arrive
+ * @param requestTimeout how long a response may take to begin
+ * @param origins the origins of other sites that CORS allows
+ * @param nodes the origins at which each node serves webmail
  */
 public record WebSettings(
     Duration idleTimeout,
@@ -38,7 +38,7 @@ public record WebSettings(
     }
   }
 
-  /** Reads the section. */
+  /** Reads the settings from the {@code web} section. */
   public static WebSettings from(Config section) {
     return new WebSettings(
         section.getDuration("idle-timeout"),
