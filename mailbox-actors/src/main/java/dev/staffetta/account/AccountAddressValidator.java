@@ -28,12 +28,12 @@ public final class AccountAddressValidator {
 
   private AccountAddressValidator() {}
 
-  /** Whether there can be a domain of this name, in lower case. */
+  /** Whether a lower-case name is a valid domain name. */
   public static boolean isDomain(String domain) {
     return domain.length() <= MAX_DOMAIN_LENGTH && DOMAIN.matcher(domain).matches();
   }
 
-  /** The account that an address names; empty: there can be none. */
+  /** Parses an address into an account id; empty if the address is invalid. */
   public static Optional<AccountId> account(String address) {
     int at = address.lastIndexOf('@');
     return at < 1 || at == address.length() - 1
@@ -42,7 +42,7 @@ public final class AccountAddressValidator {
             .filter(account -> isDomain(account.domain()) && isLocalPart(account.localPart()));
   }
 
-  /** The domain's name as it is kept; refuses what can be none. */
+  /** Returns the normalized domain name; throws a {@code Refusal} if it is invalid. */
   public static String domain(String domain) {
     String name = DomainName.normalize(domain);
     if (!isDomain(name)) {
@@ -55,13 +55,13 @@ public final class AccountAddressValidator {
     return name;
   }
 
-  /** Refuses what can be no address of an account. */
+  /** Throws a {@code Refusal} if the account's domain or local part is invalid. */
   public static void requireValid(AccountId account) {
     domain(account.domain());
     requireLocalPart(account.localPart());
   }
 
-  /** The local part as accounts have it; refuses what can be none. */
+  /** Returns the case-folded local part; throws a {@code Refusal} if it is invalid. */
   public static String localPart(String localPart) {
     String folded = AccountId.fold(localPart);
     requireLocalPart(folded);

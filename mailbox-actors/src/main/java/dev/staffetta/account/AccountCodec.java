@@ -50,12 +50,12 @@ final class AccountCodec {
         folder.getName(), folder.getNumber(), folder.getUidValidity(), use(folder.getUse()));
   }
 
-  static AccountProto.Chore task(MailboxTask chore) {
+  static AccountProto.Chore task(MailboxTask task) {
     AccountProto.Chore.Builder result = AccountProto.Chore.newBuilder();
-    if (chore instanceof MailboxTask.MoveInbox move) {
+    if (task instanceof MailboxTask.MoveInbox move) {
       return result.setMoveInbox(move.target()).build();
     }
-    Mailbox mailbox = ((MailboxTask.DeleteMailbox) chore).mailbox();
+    Mailbox mailbox = ((MailboxTask.DeleteMailbox) task).mailbox();
     return result
         .setDeleteMailbox(
             AccountProto.Chore.Mailbox.newBuilder()
@@ -64,15 +64,15 @@ final class AccountCodec {
         .build();
   }
 
-  static MailboxTask task(AccountProto.Chore chore) {
-    return switch (chore.getWhatCase()) {
-      case MOVE_INBOX -> new MailboxTask.MoveInbox(chore.getMoveInbox());
+  static MailboxTask task(AccountProto.Chore task) {
+    return switch (task.getWhatCase()) {
+      case MOVE_INBOX -> new MailboxTask.MoveInbox(task.getMoveInbox());
       case DELETE_MAILBOX ->
           new MailboxTask.DeleteMailbox(
               new Mailbox(
-                  chore.getDeleteMailbox().getNumber(), chore.getDeleteMailbox().getUidValidity()));
+                  task.getDeleteMailbox().getNumber(), task.getDeleteMailbox().getUidValidity()));
       case WHAT_NOT_SET ->
-          throw new IllegalArgumentException("unknown task from a later version: " + chore);
+          throw new IllegalArgumentException("unknown task from a later version: " + task);
     };
   }
 
@@ -120,7 +120,7 @@ final class AccountCodec {
             .setEpoch(state.epoch())
             .setLastUidValidity(state.lastUidValidity());
     state.folders().forEach((name, folder) -> result.addFolders(folder(name, folder)));
-    state.chores().forEach(chore -> result.addChores(task(chore)));
+    state.chores().forEach(task -> result.addChores(task(task)));
     state.maildropLease().ifPresent(lease -> result.setMaildrop(maildropLocked(lease)));
     state
         .operations()

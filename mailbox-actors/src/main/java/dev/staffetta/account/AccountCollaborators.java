@@ -8,22 +8,22 @@ import org.apache.pekko.Done;
 
 /** The other entities and services that an account entity calls. */
 public interface AccountCollaborators {
-  /** Where it is. */
+  /** The host that runs this entity. */
   EntityHost<AccountCommand> place();
 
-  /** Deletes a mailbox with all its messages; completes when nothing is left. May be repeated. */
+  /** Deletes a mailbox with all its messages; completes when nothing is left. Idempotent. */
   CompletionStage<Done> delete(MailboxId mailbox, long uidValidity);
 
   /**
-   * Forgets what is known of an account's owner beside his mail: what he taught, whom he writes to,
-   * what his programs noted. May be repeated.
+   * Deletes the account's data other than mail: spam training, known correspondents and client
+   * metadata. Idempotent.
    */
   CompletionStage<Done> forget(AccountId account);
 
   /**
-   * Moves all messages of one mailbox to another. May be repeated.
+   * Moves all messages of one mailbox to another. Idempotent.
    *
-   * @return fails with a {@code Refusal} when the target would not have them
+   * @return fails with a {@code Refusal} if the target rejects them
    */
   CompletionStage<Done> moveAll(MailboxId from, MailboxId to);
 }

@@ -36,33 +36,33 @@ public sealed interface AccountCommand extends EntityMessage
   /**
    * A command that may change the account.
    *
-   * @param <R> what is answered
+   * @param <R> the reply type
    */
   sealed interface Change<R>
       extends AccountCommand, EntityCommand<AccountState, AccountChange, AccountContext, R> {}
 
   /**
-   * A change that must not be made twice: it has an id, and one that is sent again is answered as
-   * the first was.
+   * A command that must not be executed twice. It has an operation id, and a retry gets the same
+   * reply as the first attempt.
    */
   sealed interface Deduplicated<R> extends Change<R> {
     ContentId operation();
 
-    /** The first time. */
+    /** Decides the command when its operation id is new. */
     CommandDecision<AccountChange, R> decideFirst(AccountState state, AccountContext context);
 
     /**
-     * Any other time.
+     * Decides a retry of a command that was already executed.
      *
-     * @param number of the mailbox that the first made; 0: none
+     * @param number the number of the mailbox that the first attempt created; 0 if none
      */
     CommandDecision<AccountChange, R> repeat(AccountState state, long number);
 
     @Override
     default CommandDecision<AccountChange, R> decide(AccountState state, AccountContext context) {
-      Optional<Long> before = state.operations().find(operation());
-      if (before.isPresent()) {
-        return repeat(state, before.get());
+      Optional<Long> createdNumber = state.operations().find(operation());
+      if (createdNumber.isPresent()) {
+        return repeat(state, createdNumber.get());
       }
       CommandDecision<AccountChange, R> first = decideFirst(state, context);
       if (first.changes().isEmpty()) {
@@ -77,10 +77,10 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * Makes the account with its first folders.
+   * Creates the account with its initial folders.
    *
    * @param passwordHash a PHC string
-   * @param replyTo hears whether it is new
+   * @param replyTo receives whether the account is new
    */
   record Create(ContentId operation, String passwordHash, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated<Boolean> {
@@ -97,10 +97,10 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * Gives it another password.
+   * Changes the password.
    *
-   * @param passwordHash as {@link dev.staffetta.account.password.PasswordHash} reads it
-   * @param insteadOf only where this is still the hash; empty: whatever it is
+   * @param passwordHash in a format that {@link dev.staffetta.account.password.PasswordHash} parses
+   * @param insteadOf if present, the change is made only while this is still the stored hash
    */
   record ChangePassword(
       String passwordHash, Optional<String> insteadOf, ActorRef<EntityReply<Done>> replyTo)
@@ -117,9 +117,9 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * Gives it a quota.
+   * Sets the storage quota.
    *
-   * @param octets empty: what the settings say
+   * @param octets the quota; empty for the configured default
    */
   record SetQuota(OptionalLong octets, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
@@ -129,7 +129,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Removes the account; answered, with whether it was there, when nothing of its mail is left. */
+  /** Removes the account. Replies, once all its mail is deleted, with whether it existed. */
   record Remove(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated<Boolean> {
     @Override
@@ -149,7 +149,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Removes the account but keeps all of it; answered with whether it was active. */
+  /** Removes the account but keeps its data. Replies with whether it was active. */
   record Retain(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated<Boolean> {
     @Override
@@ -180,7 +180,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 9051 6.3.4. */
+  /** Creates a folder (RFC 9051 6.3.4). */
   record CreateFolder(
       ContentId operation,
       String name,
@@ -199,7 +199,10 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** What takes a folder away; answered when the messages of its mailbox are gone, or soon. */
+  /**
+   * A command that deletes a folder. The reply is sent when the mailbox's messages are deleted, or
+   * after a short timeout.
+   */
   sealed interface FolderDeletion extends Deduplicated<Done> {
     @Override
     default CommandDecision<AccountChange, Done> repeat(AccountState state, long number) {
@@ -207,7 +210,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 9051 6.3.5. */
+  /** Deletes a folder by name (RFC 9051 6.3.5). */
   record DeleteFolder(ContentId operation, String name, ActorRef<EntityReply<Done>> replyTo)
       implements FolderDeletion {
     @Override
@@ -218,9 +221,10 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * RFC 8621 2.5: a mailbox is meant by its number, and a name by having none.
+   * Deletes a folder for JMAP (RFC 8621 2.5). It is identified by its mailbox number, or by name if
+   * it has no mailbox.
    *
-   * @param mailbox its number; empty: a mere name
+   * @param mailbox the mailbox number; empty for a name without a mailbox
    */
   record DestroyFolder(
       ContentId operation, OptionalLong mailbox, String name, ActorRef<EntityReply<Done>> replyTo)
@@ -232,7 +236,9 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 9051 6.3.6; INBOX's is answered when its messages have moved. */
+  /**
+   * Renames a folder (RFC 9051 6.3.6). For INBOX, the reply is sent when its messages have moved.
+   */
   record RenameFolder(
       ContentId operation, String from, String to, ActorRef<EntityReply<Done>> replyTo)
       implements Deduplicated<Done> {
@@ -248,7 +254,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 8620 5.3: two folders get each other's name. */
+  /** Swaps the names of two folders (RFC 8620 5.3). */
   @JsonTypeName("AccountCommand.ExchangeFolders")
   record SwapFolderNames(
       ContentId operation, String one, String other, ActorRef<EntityReply<Done>> replyTo)
@@ -265,7 +271,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 8621 2: a folder's role, and its place among its siblings. */
+  /** Sets a folder's role and its sort order among its siblings (RFC 8621 2). */
   record ArrangeFolder(
       String name,
       Optional<SpecialUse> use,
@@ -278,7 +284,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 9051 6.3.7. */
+  /** Subscribes to a folder name (RFC 9051 6.3.7). */
   record Subscribe(String name, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
     public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
@@ -286,7 +292,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** RFC 9051 6.3.8. */
+  /** Removes a subscription (RFC 9051 6.3.8). */
   record Unsubscribe(String name, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
     public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
@@ -294,7 +300,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** A mailbox did what was asked of it. */
+  /** Records that a mailbox task was completed. */
   record FinishTask(MailboxTask chore, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done>, LocalOnly {
     @Override
@@ -304,13 +310,13 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * A question whose answer must not be older than what was answered to anybody before it.
+   * A linearizable query: its answer reflects every change acknowledged before it.
    *
-   * @param <R> what is answered
+   * @param <R> the reply type
    */
   sealed interface Read<R> extends AccountCommand, StateQuery<AccountState, AccountContext, R> {}
 
-  /** The password's hash, as a PHC string. */
+  /** Asks for the password hash, as a PHC string. */
   record GetPasswordHash(ActorRef<EntityReply<String>> replyTo) implements Read<String> {
     @Override
     public String answer(AccountState state, AccountContext context) {
@@ -319,7 +325,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Whether a new account may have this entity's key. */
+  /** Asks whether a new account may use this entity's key. */
   record IsKeyFree(ActorRef<EntityReply<Boolean>> replyTo) implements Read<Boolean> {
     @Override
     public Boolean answer(AccountState state, AccountContext context) {
@@ -327,7 +333,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Whatever opens the account. */
+  /** Asks for all credentials of the account. */
   record GetCredentials(ActorRef<EntityReply<Credentials>> replyTo) implements Read<Credentials> {
     @Override
     public Credentials answer(AccountState state, AccountContext context) {
@@ -336,7 +342,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** All names. */
+  /** Asks for the folder tree and the subscriptions. */
   record GetTree(ActorRef<EntityReply<FolderTree>> replyTo) implements Read<FolderTree> {
     @Override
     public FolderTree answer(AccountState state, AccountContext context) {
@@ -351,8 +357,8 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * Counts recipients that the account is to send to; refused with LIMIT when they are too many in
-   * an hour or a day.
+   * Counts the recipients of a submission; refused with LIMIT if the hourly or daily limit is
+   * exceeded.
    */
   record CountRecipients(
       int recipients,
@@ -361,7 +367,10 @@ public sealed interface AccountCommand extends EntityMessage
       ActorRef<EntityReply<Done>> replyTo)
       implements AccountCommand, EntityRequest<Done> {}
 
-  /** The first thing that an account does after a rollback of the store. */
+  /**
+   * Assigns new UIDVALIDITYs. The account sends this to itself first thing after a rollback of the
+   * store.
+   */
   record Renew(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
     @Override
     public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
@@ -369,7 +378,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** The UIDVALIDITY of a mailbox; empty: it is not there. */
+  /** Asks for the UIDVALIDITY of a mailbox; empty if the mailbox does not exist. */
   record FindMailbox(long number, ActorRef<EntityReply<OptionalLong>> replyTo)
       implements Read<OptionalLong> {
     @Override
@@ -379,11 +388,12 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * Locks the maildrop for a session (RFC 1939 8) until it ends or unlocks. The same again keeps
-   * it.
+   * Locks the maildrop (RFC 1939 8) until the session ends or unlocks it. Repeating the command
+   * with the same lease keeps the lock.
    *
-   * @param lease names the session's hold: by it a hold is known again after the account has moved
-   * @param replyTo the session, which is watched
+   * @param lease identifies the session's lock, so that it can be reclaimed after the account has
+   *     moved
+   * @param replyTo the session, which the account watches
    */
   record LockMaildrop(ContentId lease, ActorRef<EntityReply<Locked>> replyTo)
       implements Change<Locked> {
@@ -395,13 +405,13 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /**
-   * The maildrop is locked.
+   * The reply that the maildrop is locked.
    *
-   * @param account when it ends, the lock is to be taken again
+   * @param account the entity to watch: if it terminates, the lock must be acquired again
    */
   record Locked(ActorRef<AccountCommand> account) implements EntityMessage {}
 
-  /** Lets the next session in. */
+  /** Releases the maildrop lock. */
   record UnlockMaildrop(ContentId lease, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     @Override
@@ -410,31 +420,31 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** A mailbox has not answered: ask again in a while. */
+  /** A mailbox task failed and is to be retried after a delay. */
   record TaskFailed(MailboxTask chore) implements AccountCommand, EntityMessage.LocalOnly {}
 
-  /** Whoever waits for it has waited long enough. */
+  /** The time that replies wait for this task has expired. */
   record TaskWaitExpired(MailboxTask chore) implements AccountCommand, EntityMessage.LocalOnly {}
 
   /**
-   * What the store has of this account.
+   * The result of checking the account's latest event in the store.
    *
-   * @param sequenceNumber of the last change; empty: nobody can say
+   * @param sequenceNumber the sequence number of the last event; empty if unknown
    */
   record StoreChecked(OptionalLong sequenceNumber)
       implements AccountCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself: time to do what the signal is named for. */
+  /** Timer and control messages that the entity sends to itself. */
   enum Signal implements AccountCommand, EntityMessage.LocalOnly {
-    /** Write what has gathered. */
+    /** Write the pending batch of events. */
     FLUSH,
-    /** Ask the mailboxes again. */
+    /** Retry the pending mailbox tasks. */
     REMIND,
-    /** Nobody has said anything for long. */
+    /** No message has arrived within the idle timeout. */
     IDLE,
-    /** The session that had the maildrop before the account crashed or moved is not coming. */
+    /** The grace period for reclaiming the maildrop lock after a crash or move has expired. */
     GRACE_OVER,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

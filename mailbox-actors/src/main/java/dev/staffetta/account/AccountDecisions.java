@@ -19,20 +19,20 @@ import org.apache.pekko.Done;
 final class AccountDecisions {
   static final String INBOX = "INBOX";
 
-  /** The folders of a new account beside INBOX (RFC 6154 2). */
-  private static final Map<String, SpecialUse> FIRST_FOLDERS = new LinkedHashMap<>();
+  /** The folders of a new account in addition to INBOX (RFC 6154 2). */
+  private static final Map<String, SpecialUse> INITIAL_FOLDERS = new LinkedHashMap<>();
 
   static {
-    FIRST_FOLDERS.put("Archive", SpecialUse.ARCHIVE);
-    FIRST_FOLDERS.put("Drafts", SpecialUse.DRAFTS);
-    FIRST_FOLDERS.put("Junk", SpecialUse.JUNK);
-    FIRST_FOLDERS.put("Sent", SpecialUse.SENT);
-    FIRST_FOLDERS.put("Trash", SpecialUse.TRASH);
+    INITIAL_FOLDERS.put("Archive", SpecialUse.ARCHIVE);
+    INITIAL_FOLDERS.put("Drafts", SpecialUse.DRAFTS);
+    INITIAL_FOLDERS.put("Junk", SpecialUse.JUNK);
+    INITIAL_FOLDERS.put("Sent", SpecialUse.SENT);
+    INITIAL_FOLDERS.put("Trash", SpecialUse.TRASH);
   }
 
   /**
-   * How far UIDVALIDITYs of the lost history may be ahead of the clock: they count seconds, but
-   * rise by one for each folder that is made, and clocks differ.
+   * How far the UIDVALIDITYs lost in a rollback may be ahead of the clock: they count seconds, but
+   * also rise by one for each new folder, and clocks differ.
    */
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(1);
 
@@ -52,14 +52,14 @@ final class AccountDecisions {
       throw new Refusal(
           Refusal.Code.UNAVAILABLE, state.id() + " is still being removed, try again in a moment");
     }
-    // An account of this name may have been made in the history that was lost.
+    // An account of this name may have existed in the history that a rollback lost.
     List<AccountChange> changes = new ArrayList<>(renewal(state, context));
     AccountState renewed = changes.isEmpty() ? state : changes.get(0).applyTo(state);
     long uidValidity = nextUidValidity(renewed, context);
     List<NewFolder> folders = new ArrayList<>();
     folders.add(new NewFolder(INBOX, MailboxId.INBOX, uidValidity, Optional.empty()));
     long number = renewed.nextNumber();
-    for (Map.Entry<String, SpecialUse> folder : FIRST_FOLDERS.entrySet()) {
+    for (Map.Entry<String, SpecialUse> folder : INITIAL_FOLDERS.entrySet()) {
       folders.add(
           new NewFolder(folder.getKey(), number++, ++uidValidity, Optional.of(folder.getValue())));
     }
@@ -67,7 +67,10 @@ final class AccountDecisions {
     return CommandDecision.answer(true, changes);
   }
 
-  /** What is due after a rollback of the store: one change, or none. */
+  /**
+   * Returns the {@code Renewed} event if the account has not been renewed since the last rollback
+   * of the store, else nothing.
+   */
   static List<AccountChange> renewal(AccountState state, AccountContext context) {
     if (state.epoch() >= context.epoch()) {
       return List.of();
@@ -80,8 +83,9 @@ final class AccountDecisions {
   static CommandDecision<AccountChange, Done> changePassword(
       AccountState state, AccountCommand.ChangePassword command, AccountContext context) {
     requireActive(state);
-    boolean isWanted = command.insteadOf().filter(h -> !h.equals(state.passwordHash())).isEmpty();
-    if (!isWanted) {
+    boolean matchesExpectedHash =
+        command.insteadOf().filter(h -> !h.equals(state.passwordHash())).isEmpty();
+    if (!matchesExpectedHash) {
       return CommandDecision.answer(Done.getInstance());
     }
     List<AccountChange> changes = new ArrayList<>();
@@ -90,9 +94,9 @@ final class AccountDecisions {
             ? rewritten(state, command.passwordHash(), context)
             : new AccountChange.PasswordChanged(command.passwordHash()));
     boolean isSamePassword = command.insteadOf().isPresent();
-    LoginState closed = state.logins().afterLocalPassword();
+    LoginState newLogins = state.logins().afterLocalPassword();
     if (!isSamePassword) {
-      changes.add(new AccountChange.LoginsChanged(closed, true));
+      changes.add(new AccountChange.LoginsChanged(newLogins, true));
     }
     return CommandDecision.answer(Done.getInstance(), changes);
   }
@@ -105,7 +109,7 @@ final class AccountDecisions {
 
   private static AccountChange rewritten(
       AccountState state, String passwordHash, AccountContext context) {
-    // More than there can be since the last snapshot.
+    // Goes back further than the number of events that can follow the last snapshot.
     long first = Math.max(1, context.lastChange() - 2L * context.settings().snapshotEvery());
     return new AccountChange.Rewritten(
         state.withPassword(passwordHash), first, context.lastChange());
@@ -147,14 +151,17 @@ final class AccountDecisions {
         : CommandDecision.answer(Done.getInstance());
   }
 
-  /** It was removed; its mail may still be on its way out. */
+  /** Decides a retried removal. The reply waits while mailboxes are still being deleted. */
   static CommandDecision<AccountChange, Boolean> removeAgain(AccountState state) {
     return state.stage() == Stage.REMOVED && !state.chores().isEmpty()
         ? CommandDecision.later(List.of())
         : CommandDecision.answer(true);
   }
 
-  /** RFC 1939 8; the account itself knows whether the session that has it is still there. */
+  /**
+   * Decides a maildrop lock (RFC 1939 8). The entity checks separately whether the holding session
+   * is still alive.
+   */
   static CommandDecision<AccountChange, AccountCommand.Locked> lock(
       AccountState state, AccountCommand.LockMaildrop command) {
     requireActive(state);
@@ -181,12 +188,12 @@ final class AccountDecisions {
         : CommandDecision.answer(Done.getInstance());
   }
 
-  /** Strictly growing (RFC 9051 2.3.1.1), and never one that a mailbox here has had. */
+  /** Returns a UIDVALIDITY higher than any that this account has used (RFC 9051 2.3.1.1). */
   static long nextUidValidity(AccountState state, AccountContext context) {
     return Math.max(context.now().getEpochSecond(), state.lastUidValidity() + 1);
   }
 
-  /** Whether no account has this key, under whatever address. */
+  /** Whether no account uses this key, under any address. */
   static boolean isKeyFree(AccountState state) {
     return state.stage() == Stage.ABSENT || state.stage() == Stage.REMOVED;
   }

@@ -13,14 +13,14 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The steps at an account's entity of restoring or erasing it after its removal. Thread-safe. */
+/** Sends an account entity the commands that restore or erase it after its removal. Thread-safe. */
 public final class AccountRetention {
   private final EntitySharding shards;
-  private final PasswordVerifier passwords;
+  private final PasswordVerifier passwordVerifier;
 
-  public AccountRetention(EntitySharding shards, PasswordVerifier passwords) {
+  public AccountRetention(EntitySharding shards, PasswordVerifier passwordVerifier) {
     this.shards = shards;
-    this.passwords = passwords;
+    this.passwordVerifier = passwordVerifier;
   }
 
   /** Wraps a weak password hash, which no background job does while an account is removed. */
@@ -29,16 +29,18 @@ public final class AccountRetention {
         .thenCompose(
             stored ->
                 PasswordHash.parse(stored).orElse(null) instanceof SaltedDigest weak
-                    ? passwords.wrap(weak).thenCompose(strong -> replace(account, stored, strong))
+                    ? passwordVerifier
+                        .wrap(weak)
+                        .thenCompose(strong -> replace(account, stored, strong))
                     : CompletableFuture.completedStage(Done.getInstance()));
   }
 
-  /** Makes a retained account active again. May be repeated. */
+  /** Makes a retained account active again. Idempotent. */
   public CompletionStage<Done> reinstate(AccountId account) {
     return ask(account, AccountCommand.Reinstate::new);
   }
 
-  /** Starts to delete the mailboxes and notes of a retained account. May be repeated. */
+  /** Starts to delete the mailboxes and notes of a retained account. Idempotent. */
   public CompletionStage<Done> erase(AccountId account) {
     return ask(account, AccountCommand.Erase::new);
   }

@@ -7,7 +7,7 @@ import dev.staffetta.sharding.VersionedSerializer;
 public final class AccountSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7302;
 
-  /** Made by Pekko. */
+  /** Called by Pekko through reflection. */
   public AccountSerializer() {
     super(IDENTIFIER);
     registerCodec(

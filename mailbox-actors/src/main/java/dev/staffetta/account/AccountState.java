@@ -27,16 +27,15 @@ import java.util.function.Consumer;
  *
  * @param passwordHash a PHC string; empty unless ACTIVE or RETAINED
  * @param folders by name; names that are only parents have no mailbox
- * @param subscriptions names, whether they exist or not
- * @param nextNumber of the next mailbox; a number is never used again, but INBOX's
- * @param lastUidValidity the highest ever given, so that a name that is used again gets a higher
- *     one
- * @param chores what is still to be done at mailboxes
- * @param maildropLease of the POP3 session that has the maildrop
- * @param operations changes of late that must not be made twice
- * @param submitted to how many recipients it has sent of late
- * @param logins what opens it beside its password
- * @param epoch the last rollback of the store that it has been renewed for; 0: none
+ * @param subscriptions the subscribed folder names, whether they exist or not
+ * @param nextNumber the number for the next mailbox; only INBOX's number is ever reused
+ * @param lastUidValidity the highest ever assigned, so that a reused name gets a higher one
+ * @param chores the pending mailbox tasks
+ * @param maildropLease the lease of the POP3 session that holds the maildrop lock
+ * @param operations recently executed commands, for deduplication of retries
+ * @param submitted recent recipient counts, for the submission limits
+ * @param logins the credentials other than the password
+ * @param epoch the last rollback of the store that the account was renewed for; 0 if none
  */
 record AccountState(
     AccountId id,
@@ -53,19 +52,19 @@ record AccountState(
     LoginState logins,
     long epoch) {
 
-  /** Whether the account is there. */
+  /** The lifecycle stage of an account. */
   enum Stage {
     ABSENT,
     ACTIVE,
-    /** Gone; its mailboxes may still be on their way out. */
+    /** Removed; its mailboxes may still be being deleted. */
     REMOVED,
     /** Removed, but kept whole so that it can be restored. Nobody can use it. */
     RETAINED,
-    /** Gone after it was retained. Its key is never used again. */
+    /** Erased after its retention. Its key is never used again. */
     ERASED
   }
 
-  /** A name. */
+  /** An entry of the folder tree. A name that is only a parent has no mailbox. */
   record Folder(Optional<Mailbox> mailbox, Optional<SpecialUse> use, OptionalInt sortOrder) {
     static final Folder PARENT =
         new Folder(Optional.empty(), Optional.empty(), OptionalInt.empty());
@@ -75,15 +74,15 @@ record AccountState(
     }
   }
 
-  /** The mailbox of a name. */
+  /** Identifies the mailbox of a folder. */
   record Mailbox(long number, long uidValidity) {}
 
-  /** Work at another entity that a change has made necessary; done again until it is answered. */
+  /** Work that an event requires from a mailbox entity. It is retried until the mailbox replies. */
   sealed interface MailboxTask {
-    /** A mailbox that has no name any more goes. */
+    /** Deletes a mailbox whose folder was removed. */
     record DeleteMailbox(Mailbox mailbox) implements MailboxTask {}
 
-    /** INBOX was renamed: what is in it moves to the mailbox of the new name. */
+    /** Moves the messages of a renamed INBOX to the mailbox of the new name. */
     record MoveInbox(long target) implements MailboxTask {}
   }
 
@@ -93,7 +92,7 @@ record AccountState(
     chores = List.copyOf(chores);
   }
 
-  /** Before the first change. */
+  /** The state before the first event. */
   static AccountState absent(AccountId id) {
     return new AccountState(
         id,
@@ -111,7 +110,7 @@ record AccountState(
         0);
   }
 
-  /** As LIST sees it. */
+  /** The folder tree, as LIST shows it. */
   FolderTree tree() {
     SortedMap<String, FolderTree.Folder> result = new TreeMap<>();
     folders.forEach(
@@ -125,7 +124,7 @@ record AccountState(
     return new FolderTree(result, subscriptions);
   }
 
-  /** The UIDVALIDITY of the mailbox with this number; empty: there is none. */
+  /** The UIDVALIDITY of the mailbox with this number; empty if there is none. */
   OptionalLong uidValidity(long number) {
     for (Folder folder : folders.values()) {
       if (folder.mailbox().isPresent() && folder.mailbox().get().number() == number) {
@@ -135,7 +134,7 @@ record AccountState(
     return OptionalLong.empty();
   }
 
-  /** Names below a name, with that name's whole prefix. */
+  /** The descendants of a folder, by full name. */
   SortedMap<String, Folder> inferiors(String name) {
     String prefix = name + Folders.DELIMITER;
     return folders.subMap(prefix, name + (char) (Folders.DELIMITER + 1));
@@ -183,7 +182,7 @@ record AccountState(
     return copy(copy -> copy.passwordHash = hash);
   }
 
-  /** With a mailbox under a name, and its missing parents. */
+  /** Adds a folder with its mailbox, and any missing parents. */
   AccountState withFolder(AccountChange.NewFolder created) {
     NavigableMap<String, Folder> result = new TreeMap<>(folders);
     addParents(result, created.name());
@@ -209,7 +208,10 @@ record AccountState(
     }
   }
 
-  /** Without a name's mailbox; the name stays while it has inferiors. */
+  /**
+   * Removes a folder and queues the deletion of its mailbox. The name stays while it has
+   * descendants.
+   */
   AccountState withoutFolder(String name) {
     NavigableMap<String, Folder> result = new TreeMap<>(folders);
     Folder folder = result.remove(name);
@@ -219,11 +221,11 @@ record AccountState(
     return copy(
         copy -> {
           copy.folders = result;
-          copy.chores = plus(chores, deletion(folder));
+          copy.pendingTasks = plus(chores, deletion(folder));
         });
   }
 
-  /** With other names for a folder and all below it. */
+  /** Renames a folder and all its descendants. */
   AccountState renamed(String from, String to) {
     NavigableMap<String, Folder> result = new TreeMap<>(folders);
     Folder folder = result.remove(from);
@@ -234,7 +236,9 @@ record AccountState(
     return copy(copy -> copy.folders = result);
   }
 
-  /** With a folder that is for something else, and for which no other one is. */
+  /**
+   * Sets a folder's special use and sort order, and takes that special use from any other folder.
+   */
   AccountState arranged(String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     NavigableMap<String, Folder> result = new TreeMap<>(folders);
     result.replaceAll(
@@ -258,13 +262,13 @@ record AccountState(
     return copy(copy -> copy.subscriptions = result);
   }
 
-  AccountState withTask(MailboxTask chore) {
-    return copy(copy -> copy.chores = plus(chores, List.of(chore)));
+  AccountState withTask(MailboxTask task) {
+    return copy(copy -> copy.pendingTasks = plus(chores, List.of(task)));
   }
 
-  AccountState withoutTask(MailboxTask chore) {
+  AccountState withoutTask(MailboxTask task) {
     return copy(
-        copy -> copy.chores = chores.stream().filter(other -> !other.equals(chore)).toList());
+        copy -> copy.pendingTasks = chores.stream().filter(other -> !other.equals(task)).toList());
   }
 
   AccountState retained() {
@@ -289,7 +293,7 @@ record AccountState(
           copy.passwordHash = "";
           copy.folders = new TreeMap<>();
           copy.subscriptions = new TreeSet<>();
-          copy.chores = result;
+          copy.pendingTasks = result;
           copy.maildropLease = Optional.empty();
           copy.logins = LoginState.NONE;
         });
@@ -299,8 +303,8 @@ record AccountState(
     return folder.mailbox().<MailboxTask>map(MailboxTask.DeleteMailbox::new).stream().toList();
   }
 
-  private static List<MailboxTask> plus(List<MailboxTask> chores, List<MailboxTask> more) {
-    List<MailboxTask> result = new ArrayList<>(chores);
+  private static List<MailboxTask> plus(List<MailboxTask> tasks, List<MailboxTask> more) {
+    List<MailboxTask> result = new ArrayList<>(tasks);
     result.addAll(more);
     return result;
   }
@@ -321,17 +325,14 @@ record AccountState(
     return copy(copy -> copy.logins = changed);
   }
 
-  /** This state with something else in it. */
+  /** Returns a copy of this state with the change applied. */
   private AccountState copy(Consumer<Builder> change) {
     Builder copy = new Builder(this);
     change.accept(copy);
     return copy.build();
   }
 
-  /**
-   * A state in the making, the one place where all of it is copied. Changed only by the method that
-   * makes it, before anybody else sees it.
-   */
+  /** A mutable copy of a state. Used only inside {@code copy}, so it is never shared. */
   private static final class Builder {
     private final AccountId id;
     private Stage stage;
@@ -340,7 +341,7 @@ record AccountState(
     private SortedSet<String> subscriptions;
     private long nextNumber;
     private long lastUidValidity;
-    private List<MailboxTask> chores;
+    private List<MailboxTask> pendingTasks;
     private Optional<ContentId> maildropLease;
     private IdempotencyLog<Long> operations;
     private SentRecipientCounts submitted;
@@ -355,7 +356,7 @@ record AccountState(
       subscriptions = from.subscriptions;
       nextNumber = from.nextNumber;
       lastUidValidity = from.lastUidValidity;
-      chores = from.chores;
+      pendingTasks = from.chores;
       maildropLease = from.maildropLease;
       operations = from.operations;
       submitted = from.submitted;
@@ -372,7 +373,7 @@ record AccountState(
           subscriptions,
           nextNumber,
           lastUidValidity,
-          chores,
+          pendingTasks,
           maildropLease,
           operations,
           submitted,

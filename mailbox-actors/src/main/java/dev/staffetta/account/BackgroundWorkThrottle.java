@@ -11,52 +11,65 @@ import java.util.function.DoubleSupplier;
  * almost none under full load. Used by one thread.
  */
 final class BackgroundWorkThrottle {
-  /** Of all processors together, from 0 to 1, by whatever process. */
+  /**
+   * The CPU load above which the machine counts as busy: from 0 to 1, over all CPUs and processes.
+   */
   private static final double BUSY_CPU_LOAD = 0.7;
 
-  /** How much a quiet moment counts: there are such under any load. */
+  /**
+   * The weight of a sample below the current average. It is small because idle moments occur under
+   * any load.
+   */
   private static final double IDLE_SAMPLE_WEIGHT = 0.1;
 
-  private final DoubleSupplier load;
-  private final Sleeper rest;
-  private final Duration longest;
+  private final DoubleSupplier cpuLoad;
+  private final Sleeper sleeper;
+  private final Duration maxPause;
 
-  /** As the load is; a busy moment counts at once. */
-  private double busy;
+  /** The smoothed CPU load: it rises at once and decays slowly. */
+  private double smoothedLoad;
 
-  /** Waits. */
+  /** Pauses the calling thread. */
   @FunctionalInterface
   interface Sleeper {
     void sleep(Duration time) throws InterruptedException;
   }
 
   /**
-   * @param load how busy the processors were since it was last asked, from 0 to 1
-   * @param longest rest after one piece of work
+   * Creates a throttle.
+   *
+   * @param cpuLoad supplies the CPU load since the previous call, from 0 to 1
+   * @param maxPause the maximum pause after one unit of work
    */
-  BackgroundWorkThrottle(DoubleSupplier load, Sleeper rest, Duration longest) {
-    this.load = load;
-    this.rest = rest;
-    this.longest = longest;
+  BackgroundWorkThrottle(DoubleSupplier cpuLoad, Sleeper sleeper, Duration maxPause) {
+    this.cpuLoad = cpuLoad;
+    this.sleeper = sleeper;
+    this.maxPause = maxPause;
   }
 
-  /** Looks at this machine, or at what the process may use of it. */
-  static BackgroundWorkThrottle ofThisMachine(Sleeper rest, Duration longest) {
-    // Java's own interface knows only the load average, which is of the last minute.
+  /**
+   * Creates a throttle that samples the CPU load of this machine, or of the share that the process
+   * may use.
+   */
+  static BackgroundWorkThrottle ofThisMachine(Sleeper sleeper, Duration maxPause) {
+    // The standard MXBean offers only the one-minute load average.
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-        ? new BackgroundWorkThrottle(system::getCpuLoad, rest, longest)
-        : new BackgroundWorkThrottle(() -> 0, rest, longest);
+        ? new BackgroundWorkThrottle(system::getCpuLoad, sleeper, maxPause)
+        : new BackgroundWorkThrottle(() -> 0, sleeper, maxPause);
   }
 
-  void pauseAfter(Duration took) throws InterruptedException {
-    // From here on it is others' load.
-    var unused = load.getAsDouble();
-    Duration rested = Duration.ZERO;
+  void pauseAfter(Duration workDuration) throws InterruptedException {
+    // Discard one sample, so that the next does not include this work's own load.
+    var unused = cpuLoad.getAsDouble();
+    Duration paused = Duration.ZERO;
     do {
-      rest.sleep(took);
-      rested = rested.plus(took);
-      double now = load.getAsDouble();
-      busy = now > busy ? now : busy + (now - busy) * IDLE_SAMPLE_WEIGHT;
-    } while (busy > BUSY_CPU_LOAD && rested.compareTo(longest) < 0);
+      sleeper.sleep(workDuration);
+      paused = paused.plus(workDuration);
+      double sample = cpuLoad.getAsDouble();
+      smoothedLoad =
+          sample > smoothedLoad
+              ? sample
+              : smoothedLoad + (sample - smoothedLoad) * IDLE_SAMPLE_WEIGHT;
+    } while (smoothedLoad > BUSY_CPU_LOAD && paused.compareTo(maxPause) < 0);
   }
 }

@@ -23,8 +23,8 @@ public final class BulkAccountCreator {
   private final EntitySharding shards;
   private final AccountSettings settings;
   private final Clock clock;
-  private final InitialEventWriter events;
-  private final long epoch;
+  private final InitialEventWriter eventWriter;
+  private final long recoveryEpoch;
 
   public BulkAccountCreator(
       ActorSystem<?> system, EntitySharding shards, AccountSettings settings, Clock clock) {
@@ -32,17 +32,17 @@ public final class BulkAccountCreator {
     this.shards = shards;
     this.settings = settings;
     this.clock = clock;
-    this.events = new InitialEventWriter(system);
-    this.epoch = StoreExtension.of(system).store().recoveryEpoch();
+    this.eventWriter = new InitialEventWriter(system);
+    this.recoveryEpoch = StoreExtension.of(system).store().recoveryEpoch();
   }
 
-  /** Makes an account; whether it is new. */
+  /** Creates an account and returns whether it is new. */
   public CompletionStage<Boolean> create(AccountId account, PasswordHash hash) {
-    // By this id the entity knows again what was written here.
+    // The operation id lets the entity recognize the events written here.
     ContentId operation = ContentId.random();
     Create create = new Create(operation, hash.toString(), system.ignoreRef());
-    AccountContext context = new AccountContext(clock.instant(), settings, 0, epoch);
-    return events
+    AccountContext context = new AccountContext(clock.instant(), settings, 0, recoveryEpoch);
+    return eventWriter
         .write(
             Account.persistenceId(account),
             create.decide(AccountState.absent(account), context).changes())

@@ -20,13 +20,13 @@ public final class CredentialIds {
     return "session " + digest;
   }
 
-  /** All that are valid. */
+  /** The ids of all currently valid credentials. */
   public static Set<String> of(LoginState logins, Instant now) {
     Set<String> ids = new HashSet<>(Set.of(AuthenticatedSession.OWN_PASSWORD));
-    logins.appPasswords().forEach(kept -> ids.add(ofAppPassword(kept.digest())));
+    logins.appPasswords().forEach(appPassword -> ids.add(ofAppPassword(appPassword.digest())));
     logins.pages().stream()
-        .filter(page -> page.until().isAfter(now))
-        .forEach(page -> ids.add(ofBrowserSession(page.token())));
+        .filter(session -> session.until().isAfter(now))
+        .forEach(session -> ids.add(ofBrowserSession(session.token())));
     return ids;
   }
 }

@@ -21,7 +21,10 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** Reads and updates credentials in the account entities. Thread-safe. */
 public final class CredentialStore {
-  /** What nobody waits for is written when the client that has just logged in has what it wants. */
+  /**
+   * The delay of background writes, so that they do not compete with the client that has just
+   * logged in.
+   */
   private static final Duration WRITE_DELAY = Duration.ofSeconds(2);
 
   private final ActorSystem<?> system;
@@ -32,26 +35,26 @@ public final class CredentialStore {
     this.shards = shards;
   }
 
-  /** Refused with NONEXISTENT where there is no such account. */
+  /** Reads an account's credentials; fails with NONEXISTENT if there is no such account. */
   public CompletionStage<Credentials> of(AccountId account) {
     return shards.ask(entity(account), GetCredentials::new);
   }
 
-  /** When an account was used last; empty: that is not known. */
+  /** The account's last login; empty if unknown. */
   public static CompletionStage<Optional<LastLogin>> last(
       EntitySharding shards, AccountId account) {
     return shards
         .ask(shards.entity(Account.TYPE, account.key()), GetCredentials::new)
-        .thenApply(known -> known.logins().last());
+        .thenApply(credentials -> credentials.logins().last());
   }
 
-  /** Empty: there is no such account. */
+  /** Reads an account's credentials; empty if there is no such account. */
   public CompletionStage<Optional<Credentials>> find(AccountId account) {
     return of(account)
         .handle(
-            (known, failure) -> {
+            (credentials, failure) -> {
               if (failure == null) {
-                return Optional.of(known);
+                return Optional.of(credentials);
               }
               Refusal refusal = Refusal.of(failure);
               if (refusal.code() == Refusal.Code.NONEXISTENT) {
@@ -61,20 +64,23 @@ public final class CredentialStore {
             });
   }
 
-  /** Changes something. */
+  /** Sends a command to the account and waits for its result. */
   public CompletionStage<Done> change(
       AccountId account, Function<ActorRef<EntityReply<Done>>, AccountCommand> command) {
     return shards.ask(entity(account), command);
   }
 
-  /** Lets a browser in, or says why not. */
+  /** Opens a browser session, or returns why the login was refused. */
   public CompletionStage<BrowserLoginResult> openBrowserSession(
       AccountId account,
       Function<ActorRef<EntityReply<BrowserLoginResult>>, AccountCommand> command) {
     return shards.ask(entity(account), command);
   }
 
-  /** Changes something that nobody waits for: what does not work now works after a later login. */
+  /**
+   * Sends a command in the background after a delay. A failure is only logged, because a later
+   * login repeats the change.
+   */
   public void changeLater(
       AccountId account, Function<ActorRef<EntityReply<Done>>, AccountCommand> command) {
     var unused =
@@ -93,18 +99,18 @@ public final class CredentialStore {
                 });
   }
 
-  /** Keeps a password by a better hash; nobody waits for that either. */
+  /** Replaces a password hash with a stronger one in the background. */
   public void upgradeHash(
-      AccountId account, PasswordHash old, CompletionStage<PasswordHash> better) {
+      AccountId account, PasswordHash oldHash, CompletionStage<PasswordHash> newHash) {
     var unused =
-        better
+        newHash
             .thenCompose(
                 hash ->
                     shards.<AccountCommand, Done>ask(
                         entity(account),
                         replyTo ->
                             new AccountCommand.ChangePassword(
-                                hash.toString(), Optional.of(old.toString()), replyTo)))
+                                hash.toString(), Optional.of(oldHash.toString()), replyTo)))
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {

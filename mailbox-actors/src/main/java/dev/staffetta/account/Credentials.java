@@ -5,10 +5,10 @@ import dev.staffetta.sharding.EntityMessage;
 /**
  * All credentials of an account. Sent to other nodes only over the cluster's own TLS.
  *
- * @param passwordHash as {@link dev.staffetta.account.password.PasswordHash} reads it
+ * @param passwordHash in a format that {@link dev.staffetta.account.password.PasswordHash} parses
  */
 public record Credentials(String passwordHash, LoginState logins) implements EntityMessage {
-  /** Without what it is about: this may end in a log. */
+  /** Omits the secrets, because the result may be logged. */
   @Override
   public String toString() {
     return "Credentials";

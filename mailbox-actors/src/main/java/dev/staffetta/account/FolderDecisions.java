@@ -29,10 +29,10 @@ final class FolderDecisions {
   }
 
   private static NewFolder newFolder(
-      AccountState state, String wanted, Optional<SpecialUse> use, AccountContext context) {
+      AccountState state, String requestedName, Optional<SpecialUse> use, AccountContext context) {
     String name =
         FolderTree.nameAmong(
-            state.folders().keySet(), FolderNameValidator.valid(wanted, context.settings()));
+            state.folders().keySet(), FolderNameValidator.valid(requestedName, context.settings()));
     requireFree(state, name);
     if (state.folders().size() + missingParents(state, name) >= context.settings().maxFolders()) {
       throw new Refusal(
@@ -85,7 +85,7 @@ final class FolderDecisions {
     AccountDecisions.requireActive(state);
     String name =
         state.folders().entrySet().stream()
-            .filter(folder -> isMeant(folder, command))
+            .filter(folder -> isTarget(folder, command))
             .map(Map.Entry::getKey)
             .findFirst()
             .orElseThrow(
@@ -97,41 +97,44 @@ final class FolderDecisions {
     return deletion(state, name, changes);
   }
 
-  /** Answered later where there is a mailbox, which has messages to let go. */
+  /**
+   * Decides a deletion. If the folder has a mailbox, the reply waits for its messages to be
+   * deleted.
+   */
   private static CommandDecision<AccountChange, Done> deletion(
       AccountState state, String name, List<AccountChange> changes) {
-    List<AccountChange> all = withSuperiors(state, name, changes);
+    List<AccountChange> all = withEmptyParentsDeleted(state, name, changes);
     return state.folders().get(name).mailbox().isPresent()
         ? CommandDecision.later(all)
         : CommandDecision.answer(Done.getInstance(), all);
   }
 
   /**
-   * Changes that take a folder away from its name, and with it the names above that were there for
-   * its sake only: with neither a mailbox nor inferiors there is nothing to be done with them.
+   * Appends, to events that delete or move a folder, the deletion of each ancestor that is left
+   * with neither a mailbox nor descendants.
    */
-  private static List<AccountChange> withSuperiors(
+  private static List<AccountChange> withEmptyParentsDeleted(
       AccountState state, String name, List<AccountChange> changes) {
-    AccountState now = state;
+    AccountState current = state;
     for (AccountChange change : changes) {
-      now = change.applyTo(now);
+      current = change.applyTo(current);
     }
     List<AccountChange> all = new ArrayList<>(changes);
-    String above = name;
-    while (above.indexOf(Folders.DELIMITER) > 0) {
-      above = above.substring(0, above.lastIndexOf(Folders.DELIMITER));
-      Folder folder = now.folders().get(above);
-      if (folder == null || folder.mailbox().isPresent() || !now.inferiors(above).isEmpty()) {
+    String parent = name;
+    while (parent.indexOf(Folders.DELIMITER) > 0) {
+      parent = parent.substring(0, parent.lastIndexOf(Folders.DELIMITER));
+      Folder folder = current.folders().get(parent);
+      if (folder == null || folder.mailbox().isPresent() || !current.inferiors(parent).isEmpty()) {
         break;
       }
-      AccountChange gone = new AccountChange.FolderDeleted(above);
-      now = gone.applyTo(now);
-      all.add(gone);
+      AccountChange parentDeleted = new AccountChange.FolderDeleted(parent);
+      current = parentDeleted.applyTo(current);
+      all.add(parentDeleted);
     }
     return all;
   }
 
-  private static boolean isMeant(
+  private static boolean isTarget(
       Map.Entry<String, Folder> folder, AccountCommand.DestroyFolder command) {
     OptionalLong mailbox =
         folder.getValue().mailbox().stream().mapToLong(AccountState.Mailbox::number).findFirst();
@@ -148,7 +151,7 @@ final class FolderDecisions {
       List<AccountChange> changes =
           new ArrayList<>(List.of(new AccountChange.InboxRenamed(folder)));
       if (state.subscriptions().contains(AccountDecisions.INBOX)) {
-        // Who sees the messages now sees them then.
+        // Subscribe the new folder too, so that the moved messages stay visible.
         changes.add(new AccountChange.Subscribed(folder.name()));
       }
       return CommandDecision.later(changes);
@@ -163,9 +166,9 @@ final class FolderDecisions {
     if (to.startsWith(from + Folders.DELIMITER)) {
       throw new Refusal(Refusal.Code.CANNOT, "a folder cannot become its own inferior");
     }
-    for (String below : state.inferiors(from).keySet()) {
+    for (String descendant : state.inferiors(from).keySet()) {
       FolderNameValidator.requireWellFormed(
-          to + below.substring(from.length()), context.settings());
+          to + descendant.substring(from.length()), context.settings());
     }
     if (state.folders().size() + missingParents(state, to) > context.settings().maxFolders()) {
       throw new Refusal(
@@ -173,7 +176,7 @@ final class FolderDecisions {
           "an account has at most " + context.settings().maxFolders() + " folders");
     }
     return CommandDecision.answer(
-        Done.getInstance(), withSuperiors(state, from, renamed(state, from, to)));
+        Done.getInstance(), withEmptyParentsDeleted(state, from, renamed(state, from, to)));
   }
 
   private static List<AccountChange> renamed(AccountState state, String from, String to) {
@@ -183,46 +186,53 @@ final class FolderDecisions {
     return changes;
   }
 
-  /** By way of a name that nobody sees: all of it is written at once. */
+  /**
+   * Swaps two names through a temporary name, which is never visible because the events are written
+   * atomically.
+   */
   static CommandDecision<AccountChange, Done> exchangeFolders(
       AccountState state, AccountCommand.SwapFolderNames command, AccountContext context) {
     AccountDecisions.requireActive(state);
-    String one = FolderTree.nameAmong(state.folders().keySet(), command.one());
-    String other = FolderTree.nameAmong(state.folders().keySet(), command.other());
-    require(state, one);
-    require(state, other);
-    boolean isWithin =
-        one.startsWith(other + Folders.DELIMITER) || other.startsWith(one + Folders.DELIMITER);
-    if (one.equals(AccountDecisions.INBOX)
-        || other.equals(AccountDecisions.INBOX)
-        || one.equals(other)
-        || isWithin) {
+    String first = FolderTree.nameAmong(state.folders().keySet(), command.one());
+    String second = FolderTree.nameAmong(state.folders().keySet(), command.other());
+    require(state, first);
+    require(state, second);
+    boolean isNested =
+        first.startsWith(second + Folders.DELIMITER)
+            || second.startsWith(first + Folders.DELIMITER);
+    if (first.equals(AccountDecisions.INBOX)
+        || second.equals(AccountDecisions.INBOX)
+        || first.equals(second)
+        || isNested) {
       throw new Refusal(Refusal.Code.CANNOT, "these folders cannot swap names");
     }
-    for (String below : state.inferiors(one).keySet()) {
+    for (String descendant : state.inferiors(first).keySet()) {
       FolderNameValidator.requireWellFormed(
-          other + below.substring(one.length()), context.settings());
+          second + descendant.substring(first.length()), context.settings());
     }
-    for (String below : state.inferiors(other).keySet()) {
+    for (String descendant : state.inferiors(second).keySet()) {
       FolderNameValidator.requireWellFormed(
-          one + below.substring(other.length()), context.settings());
+          first + descendant.substring(second.length()), context.settings());
     }
-    String between = one + command.operation();
+    String temporaryName = first + command.operation();
     List<AccountChange> changes = new ArrayList<>();
-    AccountState now = state;
+    AccountState current = state;
     for (List<String> step :
-        List.of(List.of(one, between), List.of(other, one), List.of(between, other))) {
-      for (AccountChange change : renamed(now, step.get(0), step.get(1))) {
+        List.of(
+            List.of(first, temporaryName),
+            List.of(second, first),
+            List.of(temporaryName, second))) {
+      for (AccountChange change : renamed(current, step.get(0), step.get(1))) {
         changes.add(change);
-        now = change.applyTo(now);
+        current = change.applyTo(current);
       }
     }
     return CommandDecision.answer(Done.getInstance(), changes);
   }
 
   /**
-   * Subscriptions are by name (RFC 9051 6.3.7), but who renames a folder means to go on seeing it
-   * and all below it.
+   * Moves the subscriptions of a renamed folder and its descendants. Subscriptions are by name (RFC
+   * 9051 6.3.7), but users expect a renamed folder to stay visible.
    */
   private static List<AccountChange> subscriptionsRenamed(
       AccountState state, String from, String to) {
@@ -247,18 +257,18 @@ final class FolderDecisions {
           Refusal.Code.CANNOT,
           "the special use of INBOX, or of a name without a mailbox, cannot be changed");
     }
-    boolean isSo =
+    boolean isUnchanged =
         state.arranged(name, command.use(), command.sortOrder()).folders().equals(state.folders());
-    return isSo
+    return isUnchanged
         ? CommandDecision.answer(Done.getInstance())
         : AccountDecisions.done(
             new AccountChange.FolderArranged(name, command.use(), command.sortOrder()));
   }
 
   /**
-   * It was renamed; INBOX's messages may still be on their way.
+   * Decides a retried rename. The reply waits while INBOX's messages are still moving.
    *
-   * @param number of the mailbox that they go to; 0: it was not INBOX
+   * @param number the number of the target mailbox; 0 if the folder was not INBOX
    */
   static CommandDecision<AccountChange, Done> renameAgain(AccountState state, long number) {
     return state.chores().contains(new AccountState.MailboxTask.MoveInbox(number))
@@ -266,7 +276,7 @@ final class FolderDecisions {
         : CommandDecision.answer(Done.getInstance());
   }
 
-  /** The mailbox that a command made; 0: none. */
+  /** The number of the mailbox that these events create; 0 if none. */
   static long createdMailboxNumber(List<AccountChange> changes) {
     for (AccountChange change : changes) {
       if (change instanceof AccountChange.FolderCreated created) {

@@ -11,10 +11,10 @@ final class FolderNameValidator {
   private FolderNameValidator() {}
 
   /**
-   * The name under which a new folder goes into the tree. A delimiter at the end, by which a client
-   * says that it means to put names below, is dropped (RFC 9051 6.3.4).
+   * Validates the name of a new folder and returns its canonical form. A trailing delimiter, by
+   * which a client announces that it will create children, is dropped (RFC 9051 6.3.4).
    *
-   * @throws Refusal when it may not be
+   * @throws Refusal if the name is invalid
    */
   static String valid(String name, AccountSettings limits) {
     String trimmed =
@@ -38,7 +38,10 @@ final class FolderNameValidator {
     return canonical;
   }
 
-  /** The name under which a subscription is kept; the folder need not exist, nor be possible. */
+  /**
+   * Returns the canonical name for a subscription. The folder need not exist, nor the name be valid
+   * for a new folder.
+   */
   static String subscribable(String name, AccountSettings limits) {
     String canonical = FolderTree.canonical(name);
     if (canonical.isEmpty()) {
@@ -48,7 +51,10 @@ final class FolderNameValidator {
     return canonical;
   }
 
-  /** Whether a name can be written at all; what is there already may have any levels. */
+  /**
+   * Checks a name's length, depth and characters. Its levels are not checked, because existing
+   * folders may have any.
+   */
   static void requireWellFormed(String name, AccountSettings limits) {
     if (name.getBytes(StandardCharsets.UTF_8).length > limits.maxFolderNameLength()) {
       throw new Refusal(
@@ -74,7 +80,7 @@ final class FolderNameValidator {
     }
   }
 
-  /** RFC 9051 5.1, after RFC 5198 2. */
+  /** Whether a character is forbidden in names (RFC 9051 5.1, following RFC 5198 2). */
   private static boolean isForbidden(int c) {
     return c < 0x20 || (c >= 0x7F && c <= 0x9F) || c == 0x2028 || c == 0x2029;
   }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 @JsonTypeName("TreeParcel")
 record FolderTreeChunkedReply(AccountId account, FolderTree value)
     implements ChunkedReply<FolderTree> {
-  /** A name has up to some 1,000 bytes. */
+  /** Keeps a chunk small, given that a name may have about 1,000 bytes. */
   private static final int NAMES_PER_CHUNK = 150;
 
   @Override
@@ -25,31 +25,31 @@ record FolderTreeChunkedReply(AccountId account, FolderTree value)
 
   @Override
   public int parts() {
-    return partsOf(value.folders().size() + value.subscriptions().size());
+    return chunkCount(value.folders().size() + value.subscriptions().size());
   }
 
   @Override
   public EntityMessage chunk(int number) {
     int first = number * NAMES_PER_CHUNK;
     int folders = value.folders().size();
-    NavigableMap<String, FolderTree.Folder> some = new TreeMap<>();
+    NavigableMap<String, FolderTree.Folder> chunkFolders = new TreeMap<>();
     value.folders().entrySet().stream()
         .skip(first)
         .limit(NAMES_PER_CHUNK)
-        .forEach(entry -> some.put(entry.getKey(), entry.getValue()));
+        .forEach(entry -> chunkFolders.put(entry.getKey(), entry.getValue()));
     NavigableSet<String> subscriptions = new TreeSet<>();
     value.subscriptions().stream()
         .skip(Math.max(0, first - folders))
-        .limit(Math.max(0, NAMES_PER_CHUNK - some.size()))
+        .limit(Math.max(0, NAMES_PER_CHUNK - chunkFolders.size()))
         .forEach(subscriptions::add);
-    return new TreeChunk(account, new FolderTree(some, subscriptions));
+    return new TreeChunk(account, new FolderTree(chunkFolders, subscriptions));
   }
 
-  private static int partsOf(int names) {
-    return (names + NAMES_PER_CHUNK - 1) / NAMES_PER_CHUNK;
+  private static int chunkCount(int nameCount) {
+    return (nameCount + NAMES_PER_CHUNK - 1) / NAMES_PER_CHUNK;
   }
 
-  /** The whole tree comes of its parts. */
+  /** Reassembles the tree from its chunks. */
   @JsonTypeName("TreeParcel.TreeLabel")
   record TreeHeader() implements Header<FolderTree> {
     @Override
@@ -64,7 +64,7 @@ record FolderTreeChunkedReply(AccountId account, FolderTree value)
     }
   }
 
-  /** Some names. */
+  /** One chunk of folders and subscriptions. */
   @JsonTypeName("TreeParcel.TreePart")
   record TreeChunk(AccountId account, FolderTree some) implements EntityMessage {}
 }
