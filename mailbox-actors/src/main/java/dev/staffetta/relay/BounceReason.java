@@ -8,30 +8,30 @@ import java.util.Locale;
  * our own.
  */
 enum BounceReason {
-  /** X.1: there is no such address. */
+  /** X.1: the address is invalid or does not exist. */
   ADDRESS,
-  /** X.2: its mailbox takes nothing. */
+  /** X.2: the mailbox does not accept the message. */
   MAILBOX,
-  /** X.3: the mail system, there or here. */
+  /** X.3: a problem of the remote or local mail system. */
   SYSTEM,
-  /** X.4: there is no way to it. */
+  /** X.4: a network or routing problem. */
   NETWORK,
-  /** X.5: the two servers do not understand each other. */
+  /** X.5: a protocol error. */
   PROTOCOL,
-  /** X.6: what the message is made of. */
+  /** X.6: the message content is not supported. */
   CONTENT,
-  /** X.7: security, or a rule: whatever is done about mail that is not wanted. */
+  /** X.7: security or policy, including spam filtering. */
   POLICY,
-  /** It could not be delivered for so long that it was given up. */
+  /** The message expired in the queue. */
   EXPIRED,
-  /** An administrator took it out of the queue. */
+  /** An administrator removed the message from the queue. */
   ADMINISTRATOR,
-  /** None of them. */
+  /** Any other status code. */
   OTHER;
 
-  private static final String SUBJECTS = "1234567";
+  private static final String STATUS_SUBJECT_DIGITS = "1234567";
 
-  /** Of a recipient whose stage is {@link Stage#FAILED}. */
+  /** The reason for a recipient whose stage is {@link Stage#FAILED}. */
   static BounceReason of(RecipientState failed) {
     String status = failed.reply().status();
     if (failed.reply().equals(QueueItemTransitions.REMOVED_BY_ADMIN)) {
@@ -40,11 +40,11 @@ enum BounceReason {
     if (failed.reply().isTemporary()) {
       return EXPIRED;
     }
-    int subject = status.length() < 3 ? -1 : SUBJECTS.indexOf(status.charAt(2));
+    int subject = status.length() < 3 ? -1 : STATUS_SUBJECT_DIGITS.indexOf(status.charAt(2));
     return subject < 0 ? OTHER : values()[subject];
   }
 
-  /** As a label. */
+  /** The value of the metric label. */
   String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -14,8 +14,8 @@ import java.util.Map;
  * One attempt to deliver a queue item: to one server, or to several if the earlier ones were
  * unhealthy.
  *
- * @param tries at least one, in their order
- * @param readAtNanos when the last answer was read, by {@link System#nanoTime}
+ * @param tries the result at each server, in order; at least one
+ * @param readAtNanos when the last reply was read, by {@link System#nanoTime}
  */
 record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNanos) {
   DeliveryAttempt {
@@ -23,24 +23,24 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
   }
 
   /**
-   * What one server made of it.
+   * The result at one server.
    *
-   * @param host empty text: it came to none
-   * @param tls protocol and cipher suite; empty text: plain text
-   * @param outcomes of those recipients that no server before had decided
+   * @param host an empty string if no server was involved
+   * @param tls protocol and cipher suite; an empty string for plain text
+   * @param outcomes for the recipients that no earlier server had decided
    */
   record ServerResult(String host, String tls, List<RecipientOutcome> outcomes) {
     ServerResult {
       outcomes = List.copyOf(outcomes);
     }
 
-    /** One that there was no way to. */
-    static ServerResult notReached(String host, List<MailAddress> recipients, RemoteReply why) {
+    /** The result for a server that could not be reached. */
+    static ServerResult notReached(String host, List<MailAddress> recipients, RemoteReply reply) {
       return new ServerResult(
           host,
           "",
           recipients.stream()
-              .map(r -> new RecipientOutcome(r, Result.TEMPORARY, why, Scope.NOT_BEGUN, false))
+              .map(r -> new RecipientOutcome(r, Result.TEMPORARY, reply, Scope.NOT_BEGUN, false))
               .toList());
     }
 
@@ -48,7 +48,7 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
       return outcomes.stream().anyMatch(o -> o.result() == Result.DELIVERED);
     }
 
-    /** Whether the server knows nothing of it, since the connection had ended before. */
+    /** Whether the connection ended before the server replied to anything about the message. */
     boolean isUntouched() {
       return !outcomes.isEmpty() && outcomes.stream().allMatch(o -> o.scope() == Scope.NOT_BEGUN);
     }
@@ -58,14 +58,14 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
           .anyMatch(o -> o.scope().isConnectionFailure() && o.result() != Result.DELIVERED);
     }
 
-    /** Whether it may be that too much came at a time. */
+    /** Whether the failure suggests that the server is overloaded or rate-limiting. */
     boolean isPossiblyOverloaded() {
       return isConnectionAtFault()
           || outcomes.stream()
               .anyMatch(o -> o.reply().code() == 421 || o.reply().status().startsWith("4.7."));
     }
 
-    /** Recipients for whom another server of the domain may take the message at once. */
+    /** The recipients for which another server of the domain may be tried at once. */
     List<MailAddress> recipientsForOtherServers() {
       return outcomes.stream()
           .filter(RecipientOutcome::isServerSpecific)
@@ -73,17 +73,17 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
           .toList();
     }
 
-    /** Whether the next message would fare no better, whoever it is for. */
+    /** Whether the next message would fail too, regardless of its recipients. */
     boolean isUnhealthy() {
       return !hasDelivered()
           && outcomes.stream().anyMatch(o -> o.isServerSpecific() && o.scope() != Scope.RECIPIENT);
     }
 
     /**
-     * Whether it did not take the message for somebody, and not for the number of recipients or for
-     * want of the message.
+     * Whether the server deferred any recipient, other than for its recipient limit or because the
+     * message could not be read.
      */
-    private boolean hasPutOff() {
+    private boolean hasDeferred() {
       return !host.isEmpty()
           && outcomes.stream()
               .filter(o -> o.result() == Result.TEMPORARY)
@@ -92,25 +92,27 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
     }
   }
 
-  /** What was decided for a recipient, and where. */
+  /** A recipient's outcome, and the server that decided it. */
   record RecipientResult(ServerResult at, RecipientOutcome outcome) {}
 
-  /** By recipient: what the last server said that was asked for him. */
+  /** Each recipient's result at the last server that was tried for it. */
   Map<MailAddress, RecipientResult> resultsByRecipient() {
     Map<MailAddress, RecipientResult> decided = new LinkedHashMap<>();
-    for (ServerResult at : tries) {
-      at.outcomes()
-          .forEach(outcome -> decided.put(outcome.recipient(), new RecipientResult(at, outcome)));
+    for (ServerResult result : tries) {
+      result
+          .outcomes()
+          .forEach(
+              outcome -> decided.put(outcome.recipient(), new RecipientResult(result, outcome)));
     }
     return decided;
   }
 
-  /** One a recipient. */
+  /** The final outcome of each recipient. */
   List<RecipientOutcome> outcomes() {
     return resultsByRecipient().values().stream().map(RecipientResult::outcome).toList();
   }
 
-  /** Whether the last connection was lost, or did not come about. */
+  /** Whether the last connection was lost or could not be established. */
   boolean isConnectionAtFault() {
     return tries.get(tries.size() - 1).isConnectionAtFault();
   }
@@ -120,8 +122,9 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
   }
 
   /**
-   * Whether a server took it for some recipients, and the others are for the next transaction, not
-   * for later: it has only had enough of them for once (RFC 5321 4.5.3.1.10), or is ill itself.
+   * Whether the message was accepted for some recipients and the rest should be retried at once
+   * rather than deferred, because the server hit its recipient limit (RFC 5321 4.5.3.1.10) or is
+   * unhealthy.
    */
   boolean needsAnotherTransaction() {
     return hasDelivered()
@@ -130,13 +133,13 @@ record DeliveryAttempt(QueueItem item, List<ServerResult> tries, long readAtNano
             .allMatch(o -> o.isTooManyRecipients() || o.isServerSpecific());
   }
 
-  /** The servers that have put the item off, with those of this attempt. */
+  /** The servers that have deferred the item, including in this attempt. */
   List<String> deferringServers() {
     List<String> servers = new ArrayList<>(item.putOffBy());
-    for (ServerResult at : tries) {
-      if (at.hasPutOff()) {
-        servers.remove(at.host());
-        servers.add(at.host());
+    for (ServerResult result : tries) {
+      if (result.hasDeferred()) {
+        servers.remove(result.host());
+        servers.add(result.host());
       }
     }
     return servers;

@@ -48,22 +48,22 @@ import org.slf4j.LoggerFactory;
  */
 final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Command> {
   private static final Logger log = LoggerFactory.getLogger(DeliveryConnection.class);
-  private static final String IDLE = "idle";
+  private static final String IDLE_TIMER = "idle";
 
-  /** Servers that one attempt goes to with a message. The next one begins with others. */
+  /** The maximum number of servers tried in one attempt; the next attempt starts with others. */
   private static final int MAX_SERVERS_PER_ATTEMPT = 8;
 
-  /** What it is told. */
+  /** The messages that this actor accepts. */
   sealed interface Command {}
 
   /**
-   * By its queue: send this.
+   * From the queue: send this item.
    *
-   * @param content empty: it has to be read
+   * @param content the message if it is in memory; if empty, it is read from the store
    */
   record Send(QueueItem item, Optional<SmallContent> content) implements Command {}
 
-  /** By its queue: there is nothing more. */
+  /** From the queue: close the connection. */
   record Close() implements Command {}
 
   private record RouteFound(Route route) implements Command {}
@@ -72,12 +72,12 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
 
   private record OpenFailed(NextHop hop, Throwable failure) implements Command {}
 
-  private record SendCompleted(InFlightItem.SendResult answered, long readAtNanos)
+  private record SendCompleted(InFlightItem.SendResult result, long readAtNanos)
       implements Command {}
 
   private record IdleTimeout() implements Command {}
 
-  /** What it works with. */
+  /** The collaborators and settings of a connection. */
   record Dependencies(
       RouteResolver routes,
       MailTransport transport,
@@ -87,81 +87,91 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
       RelayLimitsSettings settings,
       RelayMeters meters) {}
 
-  /** Of being idle: a receive timeout that is cancelled when it has just passed arrives as null. */
+  /**
+   * Provides the idle timeout. A receive timeout is not used, because one cancelled just after it
+   * fires arrives as null.
+   */
   private final TimerScheduler<Command> timers;
 
   private final String destination;
-  private final TlsRequirement demand;
+  private final TlsRequirement tlsRequirement;
   private final AccountId owner;
-  private final Dependencies means;
-  private final RelayLimitsSettings.DestinationLimits most;
+  private final Dependencies dependencies;
+  private final RelayLimitsSettings.DestinationLimits destinationLimits;
   private final ActorRef<RelayQueueCommand> queue;
-  private final List<String> putOffBy;
-  private final Runnable giveWay;
-  private Optional<Route.Hops> way = Optional.empty();
+  private final List<String> deferringHosts;
+  private final Runnable yieldSlot;
+  private Optional<Route.Hops> routeHops = Optional.empty();
 
-  /** Where to go if what is being tried now does not help. */
-  private final Deque<NextHop> others = new ArrayDeque<>();
+  /** The hops to try if the current one fails. */
+  private final Deque<NextHop> remainingHops = new ArrayDeque<>();
 
-  private Optional<Opened> open = Optional.empty();
+  private Optional<Opened> openChannel = Optional.empty();
   private final long startedAtNanos = System.nanoTime();
 
-  /** What is being sent, for those recipients that no server has decided. */
-  private Optional<InFlightItem> inHand = Optional.empty();
+  /** The item being sent, restricted to the recipients that no server has decided. */
+  private Optional<InFlightItem> currentItem = Optional.empty();
 
-  /** What servers have made of it so far. */
-  private final List<ServerResult> tries = new ArrayList<>();
+  /** The results of the servers tried so far for the current item. */
+  private final List<ServerResult> serverResults = new ArrayList<>();
 
-  private long sendingAtNanos;
+  private long sendStartedAtNanos;
 
-  /** Over the open connection. */
-  private int sent;
+  /** The number of messages sent over the open connection. */
+  private int messagesSent;
 
-  /** Set on the actor's thread, read on any. */
+  /** Written on the actor's thread; may be read on any thread. */
   private volatile boolean hasStopped;
 
   /**
-   * A connection for messages that ask for no more than this of TLS.
+   * Creates a connection for messages whose TLS requirement is at most the given one.
    *
-   * @param putOffBy servers that have put off the message that it is opened for
+   * @param deferringHosts the servers that have deferred the message that it is opened for
    */
   static Behavior<Command> create(
       String destination,
-      TlsRequirement demand,
-      List<String> putOffBy,
+      TlsRequirement tlsRequirement,
+      List<String> deferringHosts,
       AccountId owner,
-      Dependencies means,
+      Dependencies dependencies,
       ActorRef<RelayQueueCommand> queue) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new DeliveryConnection(
-                        context, timers, destination, demand, putOffBy, owner, means, queue)));
+                        context,
+                        timers,
+                        destination,
+                        tlsRequirement,
+                        deferringHosts,
+                        owner,
+                        dependencies,
+                        queue)));
   }
 
   private DeliveryConnection(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       String destination,
-      TlsRequirement demand,
-      List<String> putOffBy,
+      TlsRequirement tlsRequirement,
+      List<String> deferringHosts,
       AccountId owner,
-      Dependencies means,
+      Dependencies dependencies,
       ActorRef<RelayQueueCommand> queue) {
     super(context);
     this.timers = timers;
     this.destination = destination;
-    this.demand = demand;
-    this.putOffBy = putOffBy;
+    this.tlsRequirement = tlsRequirement;
+    this.deferringHosts = deferringHosts;
     this.owner = owner;
-    this.means = means;
-    this.most = means.settings().of(RouteName.parse(destination).destination());
+    this.dependencies = dependencies;
+    this.destinationLimits = dependencies.settings().of(RouteName.parse(destination).destination());
     this.queue = queue;
     ActorRef<Command> self = context.getSelf();
-    this.giveWay = () -> self.tell(new IdleTimeout());
+    this.yieldSlot = () -> self.tell(new IdleTimeout());
     context.pipeToSelf(
-        means.routes().find(destination, demand),
+        dependencies.routes().find(destination, tlsRequirement),
         (route, failure) ->
             new RouteFound(
                 failure == null
@@ -173,234 +183,256 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(RouteFound.class, this::onFound)
+        .onMessage(RouteFound.class, this::onRouteFound)
         .onMessage(Opened.class, this::onOpened)
-        .onMessage(OpenFailed.class, this::onNotOpened)
+        .onMessage(OpenFailed.class, this::onOpenFailed)
         .onMessage(Send.class, this::onSend)
-        .onMessage(SendCompleted.class, this::onDone)
-        .onMessage(IdleTimeout.class, this::onTooIdle)
+        .onMessage(SendCompleted.class, this::onSendCompleted)
+        .onMessage(IdleTimeout.class, this::onIdleTimeout)
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stop -> onStop())
         .build();
   }
 
-  private Behavior<Command> onFound(RouteFound found) {
+  private Behavior<Command> onRouteFound(RouteFound found) {
     if (found.route() instanceof Route.None none) {
-      return noWay(none.reply(), "");
+      return reportConnectFailed(none.reply(), "");
     }
     Route.Hops hops = (Route.Hops) found.route();
-    if (!means.limits().tryAcquireForHosts(hops.key(), most.connectionsToHosts())) {
+    if (!dependencies
+        .limits()
+        .tryAcquireForHosts(hops.key(), destinationLimits.connectionsToHosts())) {
       queue.tell(new ConnectionLimitReached(destination, getContext().getSelf()));
       return Behaviors.stopped();
     }
-    way = Optional.of(hops);
-    others.addAll(inOrder(putOffBy));
+    routeHops = Optional.of(hops);
+    remainingHops.addAll(orderedHops(deferringHosts));
     connect();
     return this;
   }
 
-  private String hosts() {
-    return way.orElseThrow().key();
+  private String hostsKey() {
+    return routeHops.orElseThrow().key();
   }
 
-  private List<NextHop> inOrder(List<String> lastOnes) {
-    return means
+  private List<NextHop> orderedHops(List<String> hostsToTryLast) {
+    return dependencies
         .ill()
-        .inOrder(destination, way.orElseThrow().hops(), lastOnes, open.map(Opened::hop));
+        .inOrder(
+            destination,
+            routeHops.orElseThrow().hops(),
+            hostsToTryLast,
+            openChannel.map(Opened::hop));
   }
 
   private void connect() {
-    NextHop hop = others.remove();
+    NextHop hop = remainingHops.remove();
     getContext()
         .pipeToSelf(
-            means.transport().open(hop).thenApply(this::closedIfTooLate),
+            dependencies.transport().open(hop).thenApply(this::closeIfStopped),
             (channel, failure) ->
                 failure == null ? new Opened(hop, channel) : new OpenFailed(hop, failure));
   }
 
-  /** A connection that comes about when nobody waits for it any more. On any thread. */
-  private MailTransport.Channel closedIfTooLate(MailTransport.Channel channel) {
+  /** Closes a channel that opens after the actor has stopped. May run on any thread. */
+  private MailTransport.Channel closeIfStopped(MailTransport.Channel channel) {
     if (hasStopped) {
       channel.close();
     }
     return channel;
   }
 
-  private Behavior<Command> onNotOpened(OpenFailed not) {
+  private Behavior<Command> onOpenFailed(OpenFailed failure) {
     Throwable cause =
-        not.failure() instanceof CompletionException && not.failure().getCause() != null
-            ? not.failure().getCause()
-            : not.failure();
-    boolean isTlsInTheWay =
+        failure.failure() instanceof CompletionException && failure.failure().getCause() != null
+            ? failure.failure().getCause()
+            : failure.failure();
+    boolean canFallBackToPlainText =
         cause instanceof HopFailedException failed
             && failed.stage() == HopFailedException.Stage.TLS
-            && not.hop().security().mode() == HopSecurity.Mode.OPPORTUNISTIC
-            && demand != TlsRequirement.VERIFIED;
-    if (isTlsInTheWay) {
-      // Nobody's certificate is asked for: mail in plain text is better than none (RFC 7435 3).
-      others.addFirst(not.hop().inPlainText());
+            && failure.hop().security().mode() == HopSecurity.Mode.OPPORTUNISTIC
+            && tlsRequirement != TlsRequirement.VERIFIED;
+    if (canFallBackToPlainText) {
+      // With opportunistic TLS no certificate is required, and plain text is better than no
+      // delivery (RFC 7435 3).
+      remainingHops.addFirst(failure.hop().inPlainText());
       connect();
       return this;
     }
-    means.ill().markDown(destination, not.hop());
-    // What a server says in its greeting is of the connection: later it may say otherwise.
+    dependencies.ill().markDown(destination, failure.hop());
+    // A rejection during connection setup is always temporary: the server may answer differently
+    // later.
     RemoteReply reply =
         cause instanceof HopFailedException failed
             ? failed.reply().asTemporary()
             : new RemoteReply(0, "4.4.1", "no connection: " + cause);
-    String host = not.hop().host();
-    inHand.ifPresent(item -> tries.add(ServerResult.notReached(host, item.recipients(), reply)));
-    if (hasOthers()) {
+    String host = failure.hop().host();
+    currentItem.ifPresent(
+        item -> serverResults.add(ServerResult.notReached(host, item.recipients(), reply)));
+    if (canTryAnotherHop()) {
       connect();
       return this;
     }
-    means.limits().failed(hosts());
-    return inHand.isPresent() ? finish(System.nanoTime()) : noWay(reply, host);
+    dependencies.limits().failed(hostsKey());
+    return currentItem.isPresent() ? finish(System.nanoTime()) : reportConnectFailed(reply, host);
   }
 
-  /** A message does not wait for more servers than these at a time: each may take minutes. */
-  private boolean hasOthers() {
-    return !others.isEmpty() && tries.size() < MAX_SERVERS_PER_ATTEMPT;
+  /**
+   * Whether another server may be tried in this attempt. The number is limited, since each may take
+   * minutes.
+   */
+  private boolean canTryAnotherHop() {
+    return !remainingHops.isEmpty() && serverResults.size() < MAX_SERVERS_PER_ATTEMPT;
   }
 
-  private Behavior<Command> noWay(RemoteReply reply, String host) {
-    means.meters().connected(false, Duration.ofNanos(System.nanoTime() - startedAtNanos));
-    queue.tell(new ConnectFailed(destination, getContext().getSelf(), demand, reply, host));
+  private Behavior<Command> reportConnectFailed(RemoteReply reply, String host) {
+    dependencies.meters().connected(false, Duration.ofNanos(System.nanoTime() - startedAtNanos));
+    queue.tell(new ConnectFailed(destination, getContext().getSelf(), tlsRequirement, reply, host));
     return Behaviors.stopped();
   }
 
   private Behavior<Command> onOpened(Opened opened) {
-    open = Optional.of(opened);
-    sent = 0;
-    if (inHand.isPresent()) {
-      send(inHand.get());
+    openChannel = Optional.of(opened);
+    messagesSent = 0;
+    if (currentItem.isPresent()) {
+      send(currentItem.get());
     } else {
-      means.meters().connected(true, Duration.ofNanos(System.nanoTime() - startedAtNanos));
-      ready();
+      dependencies.meters().connected(true, Duration.ofNanos(System.nanoTime() - startedAtNanos));
+      reportReady();
     }
     return this;
   }
 
-  private void ready() {
+  private void reportReady() {
     queue.tell(new ConnectionReady(destination, getContext().getSelf()));
-    idles();
+    becomeIdle();
   }
 
-  private Behavior<Command> onTooIdle(IdleTimeout idle) {
-    if (inHand.isEmpty()) {
+  private Behavior<Command> onIdleTimeout(IdleTimeout idle) {
+    if (currentItem.isEmpty()) {
       queue.tell(new ConnectionIdle(destination, getContext().getSelf()));
-      // If the queue has yet to write what became of the last message, it passes over this.
-      idles();
+      // Restart the timer: the queue ignores this message while it is still persisting the last
+      // outcome.
+      becomeIdle();
     }
     return this;
   }
 
   private Behavior<Command> onSend(Send send) {
-    timers.cancel(IDLE);
-    means.limits().markBusy(hosts(), giveWay);
+    timers.cancel(IDLE_TIMER);
+    dependencies.limits().markBusy(hostsKey(), yieldSlot);
     QueueItem item = send.item();
     InFlightItem sending =
         new InFlightItem(
             item, send.content(), item.waiting().stream().map(RecipientState::address).toList());
-    inHand = Optional.of(sending);
-    tries.clear();
-    others.clear();
-    others.addAll(inOrder(item.putOffBy()));
-    NextHop here = open.orElseThrow().hop();
-    if (others.getFirst().host().equals(here.host())) {
-      others.removeIf(here::isSameServer);
+    currentItem = Optional.of(sending);
+    serverResults.clear();
+    remainingHops.clear();
+    remainingHops.addAll(orderedHops(item.putOffBy()));
+    NextHop currentHop = openChannel.orElseThrow().hop();
+    if (remainingHops.getFirst().host().equals(currentHop.host())) {
+      remainingHops.removeIf(currentHop::isSameServer);
       send(sending);
     } else {
-      leave();
+      closeChannel();
       connect();
     }
     return this;
   }
 
   private void send(InFlightItem item) {
-    sendingAtNanos = System.nanoTime();
+    sendStartedAtNanos = System.nanoTime();
     getContext()
         .pipeToSelf(
             item.send(
-                means.contents(), owner, open.orElseThrow().channel(), getContext().getSystem()),
-            (answered, never) -> new SendCompleted(answered, System.nanoTime()));
+                dependencies.contents(),
+                owner,
+                openChannel.orElseThrow().channel(),
+                getContext().getSystem()),
+            (result, ignored) -> new SendCompleted(result, System.nanoTime()));
   }
 
-  /** The message goes on to another server. */
-  private void leave() {
-    open.ifPresent(opened -> opened.channel().close());
-    open = Optional.empty();
+  /** Closes the open channel, if any. */
+  private void closeChannel() {
+    openChannel.ifPresent(opened -> opened.channel().close());
+    openChannel = Optional.empty();
   }
 
-  private Behavior<Command> onDone(SendCompleted done) {
-    Opened to = open.orElseThrow();
-    InFlightItem item = inHand.orElseThrow();
-    boolean isLost = done.answered().isLost();
-    ServerResult at =
+  private Behavior<Command> onSendCompleted(SendCompleted done) {
+    Opened opened = openChannel.orElseThrow();
+    InFlightItem item = currentItem.orElseThrow();
+    boolean isLost = done.result().isLost();
+    ServerResult serverResult =
         new ServerResult(
-            isLost ? "" : to.hop().host(),
-            isLost ? "" : to.channel().tls().orElse(""),
-            done.answered().outcomes());
-    if (sent > 0 && tries.isEmpty() && at.isUntouched()) {
-      // Servers close a connection after some messages, or some time, and there is no harm in that.
+            isLost ? "" : opened.hop().host(),
+            isLost ? "" : opened.channel().tls().orElse(""),
+            done.result().outcomes());
+    if (messagesSent > 0 && serverResults.isEmpty() && serverResult.isUntouched()) {
+      // Servers close connections after some messages or some time, so this does not count as a
+      // failed attempt.
       queue.tell(new NotAttempted(destination, getContext().getSelf(), item.item()));
       return Behaviors.stopped();
     }
-    sent++;
-    tries.add(at);
+    messagesSent++;
+    serverResults.add(serverResult);
     if (isLost) {
       log.error("{}: the content of a message that was accepted is lost", item.item().content());
     }
-    means
+    dependencies
         .meters()
-        .sent(!at.isConnectionAtFault(), Duration.ofNanos(done.readAtNanos() - sendingAtNanos));
-    if (at.isPossiblyOverloaded()) {
-      means.limits().failed(hosts());
+        .sent(
+            !serverResult.isConnectionAtFault(),
+            Duration.ofNanos(done.readAtNanos() - sendStartedAtNanos));
+    if (serverResult.isPossiblyOverloaded()) {
+      dependencies.limits().failed(hostsKey());
     } else if (!isLost) {
-      means.limits().succeeded(hosts());
+      dependencies.limits().succeeded(hostsKey());
     }
-    if (at.isUnhealthy()) {
-      means.ill().markDown(destination, to.hop());
+    if (serverResult.isUnhealthy()) {
+      dependencies.ill().markDown(destination, opened.hop());
     } else {
-      means.ill().markUp(destination, to.hop());
+      dependencies.ill().markUp(destination, opened.hop());
     }
-    List<MailAddress> forOthers = at.recipientsForOtherServers();
-    // What it has taken for some is to be written before anything else is sent (RFC 1047).
-    if (forOthers.isEmpty() || at.hasDelivered() || !hasOthers()) {
+    List<MailAddress> recipientsToRetry = serverResult.recipientsForOtherServers();
+    // Deliveries to some recipients must be persisted before anything else is sent (RFC 1047).
+    if (recipientsToRetry.isEmpty() || serverResult.hasDelivered() || !canTryAnotherHop()) {
       return finish(done.readAtNanos());
     }
-    inHand = Optional.of(item.forRecipients(forOthers));
-    leave();
+    currentItem = Optional.of(item.forRecipients(recipientsToRetry));
+    closeChannel();
     connect();
     return this;
   }
 
-  /** The queue gives the next message when what became of this one is durable. */
+  /**
+   * Reports the attempt to the queue, which sends the next message once this outcome is durable.
+   */
   private Behavior<Command> finish(long readAtNanos) {
-    DeliveryAttempt attempt = new DeliveryAttempt(inHand.orElseThrow().item(), tries, readAtNanos);
-    inHand = Optional.empty();
+    DeliveryAttempt attempt =
+        new DeliveryAttempt(currentItem.orElseThrow().item(), serverResults, readAtNanos);
+    currentItem = Optional.empty();
     boolean isLast =
-        open.filter(to -> to.channel().isUsable()).isEmpty()
-            || sent >= most.messagesPerConnection();
+        openChannel.filter(opened -> opened.channel().isUsable()).isEmpty()
+            || messagesSent >= destinationLimits.messagesPerConnection();
     queue.tell(new AttemptCompleted(destination, getContext().getSelf(), attempt, isLast));
     if (isLast) {
       return Behaviors.stopped();
     }
-    idles();
+    becomeIdle();
     return this;
   }
 
-  /** It keeps its place for a while, unless that is wanted for another destination's mail. */
-  private void idles() {
-    timers.startSingleTimer(IDLE, new IdleTimeout(), means.settings().idle());
-    means.limits().markIdle(hosts(), giveWay);
+  /** Keeps the idle connection for a while, unless its slot is needed for another destination. */
+  private void becomeIdle() {
+    timers.startSingleTimer(IDLE_TIMER, new IdleTimeout(), dependencies.settings().idle());
+    dependencies.limits().markIdle(hostsKey(), yieldSlot);
   }
 
   private Behavior<Command> onStop() {
     hasStopped = true;
-    way.ifPresent(hops -> means.limits().markBusy(hops.key(), giveWay));
-    leave();
-    way.ifPresent(hops -> means.limits().releaseForHosts(hops.key()));
+    routeHops.ifPresent(hops -> dependencies.limits().markBusy(hops.key(), yieldSlot));
+    closeChannel();
+    routeHops.ifPresent(hops -> dependencies.limits().releaseForHosts(hops.key()));
     return this;
   }
 }

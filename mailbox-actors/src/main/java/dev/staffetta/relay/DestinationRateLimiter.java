@@ -5,35 +5,35 @@ package dev.staffetta.relay;
  * only by its {@link DestinationState}.
  */
 final class DestinationRateLimiter {
-  /** So much may be sent at once after a pause. */
+  /** The burst allowance after a pause, as sending time. */
   private static final long BURST_NANOS = 10_000_000_000L;
 
   private static final long MINUTE_NANOS = 60_000_000_000L;
   private static final long MILLI_NANOS = 1_000_000;
 
-  /** Between two messages; 0: none. */
+  /** The interval between two messages; 0 for no limit. */
   private final long intervalNanos;
 
-  /** When as much as is allowed has been sent, if nothing more is; since 1970. */
+  /** The time since 1970 until which the allowance is used up, if nothing more is sent. */
   private long spentUntilNanos;
 
   /**
-   * So many a minute.
+   * Creates a limiter.
    *
-   * @param messagesPerMinute 0: any number
+   * @param messagesPerMinute 0 for unlimited
    */
   DestinationRateLimiter(int messagesPerMinute) {
     this.intervalNanos = messagesPerMinute == 0 ? 0 : MINUTE_NANOS / messagesPerMinute;
   }
 
-  /** How long until the next may be sent; 0: now. */
+  /** How long until the next message may be sent; 0 for now. */
   long waitMillis(long nowMillis) {
     long early =
         spentUntilNanos - nowMillis * MILLI_NANOS - Math.max(0, BURST_NANOS - intervalNanos);
     return intervalNanos == 0 || early <= 0 ? 0 : (early + MILLI_NANOS - 1) / MILLI_NANOS;
   }
 
-  /** One is sent. */
+  /** Records that a message is sent. */
   void take(long nowMillis) {
     spentUntilNanos = Math.max(spentUntilNanos, nowMillis * MILLI_NANOS) + intervalNanos;
   }
@@ -44,7 +44,7 @@ final class DestinationRateLimiter {
         Math.min(spentUntilNanos, nowMillis * MILLI_NANOS + BURST_NANOS + intervalNanos);
   }
 
-  /** Whether a fresh one would allow the same. */
+  /** Whether this limiter is equivalent to a new one. */
   boolean isFresh(long nowMillis) {
     return intervalNanos == 0 || spentUntilNanos <= nowMillis * MILLI_NANOS;
   }

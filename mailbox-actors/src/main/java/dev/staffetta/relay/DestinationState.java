@@ -22,62 +22,65 @@ import org.apache.pekko.actor.typed.ActorRef;
  * by its {@link RelayQueue}, on that actor's thread.
  */
 final class DestinationState {
-  /** Items that are loaded at a time, and about how many are ready at most. */
+  /** The number of items loaded at a time, and the approximate maximum that are ready. */
   static final int PAGE_SIZE = 50;
 
   final String name;
 
-  /** Loaded, and given to no connection yet. */
+  /** Items that are loaded but not yet assigned to a connection. */
   final Deque<QueueItem> ready = new ArrayDeque<>();
 
-  /** Loaded or in work: not to be loaded again. */
+  /** Items that are loaded or in progress, and must not be loaded again. */
   final Set<ContentId> busy = new HashSet<>();
 
-  /** What each connection sends. */
+  /** The item that each connection is sending. */
   final Map<ActorRef<DeliveryConnection.Command>, QueueItem> sending = new HashMap<>();
 
-  /** All connections, and what they count as. */
+  /** All connections to this destination, with their bookkeeping. */
   final Map<ActorRef<DeliveryConnection.Command>, Connection> connections = new HashMap<>();
 
-  /** Connections that wait for a message. */
+  /** Connections that are waiting for a message. */
   final Set<ActorRef<DeliveryConnection.Command>> idle = new LinkedHashSet<>();
 
-  /** How fast it is sent messages. */
+  /** Limits the messages per minute to this destination. */
   final DestinationRateLimiter rate;
 
-  /** What counts what becomes of them; empty: nothing did yet. */
+  /** Counts this destination's delivery outcomes; empty until the first. */
   Optional<DestinationStats> tally = Optional.empty();
 
-  /** Of what is not loaded, since 1970. */
+  /** When the earliest unloaded item is due, in milliseconds since 1970. */
   long nextDueMillis = Long.MAX_VALUE;
 
-  /** Its keys are gone through, and this one was the last; empty: not now. */
+  /** The last key read by the scan in progress; empty if no scan is in progress. */
   Optional<byte[]> loadedTo = Optional.empty();
 
-  /** No connection before. */
+  /** The end of the backoff, before which no connection is opened. */
   long restsUntilMillis;
 
-  /** Then something that waits for it, due or not, is to find out whether it is back. */
+  /** When to probe whether the destination has recovered, using any waiting item, due or not. */
   long probeAtMillis = Long.MAX_VALUE;
 
-  /** In a row, of connections that did not come about, or were lost. */
+  /** The number of consecutive connections that failed or were lost. */
   int failures;
 
   boolean hasWorked;
   boolean isLoading;
 
-  /** What is being loaded may have changed. */
+  /** Whether the items being loaded may have changed in the meantime. */
   boolean isStale;
 
-  /** It is back: what waits for it is loaded whenever it is due. */
+  /**
+   * Whether the destination has recovered, so that its waiting items are loaded regardless of when
+   * they are due.
+   */
   boolean isBack;
 
-  /** It failed so: all that is due is put off with this. */
+  /** The connection failure with which all due items are being deferred. */
   Optional<ConnectFailed> failure = Optional.empty();
 
   /**
-   * It failed by the TLS that it asks for itself, so mail that does without goes on. All other is
-   * put off while it rests.
+   * Whether the failure was caused by the destination's own TLS policy. Mail that waives that
+   * policy is still sent; all other mail is deferred during the backoff.
    */
   boolean isTlsAtFault;
 
@@ -87,10 +90,10 @@ final class DestinationState {
   }
 
   /**
-   * A connection.
+   * The bookkeeping for one connection.
    *
-   * @param standing its place among those of the node
-   * @param putOffBy servers that have put off what it sends, or is opened for
+   * @param standing the health class under which it holds one of the node's connection slots
+   * @param putOffBy the servers that have deferred the item it is sending or is opened for
    */
   record Connection(DestinationHealth standing, TlsRequirement demand, List<String> putOffBy) {
     Connection sending(QueueItem item) {
@@ -98,14 +101,17 @@ final class DestinationState {
     }
   }
 
-  /** Of the item that a connection is opened for, if those before it have theirs. */
-  List<String> deferringServers(int before) {
-    return ready.stream().skip(before).findFirst().map(QueueItem::putOffBy).orElse(List.of());
+  /**
+   * The servers that deferred the ready item at a position, which a new connection will be opened
+   * for.
+   */
+  List<String> deferringServers(int position) {
+    return ready.stream().skip(position).findFirst().map(QueueItem::putOffBy).orElse(List.of());
   }
 
   /**
-   * Makes an item ready that has just been accepted, if it is the next. Not while others are being
-   * loaded: it could be among them, and come again after it was sent.
+   * Makes a newly accepted item ready if it is next in line. Never while items are being loaded: it
+   * could be among them, and be sent twice.
    */
   boolean offer(QueueItem item, long nowMillis) {
     boolean isNext =
@@ -122,31 +128,35 @@ final class DestinationState {
     return isNext;
   }
 
-  /** A connection did not come about, or was lost; those that fail together are one failure. */
-  void failed(long nowMillis, QueueItemTransitions progress) {
+  /** Records a failed or lost connection; concurrent failures count as one. */
+  void failed(long nowMillis, QueueItemTransitions transitions) {
     if (nowMillis >= restsUntilMillis) {
       failures++;
-      restsUntilMillis = nowMillis + progress.destinationBackoff(name, failures).toMillis();
+      restsUntilMillis = nowMillis + transitions.destinationBackoff(name, failures).toMillis();
       probeAtMillis = restsUntilMillis;
     }
     isBack = false;
     isTlsAtFault = false;
   }
 
-  /** No connection came about for mail that does not ask for TLS by itself. */
-  void failed(ConnectFailed no, long nowMillis, QueueItemTransitions progress) {
-    if (no.reply().isTemporary()) {
-      failed(nowMillis, progress);
+  /** Records a failure to connect for mail that has no TLS requirement of its own. */
+  void failed(ConnectFailed connectFailure, long nowMillis, QueueItemTransitions transitions) {
+    if (connectFailure.reply().isTemporary()) {
+      failed(nowMillis, transitions);
     }
-    failure = Optional.of(no);
+    failure = Optional.of(connectFailure);
     isTlsAtFault =
-        no.demand() == TlsRequirement.AS_PUBLISHED && no.reply().status().startsWith("4.7.");
+        connectFailure.demand() == TlsRequirement.AS_PUBLISHED
+            && connectFailure.reply().status().startsWith("4.7.");
     loadedTo = Optional.empty();
-    // Page by page all that is due is put off, or given up.
+    // Rescan, so that all due items are deferred or bounced page by page.
     nextDueMillis = Math.min(nextDueMillis, nowMillis);
   }
 
-  /** It is tried at once, as one that nothing is known of: what waits for it goes if it is back. */
+  /**
+   * Resets the destination to unknown health so that it is tried at once; its waiting items follow
+   * if it has recovered.
+   */
   void forgetFailures() {
     failures = 0;
     hasWorked = false;
@@ -165,14 +175,14 @@ final class DestinationState {
     rate.forgetFuture(nowMillis);
   }
 
-  /** Whether this failure of the destination is one of the item. */
+  /** Whether the destination's current failure applies to this item. */
   boolean isFailing(QueueItem item) {
     return failure.isPresent() && !(isTlsAtFault && item.mail().tls() == TlsRequirement.OPTIONAL);
   }
 
   /**
-   * Forgets the failure once all that was due has been put off for it; one of its TLS stands for
-   * what becomes due while it rests, and for nothing after.
+   * Clears the failure once all due items have been deferred. A TLS failure instead lasts until the
+   * backoff ends, and applies to items that become due until then.
    */
   void markDeferred(long nowMillis) {
     boolean isDone = !isLoading && loadedTo.isEmpty() && nextDueMillis > nowMillis;
@@ -181,12 +191,12 @@ final class DestinationState {
     }
   }
 
-  /** Whether it may be connected to for what is ready. */
+  /** Whether connections may be opened for the ready items. */
   boolean isOpen(long nowMillis) {
     return failure.isPresent() ? isTlsAtFault : nowMillis >= restsUntilMillis;
   }
 
-  /** Of a connection that is good enough for all that is ready, if it comes about. */
+  /** The strictest TLS requirement among the ready items. */
   TlsRequirement demand() {
     return ready.stream()
         .map(item -> item.mail().tls())
@@ -194,21 +204,25 @@ final class DestinationState {
         .orElse(TlsRequirement.AS_PUBLISHED);
   }
 
-  /** It took a message, or had an answer about it; whether it was not known to do so. */
+  /**
+   * Records that the destination replied about a message, and returns whether it was not known to
+   * be working before.
+   */
   boolean markWorking(ActorRef<DeliveryConnection.Command> connection) {
-    Connection by = connections.get(connection);
-    if (isTlsAtFault && by != null && by.demand() == TlsRequirement.OPTIONAL) {
-      // That says nothing of its TLS, which other mail waits for.
+    Connection state = connections.get(connection);
+    if (isTlsAtFault && state != null && state.demand() == TlsRequirement.OPTIONAL) {
+      // Mail that waives the TLS policy proves nothing about it, and other mail still depends on
+      // it.
       return false;
     }
-    boolean isNews = failures > 0 || !hasWorked;
+    boolean isRecovery = failures > 0 || !hasWorked;
     hasWorked = true;
     failures = 0;
     restsUntilMillis = 0;
     probeAtMillis = Long.MAX_VALUE;
     isTlsAtFault = false;
-    isBack |= isNews;
-    return isNews;
+    isBack |= isRecovery;
+    return isRecovery;
   }
 
   DestinationHealth health() {
@@ -218,12 +232,12 @@ final class DestinationState {
     return hasWorked ? DestinationHealth.WORKS : DestinationHealth.NEW;
   }
 
-  /** Whether something waits for a connection, as far as is known. */
+  /** Whether any items are known to be waiting for a connection. */
   boolean hasMore(long nowMillis) {
     return !ready.isEmpty() || isLoading || loadedTo.isPresent() || nextDueMillis <= nowMillis;
   }
 
-  /** Nothing is known of it that a fresh one would not know. */
+  /** Whether this state holds nothing that a new one would not. */
   boolean isEvictable(long nowMillis) {
     return ready.isEmpty()
         && busy.isEmpty()

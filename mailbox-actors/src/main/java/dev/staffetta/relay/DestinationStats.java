@@ -9,19 +9,19 @@ import java.util.concurrent.atomic.LongAdder;
  * count; everything else is done only by its owner, one thread at a time.
  */
 final class DestinationStats {
-  private static final String NAME = "staffetta.relay.destination.recipients";
+  private static final String METRIC_NAME = "staffetta.relay.destination.recipients";
 
   final String destination;
 
-  /** Attempts since the last review. */
-  private final LongAdder fresh = new LongAdder();
+  /** Attempts since the score was last updated. */
+  private final LongAdder recentAttempts = new LongAdder();
 
   private volatile Counters counters;
 
-  /** Whether whoever holds it is to ask for the destination's again. */
+  /** Whether holders of this object must look up the destination's stats again. */
   private volatile boolean isStale;
 
-  /** Attempts, those of long ago counting little. */
+  /** An exponentially decaying count of attempts. */
   private double score;
 
   DestinationStats(String destination, Counters counters) {
@@ -39,7 +39,7 @@ final class DestinationStats {
     }
 
     private static Counter counter(MeterRegistry registry, String label, String result) {
-      return Counter.builder(NAME)
+      return Counter.builder(METRIC_NAME)
           .description("Delivery attempts per recipient for the busiest destinations, by result")
           .tag("destination", label)
           .tag("result", result)
@@ -54,17 +54,17 @@ final class DestinationStats {
   }
 
   void delivered() {
-    fresh.increment();
+    recentAttempts.increment();
     counters.delivered().increment();
   }
 
   void deferred() {
-    fresh.increment();
+    recentAttempts.increment();
     counters.deferred().increment();
   }
 
   void bounced() {
-    fresh.increment();
+    recentAttempts.increment();
     counters.bounced().increment();
   }
 
@@ -72,7 +72,10 @@ final class DestinationStats {
     return isStale;
   }
 
-  /** Nobody gets it any more, or it is for all that have none of their own. */
+  /**
+   * Marks these stats as stale, because they were evicted or are shared by all destinations without
+   * their own.
+   */
   DestinationStats markStale() {
     isStale = true;
     return this;
@@ -82,17 +85,17 @@ final class DestinationStats {
     return score;
   }
 
-  /** What came since the last time counts as a whole, what was before a little less. */
-  void decay(double kept) {
-    score = score * kept + fresh.sumThenReset();
+  /** Decays the score by a factor, and adds the attempts since the last call. */
+  void decay(double decayFactor) {
+    score = score * decayFactor + recentAttempts.sumThenReset();
   }
 
   Counters counters() {
     return counters;
   }
 
-  /** Counts there from now on. */
-  void countBy(Counters others) {
-    counters = others;
+  /** Switches to other counters from now on. */
+  void countBy(Counters newCounters) {
+    counters = newCounters;
   }
 }

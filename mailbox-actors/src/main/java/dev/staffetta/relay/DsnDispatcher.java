@@ -21,99 +21,110 @@ final class DsnDispatcher {
   private static final Logger log = LoggerFactory.getLogger(DsnDispatcher.class);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
-  private final QueueContext work;
-  private final QueueWriter writing;
+  private final QueueContext queueContext;
+  private final QueueWriter writer;
   private final QueueDestinations destinations;
 
-  /** Items whose reports were begun, and have not been answered. */
-  private int underWay;
+  /** The number of items whose DSNs are being sent. */
+  private int inFlightCount;
 
-  DsnDispatcher(QueueContext work, QueueWriter writing, QueueDestinations destinations) {
-    this.work = work;
-    this.writing = writing;
+  DsnDispatcher(QueueContext queueContext, QueueWriter writer, QueueDestinations destinations) {
+    this.queueContext = queueContext;
+    this.writer = writer;
     this.destinations = destinations;
   }
 
-  /** Writes what has become of an item; it is free, or its reports are sent, when that is done. */
-  void change(QueueItem before, QueueItem after, Runnable then) {
-    writing.write(
-        before, QueueChange.changed(before, after, work.now()), () -> changed(before, after, then));
+  /** Persists an item's new state, then sends its pending DSNs or releases it. */
+  void change(QueueItem before, QueueItem after, Runnable onPersisted) {
+    writer.write(
+        before,
+        QueueChange.changed(before, after, queueContext.now()),
+        () -> onChangePersisted(before, after, onPersisted));
   }
 
-  /** The same for an item that is finished, and nobody waits for its place. */
-  void finish(QueueItem before, QueueItem after, Runnable then) {
-    writing.writeWithNext(
-        before, QueueChange.changed(before, after, work.now()), () -> changed(before, after, then));
+  /**
+   * Like {@link #change}, for a finished item that nothing waits for, so that it can be persisted
+   * with the next write.
+   */
+  void finish(QueueItem before, QueueItem after, Runnable onPersisted) {
+    writer.writeWithNext(
+        before,
+        QueueChange.changed(before, after, queueContext.now()),
+        () -> onChangePersisted(before, after, onPersisted));
   }
 
-  private void changed(QueueItem before, QueueItem after, Runnable then) {
-    work.meters().changed(before, after, destinations.get(before.mail().routeName()));
+  private void onChangePersisted(QueueItem before, QueueItem after, Runnable onPersisted) {
+    queueContext.meters().changed(before, after, destinations.get(before.mail().routeName()));
     if (after.hasReportsDue()) {
       send(after);
     } else {
       destinations.release(after);
     }
-    then.run();
+    onPersisted.run();
   }
 
   int inFlight() {
-    return underWay;
+    return inFlightCount;
   }
 
   void send(QueueItem item) {
-    underWay++;
+    inFlightCount++;
     CompletionStage<Optional<MessageSummary>> summary =
-        work.means()
+        queueContext
+            .means()
             .delivery()
             .contents()
-            .summaries(work.owner(), List.of(item.content()))
+            .summaries(queueContext.owner(), List.of(item.content()))
             .thenApply(all -> Optional.of(all.get(0)))
-            // A report does without the message if that is lost.
+            // If the message is lost, send the DSN without it.
             .exceptionallyCompose(
                 failure ->
                     MissingContentPolicy.isLost(failure)
                         ? CompletableFuture.completedStage(Optional.empty())
                         : CompletableFuture.failedStage(failure));
     CompletionStage<Void> sent = CompletableFuture.completedStage(null);
-    for (PendingDsn told : List.of(PendingDsn.FAILURE, PendingDsn.DELAY, PendingDsn.SUCCESS)) {
-      List<RecipientState> those = item.recipients().stream().filter(r -> r.due() == told).toList();
-      if (!those.isEmpty()) {
+    for (PendingDsn kind : List.of(PendingDsn.FAILURE, PendingDsn.DELAY, PendingDsn.SUCCESS)) {
+      List<RecipientState> recipients =
+          item.recipients().stream().filter(r -> r.due() == kind).toList();
+      if (!recipients.isEmpty()) {
         sent =
             sent.thenCompose(done -> summary)
-                .thenCompose(s -> work.means().reports().send(report(item, told, those, s)))
-                .thenRun(() -> work.meters().reported(DsnRequest.Kind.valueOf(told.name())));
+                .thenCompose(
+                    s -> queueContext.means().reports().send(report(item, kind, recipients, s)))
+                .thenRun(
+                    () -> queueContext.meters().reported(DsnRequest.Kind.valueOf(kind.name())));
       }
     }
-    work.context().pipeToSelf(sent, (done, failure) -> reported(item, failure));
+    queueContext.context().pipeToSelf(sent, (done, failure) -> completion(item, failure));
   }
 
   /**
-   * While a report is tried again, nobody works on its item. So one of a delay is not, which would
-   * hold up the mail itself, nor one that its sender's mailbox will never take.
+   * Decides whether a failed DSN is retried, which blocks its item. A delay DSN is not, since that
+   * would hold up the mail itself; nor is one that the sender's mailbox refuses permanently.
    */
-  private static DsnCompleted reported(QueueItem item, Throwable failure) {
+  private static DsnCompleted completion(QueueItem item, Throwable failure) {
     if (failure == null) {
       return new DsnCompleted(item, true);
     }
-    boolean isWorthAnother =
+    boolean shouldRetry =
         Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
             && item.recipients().stream()
                 .anyMatch(r -> r.due() == PendingDsn.FAILURE || r.due() == PendingDsn.SUCCESS);
     log.warn(
         "{}: cannot send a DSN, it {} be retried: {}",
         item.content(),
-        isWorthAnother ? "will" : "will not",
+        shouldRetry ? "will" : "will not",
         failure.toString());
-    return new DsnCompleted(item, !isWorthAnother);
+    return new DsnCompleted(item, !shouldRetry);
   }
 
   private DsnRequest report(
       QueueItem item,
-      PendingDsn told,
+      PendingDsn kind,
       List<RecipientState> recipients,
       Optional<MessageSummary> summary) {
     return new DsnRequest(
-        DsnRequest.Kind.valueOf(told.name()),
+        DsnRequest.Kind.valueOf(kind.name()),
         item.mail(),
         recipients.stream()
             .map(
@@ -123,22 +134,30 @@ final class DsnDispatcher {
             .toList(),
         item.content(),
         summary,
-        work.means().delivery().contents().read(work.owner(), item.content(), 0, item.size()),
+        queueContext
+            .means()
+            .delivery()
+            .contents()
+            .read(queueContext.owner(), item.content(), 0, item.size()),
         item.mail().accepted(),
-        told == PendingDsn.DELAY ? Optional.of(work.progress().expiry(item)) : Optional.empty());
+        kind == PendingDsn.DELAY
+            ? Optional.of(queueContext.progress().expiry(item))
+            : Optional.empty());
   }
 
   void onReported(DsnCompleted reported) {
-    underWay--;
+    inFlightCount--;
     destinations.scheduleDispatch();
     QueueItem item = reported.item();
     if (!reported.isDone()) {
-      work.meters().notReported();
-      work.timers().startSingleTimer(item.id(), new RetryDsn(item), RETRY_DELAY);
+      queueContext.meters().notReported();
+      queueContext.timers().startSingleTimer(item.id(), new RetryDsn(item), RETRY_DELAY);
       return;
     }
     QueueItem after = item.withRecipients(r -> r.withPendingDsn(PendingDsn.NOTHING));
-    writing.write(
-        item, QueueChange.changed(item, after, work.now()), () -> destinations.release(after));
+    writer.write(
+        item,
+        QueueChange.changed(item, after, queueContext.now()),
+        () -> destinations.release(after));
   }
 }

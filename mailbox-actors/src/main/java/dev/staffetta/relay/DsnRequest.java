@@ -14,13 +14,13 @@ import org.apache.pekko.util.ByteString;
 /**
  * The delivery outcome of a message for some of its recipients, to be reported to the sender.
  *
- * @param mail of its envelope: reverse path and what was asked for are read from it
+ * @param mail the envelope, which supplies the reverse path and the DSN options
  * @param recipients at least one
- * @param content of the message
- * @param summary of the message; empty: it is lost
- * @param bytes of the message; may be read more than once
- * @param arrival of the message here
- * @param willRetryUntil with a delay: when it is given up
+ * @param content the message's content id
+ * @param summary the message's structure; empty if the message is lost
+ * @param bytes the message; may be read more than once
+ * @param arrival when the message arrived here
+ * @param willRetryUntil for a delay, when the message expires
  */
 public record DsnRequest(
     Kind kind,
@@ -35,7 +35,7 @@ public record DsnRequest(
     recipients = List.copyOf(recipients);
   }
 
-  /** What is told. */
+  /** The kind of notification. */
   public enum Kind {
     FAILURE,
     DELAY,
@@ -43,11 +43,12 @@ public record DsnRequest(
   }
 
   /**
-   * One recipient of it.
+   * One recipient in the notification.
    *
-   * @param reply what decided it
-   * @param remoteHost that said so; empty: it was decided here
-   * @param isRelayed with success: it went to a host that does not report (RFC 3461 6.1)
+   * @param reply the reply that decided the outcome
+   * @param remoteHost the host that gave the reply; empty if it was decided locally
+   * @param isRelayed for a success, whether the message went to a host that does not send DSNs (RFC
+   *     3461 6.1)
    */
   public record ReportedRecipient(
       MailAddress recipient,

@@ -16,35 +16,44 @@ import java.util.TreeSet;
  * wrong clock costs a store lookup, and never causes a message to be queued twice.
  */
 final class DuplicateContentFilter {
-  /** Many more than are on their way to one queue at a time. */
+  /** The maximum number of ids remembered; far more than are in flight to one queue at a time. */
   static final int MAX_IDS = 1024;
 
-  /** Short beside all times that ids can have, over which the derived ones are spread. */
+  /**
+   * How far the range extends into the future; short compared with the whole timestamp space, over
+   * which derived ids are spread.
+   */
   static final Duration FUTURE_WINDOW = Duration.ofDays(365);
 
-  private final NavigableSet<ContentId> offered;
-  private final ContentId before;
-  private ContentId after;
+  private final NavigableSet<ContentId> offeredIds;
+  private final ContentId upperBound;
+  private ContentId lowerBound;
 
-  /** Of the ids between two, of which the queue has these and no others. */
-  DuplicateContentFilter(ContentId after, ContentId before, Collection<ContentId> offered) {
-    this.after = after;
-    this.before = before;
-    this.offered = new TreeSet<>(offered);
+  /**
+   * Creates a filter for the ids between two exclusive bounds, of which the queue has exactly the
+   * given ones.
+   */
+  DuplicateContentFilter(
+      ContentId lowerBound, ContentId upperBound, Collection<ContentId> offeredIds) {
+    this.lowerBound = lowerBound;
+    this.upperBound = upperBound;
+    this.offeredIds = new TreeSet<>(offeredIds);
   }
 
-  /** One that is certain of nothing. */
+  /** A filter with an empty range, which is certain of nothing. */
   static DuplicateContentFilter unknown() {
     ContentId any = new ContentId(0, 0);
     return new DuplicateContentFilter(any, any, List.of());
   }
 
-  /** Whether a content is offered for the first time, for certain. */
+  /** Records a content, and returns true only if it has certainly not been offered before. */
   boolean offer(ContentId content) {
     boolean isNew =
-        content.compareTo(after) > 0 && content.compareTo(before) < 0 && offered.add(content);
-    if (offered.size() > MAX_IDS) {
-      after = offered.pollFirst();
+        content.compareTo(lowerBound) > 0
+            && content.compareTo(upperBound) < 0
+            && offeredIds.add(content);
+    if (offeredIds.size() > MAX_IDS) {
+      lowerBound = offeredIds.pollFirst();
     }
     return isNew;
   }

@@ -23,10 +23,13 @@ import java.util.stream.Collectors;
 final class HostHealth {
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
-  /** Those that fell ill first are forgotten first: whoever sends mail chooses the servers. */
+  /**
+   * The maximum number of servers tracked, oldest evicted first, since senders can name any number
+   * of them.
+   */
   private static final int MAX_HOSTS = 10_000;
 
-  private final Map<Server, Long> untilNanos = new LinkedHashMap<>();
+  private final Map<Server, Long> unhealthyUntilNanos = new LinkedHashMap<>();
   private final LongSupplier nanoTime;
 
   private record Server(String destination, InetSocketAddress address) {}
@@ -37,47 +40,52 @@ final class HostHealth {
 
   synchronized void markDown(String destination, NextHop hop) {
     Server server = new Server(destination, hop.address());
-    untilNanos.remove(server);
-    untilNanos.put(server, nanoTime.getAsLong() + RETENTION.toNanos());
-    if (untilNanos.size() > MAX_HOSTS) {
-      Iterator<Server> first = untilNanos.keySet().iterator();
-      first.next();
-      first.remove();
+    unhealthyUntilNanos.remove(server);
+    unhealthyUntilNanos.put(server, nanoTime.getAsLong() + RETENTION.toNanos());
+    if (unhealthyUntilNanos.size() > MAX_HOSTS) {
+      Iterator<Server> oldest = unhealthyUntilNanos.keySet().iterator();
+      oldest.next();
+      oldest.remove();
     }
   }
 
   synchronized void markUp(String destination, NextHop hop) {
-    untilNanos.remove(new Server(destination, hop.address()));
+    unhealthyUntilNanos.remove(new Server(destination, hop.address()));
   }
 
-  private synchronized boolean wasIll(String destination, NextHop hop) {
-    Long until = untilNanos.get(new Server(destination, hop.address()));
+  private synchronized boolean isUnhealthy(String destination, NextHop hop) {
+    Long until = unhealthyUntilNanos.get(new Server(destination, hop.address()));
     return until != null && until - nanoTime.getAsLong() > 0;
   }
 
-  /** How many are remembered. */
+  /** The number of servers tracked. */
   synchronized int known() {
-    return untilNanos.size();
+    return unhealthyUntilNanos.size();
   }
 
   /**
-   * The hops to a destination in the order in which a message tries them (RFC 5321 5.1): by
-   * preference, but those that have put it off after the others, the last one last, and behind all
-   * the ill ones.
+   * Orders a destination's hops for a message (RFC 5321 5.1): by preference, then those that have
+   * deferred it, the most recent last, and finally the unhealthy ones.
    *
-   * @param putOffBy hosts, the last one last
-   * @param open what there is a connection to, which is well whatever others say
+   * @param deferringHosts the hosts that deferred the message, the most recent last
+   * @param connectedHop the hop with an open connection, which always counts as healthy
    */
   List<NextHop> inOrder(
-      String destination, List<NextHop> hops, List<String> putOffBy, Optional<NextHop> open) {
-    Set<NextHop> ill =
+      String destination,
+      List<NextHop> hops,
+      List<String> deferringHosts,
+      Optional<NextHop> connectedHop) {
+    Set<NextHop> unhealthy =
         hops.stream()
-            .filter(hop -> open.filter(hop::isSameServer).isEmpty() && wasIll(destination, hop))
+            .filter(
+                hop ->
+                    connectedHop.filter(hop::isSameServer).isEmpty()
+                        && isUnhealthy(destination, hop))
             .collect(Collectors.toSet());
     return hops.stream()
         .sorted(
-            Comparator.comparing((NextHop hop) -> ill.contains(hop))
-                .thenComparingInt(hop -> putOffBy.indexOf(hop.host())))
+            Comparator.comparing((NextHop hop) -> unhealthy.contains(hop))
+                .thenComparingInt(hop -> deferringHosts.indexOf(hop.host())))
         .toList();
   }
 }

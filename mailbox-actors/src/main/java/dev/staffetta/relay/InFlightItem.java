@@ -24,8 +24,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * An item that is to be sent over a connection.
  *
- * @param content empty: it has to be read
- * @param recipients that it is for, of those that wait
+ * @param content the message if it is in memory; if empty, it is read from the store
+ * @param recipients the waiting recipients to send it to
  */
 record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAddress> recipients) {
   InFlightItem {
@@ -33,42 +33,47 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
   }
 
   /**
-   * What became of it.
+   * The result of sending the item.
    *
-   * @param isLost the message is not in the store any more
+   * @param isLost whether the message is missing from the store
    */
   record SendResult(List<RecipientOutcome> outcomes, boolean isLost) {}
 
-  /** The same, for these only. */
-  InFlightItem forRecipients(List<MailAddress> those) {
-    return new InFlightItem(item, content, those);
+  /** Returns a copy restricted to the given recipients. */
+  InFlightItem forRecipients(List<MailAddress> subset) {
+    return new InFlightItem(item, content, subset);
   }
 
-  /** Reads it, and sends it; never fails. */
+  /** Reads and sends the message; never fails. */
   CompletionStage<SendResult> send(
       ContentStore contents,
       AccountId owner,
-      MailTransport.Channel over,
+      MailTransport.Channel channel,
       ClassicActorSystemProvider system) {
     AtomicBoolean isLost = new AtomicBoolean();
     return outgoing(contents, owner, system, isLost)
-        .thenCompose(over::send)
-        .handle((outcomes, failure) -> answered(outcomes, failure, isLost.get()));
+        .thenCompose(channel::send)
+        .handle((outcomes, failure) -> toSendResult(outcomes, failure, isLost.get()));
   }
 
-  private SendResult answered(List<RecipientOutcome> outcomes, Throwable failure, boolean isLost) {
+  private SendResult toSendResult(
+      List<RecipientOutcome> outcomes, Throwable failure, boolean isLost) {
     if (failure != null) {
       return MissingContentPolicy.isLost(failure)
           ? new SendResult(MissingContentPolicy.outcomes(recipients), true)
           : new SendResult(unreadable(failure), false);
     }
-    // It is as the server said, if it took the message in spite of that.
+    // If the server accepted the message although its content was reported lost, the server's
+    // outcomes stand.
     return isLost && outcomes.stream().noneMatch(o -> o.result() == Result.DELIVERED)
         ? new SendResult(MissingContentPolicy.outcomes(recipients), true)
         : new SendResult(outcomes, false);
   }
 
-  /** A small message is read in one piece: as a stream it would cost more than its sending. */
+  /**
+   * Builds the outbound message. A small one is read whole, since streaming it would cost more than
+   * sending it.
+   */
   private CompletionStage<OutboundMessage> outgoing(
       ContentStore contents,
       AccountId owner,
@@ -82,10 +87,10 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
         contents.summaries(owner, List.of(item.content())).thenApply(all -> all.get(0));
     return item.size() > ContentStore.MAX_SMALL_BYTES
         ? summary.thenCompose(
-            known ->
-                known.headerSize() > ContentStore.MAX_SMALL_BYTES
-                    ? withLongHeader(contents, owner, known, system, isLost)
-                    : streamed(contents, owner, known, isLost))
+            loadedSummary ->
+                loadedSummary.headerSize() > ContentStore.MAX_SMALL_BYTES
+                    ? withLongHeader(contents, owner, loadedSummary, system, isLost)
+                    : streamed(contents, owner, loadedSummary, isLost))
         : summary.thenCombine(
             contents.readSmall(owner, item.content(), 0, ContentStore.MAX_SMALL_BYTES),
             this::outgoing);
@@ -94,13 +99,13 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
   private OutboundMessage outgoing(MessageSummary summary, ByteString whole) {
     int headerSize = (int) Math.min(summary.headerSize(), whole.size());
     ByteString header = whole.take(headerSize);
-    ByteString sent = OutboundHeaderFolder.fold(header);
+    ByteString foldedHeader = OutboundHeaderFolder.fold(header);
     return new OutboundMessage(
         item.mail().reversePath(),
         recipients,
         item.mail().options(),
-        summary.shifted(sent.size() - headerSize),
-        sent.size() == headerSize ? whole : sent.concat(whole.drop(headerSize)));
+        summary.shifted(foldedHeader.size() - headerSize),
+        foldedHeader.size() == headerSize ? whole : foldedHeader.concat(whole.drop(headerSize)));
   }
 
   private CompletionStage<OutboundMessage> streamed(
@@ -114,10 +119,13 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
                 streamed(
                     item.size() + header.size() - headerSize,
                     summary.shifted(header.size() - headerSize),
-                    Source.single(header).concat(rest(contents, owner, headerSize, isLost))));
+                    Source.single(header).concat(readBody(contents, owner, headerSize, isLost))));
   }
 
-  /** The header is read twice: before it is sent its size has to be known. */
+  /**
+   * Streams a message with a long header, which is read twice because its folded size must be known
+   * before sending.
+   */
   private CompletionStage<OutboundMessage> withLongHeader(
       ContentStore contents,
       AccountId owner,
@@ -128,13 +136,13 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
     Source<ByteString, NotUsed> header =
         OutboundHeaderFolder.fold(contents.read(owner, item.content(), 0, headerSize));
     return header
-        .runFold(-headerSize, (more, piece) -> more + piece.size(), system)
+        .runFold(-headerSize, (addedBytes, chunk) -> addedBytes + chunk.size(), system)
         .thenApply(
-            more ->
+            addedBytes ->
                 streamed(
-                    item.size() + more,
-                    summary.shifted(Math.toIntExact(more)),
-                    header.concat(rest(contents, owner, headerSize, isLost))));
+                    item.size() + addedBytes,
+                    summary.shifted(Math.toIntExact(addedBytes)),
+                    header.concat(readBody(contents, owner, headerSize, isLost))));
   }
 
   private OutboundMessage streamed(
@@ -143,7 +151,7 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
         item.mail().reversePath(), recipients, item.mail().options(), size, summary, bytes);
   }
 
-  private Source<ByteString, NotUsed> rest(
+  private Source<ByteString, NotUsed> readBody(
       ContentStore contents, AccountId owner, long from, AtomicBoolean isLost) {
     return contents
         .read(owner, item.content(), from, item.size() - from)
@@ -157,7 +165,7 @@ record InFlightItem(QueueItem item, Optional<SmallContent> content, List<MailAdd
                 .build());
   }
 
-  /** Its content could not be read now. */
+  /** Temporary failures for a message whose content cannot be read at the moment. */
   private List<RecipientOutcome> unreadable(Throwable failure) {
     RemoteReply reply = new RemoteReply(0, "4.3.0", "the message could not be read: " + failure);
     return recipients.stream()

@@ -15,38 +15,41 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Thread-safe.
  */
 final class LocalQueueRegistry {
-  /** What takes longer is sent twice, perhaps: others wait for the lead meanwhile. */
+  /**
+   * The longest wait for a drain, during which the leadership transfer waits. A delivery that takes
+   * longer may be sent twice.
+   */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
-  private final Map<String, ActorRef<RelayQueueCommand>> byId = new ConcurrentHashMap<>();
+  private final Map<String, ActorRef<RelayQueueCommand>> queuesById = new ConcurrentHashMap<>();
 
   void started(String id, ActorRef<RelayQueueCommand> queue) {
-    byId.put(id, queue);
+    queuesById.put(id, queue);
   }
 
   void ended(String id, ActorRef<RelayQueueCommand> queue) {
-    byId.remove(id, queue);
+    queuesById.remove(id, queue);
   }
 
-  /** Completes when nothing of a queue is on its way any more, or too late; never fails. */
+  /** Completes when the queue has no deliveries in flight, or on timeout; never fails. */
   CompletionStage<Void> drain(String id) {
     return drain(id, false);
   }
 
-  private CompletionStage<Void> drain(String id, boolean isLast) {
-    ActorRef<RelayQueueCommand> queue = byId.get(id);
+  private CompletionStage<Void> drain(String id, boolean isShutdown) {
+    ActorRef<RelayQueueCommand> queue = queuesById.get(id);
     if (queue == null) {
       return CompletableFuture.completedStage(null);
     }
-    CompletableFuture<Void> settled = new CompletableFuture<>();
-    queue.tell(new Drain(isLast, settled));
-    return settled.completeOnTimeout(null, DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<Void> drained = new CompletableFuture<>();
+    queue.tell(new Drain(isShutdown, drained));
+    return drained.completeOnTimeout(null, DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The same for all of them, for good: the node stops. */
+  /** Drains all queues permanently, for node shutdown. */
   CompletionStage<Void> drainAll() {
     return CompletableFuture.allOf(
-        byId.keySet().stream()
+        queuesById.keySet().stream()
             .map(id -> drain(id, true).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }

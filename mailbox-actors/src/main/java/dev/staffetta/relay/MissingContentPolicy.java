@@ -11,18 +11,18 @@ import java.util.List;
  * so the sender is notified immediately.
  */
 final class MissingContentPolicy {
-  private static final RemoteReply REPLY =
+  private static final RemoteReply CONTENT_LOST_REPLY =
       new RemoteReply(
           0, "5.3.0", "the message itself could not be read here any more: its content is lost");
 
   private MissingContentPolicy() {}
 
-  /** Whether a content could not be read since neither this node nor the leader has it. */
+  /** Whether the failure means that neither this node nor the leader has the content. */
   static boolean isLost(Throwable failure) {
     return Refusal.of(failure).code() == Refusal.Code.NONEXISTENT;
   }
 
-  /** What becomes of its message. */
+  /** Permanent failures for the recipients of a lost message. */
   static List<RecipientOutcome> outcomes(List<MailAddress> recipients) {
     return recipients.stream()
         .map(
@@ -30,7 +30,7 @@ final class MissingContentPolicy {
                 new RecipientOutcome(
                     recipient,
                     RecipientOutcome.Result.PERMANENT,
-                    REPLY,
+                    CONTENT_LOST_REPLY,
                     RecipientOutcome.Scope.MESSAGE,
                     false))
         .toList();

@@ -21,32 +21,38 @@ final class OutboundConnectionLimiter {
   /** Successes after which one more connection to the same hosts is allowed. */
   private static final int SUCCESSES_TO_GROW = 10;
 
-  /** How long it counts that hosts took less than they might. */
+  /** How long a reduced connection limit is remembered for an idle host group. */
   private static final Duration REDUCED_LIMIT_RETENTION = Duration.ofHours(1);
 
-  /** Hosts without a connection of which something is known; those left longest ago go first. */
+  /**
+   * The maximum number of tracked host groups without connections; the longest idle are evicted
+   * first.
+   */
   private static final int MAX_IDLE_HOST_GROUPS = 10_000;
 
   private final RelayLimitsSettings settings;
   private final LongSupplier nanoTime;
-  private long lookedAtNanos;
-  private final Map<String, HostGroup> hosts = new LinkedHashMap<>();
-  private final Map<DestinationHealth, Integer> used = new EnumMap<>(DestinationHealth.class);
+  private long lastEvictionAtNanos;
+  private final Map<String, HostGroup> hostGroups = new LinkedHashMap<>();
+  private final Map<DestinationHealth, Integer> connectionsByHealth =
+      new EnumMap<>(DestinationHealth.class);
 
   OutboundConnectionLimiter(RelayLimitsSettings settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.lookedAtNanos = nanoTime.getAsLong();
+    this.lastEvictionAtNanos = nanoTime.getAsLong();
   }
 
-  /** What is known of a destination. */
+  /** Whether a destination has failed, is untried, or is working. */
   enum DestinationHealth {
     FAILED,
     NEW,
     WORKS
   }
 
-  /** Hosts that serve the same domains. */
+  /**
+   * The connection counts and the adaptive limit of a group of hosts that serve the same domains.
+   */
   private static final class HostGroup {
     final int most;
     int used;
@@ -54,7 +60,7 @@ final class OutboundConnectionLimiter {
     int successes;
     long leftAtNanos;
 
-    /** Has each connection that only waits for mail give its place away. */
+    /** Callbacks that make each idle connection give up its slot. */
     final Set<Runnable> idle = new LinkedHashSet<>();
 
     HostGroup(int most) {
@@ -63,135 +69,138 @@ final class OutboundConnectionLimiter {
     }
   }
 
-  /** Takes a connection; false: there is none left for such a destination. */
-  synchronized boolean tryAcquire(DestinationHealth standing) {
+  /** Acquires a connection slot; false if none is left for destinations of this health. */
+  synchronized boolean tryAcquire(DestinationHealth health) {
     int failed = used(DestinationHealth.FAILED);
     int unknown = failed + used(DestinationHealth.NEW);
     int all = unknown + used(DestinationHealth.WORKS);
     boolean isFree =
         all < settings.connections()
-            && (standing == DestinationHealth.WORKS
+            && (health == DestinationHealth.WORKS
                 || unknown < Math.max(1, settings.connections() * 3 / 4))
-            && (standing != DestinationHealth.FAILED
+            && (health != DestinationHealth.FAILED
                 || failed < Math.max(1, settings.connections() / 4));
     if (isFree) {
-      used.merge(standing, 1, Integer::sum);
+      connectionsByHealth.merge(health, 1, Integer::sum);
     }
     return isFree;
   }
 
-  synchronized void release(DestinationHealth standing) {
-    used.merge(standing, -1, Integer::sum);
+  synchronized void release(DestinationHealth health) {
+    connectionsByHealth.merge(health, -1, Integer::sum);
   }
 
-  /** How many there are now, open or being opened. */
-  synchronized int open(DestinationHealth standing) {
-    return used(standing);
+  /** The number of connections that are open or being opened for destinations of this health. */
+  synchronized int open(DestinationHealth health) {
+    return used(health);
   }
 
-  /** How many there may be. */
+  /** The node's total connection limit. */
   int maxConnections() {
     return settings.connections();
   }
 
-  private int used(DestinationHealth standing) {
-    return used.getOrDefault(standing, 0);
+  private int used(DestinationHealth health) {
+    return connectionsByHealth.getOrDefault(health, 0);
   }
 
   /**
-   * Takes a connection to hosts. If there are too many, one that idles is asked to end: mail for
-   * many domains may go to the same hosts, and each domain has connections of its own.
+   * Acquires a connection slot for a host group. If none is free, an idle connection is asked to
+   * close: many domains may share the same hosts, and each has its own connections.
    *
-   * @param most of it at a time, when all is well
+   * @param maxConnections the group's connection limit while it is healthy
    */
-  synchronized boolean tryAcquireForHosts(String key, int most) {
-    forgetIdle();
-    HostGroup to = hosts.computeIfAbsent(key, name -> new HostGroup(most));
-    if (to.used >= to.limit) {
-      to.idle.stream().findFirst().ifPresent(first -> giveWay(to, first));
+  synchronized boolean tryAcquireForHosts(String key, int maxConnections) {
+    evictExpiredGroups();
+    HostGroup group = hostGroups.computeIfAbsent(key, name -> new HostGroup(maxConnections));
+    if (group.used >= group.limit) {
+      group.idle.stream().findFirst().ifPresent(first -> askToYield(group, first));
       return false;
     }
-    to.used++;
+    group.used++;
     return true;
   }
 
-  private static void giveWay(HostGroup hosts, Runnable connection) {
-    hosts.idle.remove(connection);
+  private static void askToYield(HostGroup group, Runnable connection) {
+    group.idle.remove(connection);
     connection.run();
   }
 
-  /** A connection waits for mail. */
-  synchronized void markIdle(String key, Runnable giveWay) {
-    HostGroup to = hosts.get(key);
-    if (to != null) {
-      to.idle.add(giveWay);
+  /** Registers an idle connection, with the callback that makes it give up its slot. */
+  synchronized void markIdle(String key, Runnable yieldSlot) {
+    HostGroup group = hostGroups.get(key);
+    if (group != null) {
+      group.idle.add(yieldSlot);
     }
   }
 
-  /** It waits no more. */
-  synchronized void markBusy(String key, Runnable giveWay) {
-    HostGroup to = hosts.get(key);
-    if (to != null) {
-      to.idle.remove(giveWay);
+  /** Unregisters a connection that is no longer idle. */
+  synchronized void markBusy(String key, Runnable yieldSlot) {
+    HostGroup group = hostGroups.get(key);
+    if (group != null) {
+      group.idle.remove(yieldSlot);
     }
   }
 
   synchronized void releaseForHosts(String key) {
-    HostGroup to = hosts.get(key);
-    if (to != null) {
-      to.used--;
-      to.leftAtNanos = nanoTime.getAsLong();
-      if (to.used == 0) {
-        hosts.remove(key);
-        if (to.limit < to.most) {
-          hosts.put(key, to);
-          forgetMost();
+    HostGroup group = hostGroups.get(key);
+    if (group != null) {
+      group.used--;
+      group.leftAtNanos = nanoTime.getAsLong();
+      if (group.used == 0) {
+        hostGroups.remove(key);
+        if (group.limit < group.most) {
+          hostGroups.put(key, group);
+          evictExcessGroups();
         }
       }
     }
   }
 
-  /** Those in use are few, and need not be the last ones. */
-  private void forgetMost() {
-    Iterator<HostGroup> eldest = hosts.values().iterator();
-    while (hosts.size() > MAX_IDLE_HOST_GROUPS + settings.connections()) {
+  /** Evicts the oldest idle groups beyond the limit, skipping the few that are in use. */
+  private void evictExcessGroups() {
+    Iterator<HostGroup> eldest = hostGroups.values().iterator();
+    while (hostGroups.size() > MAX_IDLE_HOST_GROUPS + settings.connections()) {
       if (eldest.next().used == 0) {
         eldest.remove();
       }
     }
   }
 
-  /** Whoever sends mail chooses the hosts, and many never answer. */
-  private void forgetIdle() {
+  /**
+   * Periodically evicts long-idle groups, since senders can name any number of hosts and many never
+   * answer.
+   */
+  private void evictExpiredGroups() {
     long now = nanoTime.getAsLong();
-    if (now - lookedAtNanos > REDUCED_LIMIT_RETENTION.toNanos()) {
-      lookedAtNanos = now;
-      hosts
+    if (now - lastEvictionAtNanos > REDUCED_LIMIT_RETENTION.toNanos()) {
+      lastEvictionAtNanos = now;
+      hostGroups
           .values()
           .removeIf(h -> h.used == 0 && now - h.leftAtNanos > REDUCED_LIMIT_RETENTION.toNanos());
     }
   }
 
-  /** Hosts of which something is known. */
+  /** The number of tracked host groups. */
   synchronized int known() {
-    return hosts.size();
+    return hostGroups.size();
   }
 
-  /** A message was taken. */
+  /** Records a success, which gradually raises a reduced limit. */
   synchronized void succeeded(String key) {
-    HostGroup to = hosts.get(key);
-    if (to != null && to.limit < to.most && ++to.successes >= SUCCESSES_TO_GROW) {
-      to.limit++;
-      to.successes = 0;
+    HostGroup group = hostGroups.get(key);
+    if (group != null && group.limit < group.most && ++group.successes >= SUCCESSES_TO_GROW) {
+      group.limit++;
+      group.successes = 0;
     }
   }
 
-  /** They refuse, are too busy, or do not answer. */
+  /** Halves the limit after the hosts refused, were too busy, or did not answer. */
   synchronized void failed(String key) {
-    HostGroup to = hosts.get(key);
-    if (to != null) {
-      to.limit = Math.max(1, to.limit / 2);
-      to.successes = 0;
+    HostGroup group = hostGroups.get(key);
+    if (group != null) {
+      group.limit = Math.max(1, group.limit / 2);
+      group.successes = 0;
     }
   }
 }

@@ -15,11 +15,11 @@ import java.util.Optional;
  * A message's envelope for one destination.
  *
  * @param destination the recipients' domain, lower-case; an address literal with its brackets
- * @param reversePath empty: the null sender
- * @param recipients at least one, each once
- * @param isTlsOptional its header says so (TLS-Required: No, RFC 8689 3)
- * @param accepted when we took the message over
- * @param relayDomain the local domain whose relay host it takes
+ * @param reversePath empty for the null sender
+ * @param recipients at least one, without duplicates
+ * @param isTlsOptional whether the header has TLS-Required: No (RFC 8689 3)
+ * @param accepted when this server accepted the message
+ * @param relayDomain the local domain whose relay host is used, if any
  * @param provenance empty if release 0.2.0 or an earlier one queued the message
  */
 public record OutboundEnvelope(
@@ -33,11 +33,11 @@ public record OutboundEnvelope(
     Optional<Provenance> provenance) {
   public OutboundEnvelope {
     recipients = List.copyOf(recipients);
-    // As the store has it: what is read again is the same.
+    // Use the store's precision, so that an envelope read back is equal.
     accepted = accepted.truncatedTo(ChronoUnit.MILLIS);
   }
 
-  /** Of a message that takes its destination's own route. */
+  /** Creates an envelope that uses the destination's own route. */
   public OutboundEnvelope(
       String destination,
       Optional<MailAddress> reversePath,
@@ -56,7 +56,7 @@ public record OutboundEnvelope(
         Optional.empty());
   }
 
-  /** Of a message whose header says nothing of TLS. */
+  /** Creates an envelope for a message without a TLS-Required field. */
   public OutboundEnvelope(
       String destination,
       Optional<MailAddress> reversePath,
@@ -66,7 +66,7 @@ public record OutboundEnvelope(
     this(destination, reversePath, recipients, options, false, accepted);
   }
 
-  /** The same, through the relay host of a local domain. */
+  /** Returns a copy that is routed through the relay host of a local domain. */
   public OutboundEnvelope viaRelayOf(String domain) {
     return new OutboundEnvelope(
         destination,
@@ -79,7 +79,7 @@ public record OutboundEnvelope(
         provenance);
   }
 
-  public OutboundEnvelope with(Provenance known) {
+  public OutboundEnvelope with(Provenance newProvenance) {
     return new OutboundEnvelope(
         destination,
         reversePath,
@@ -88,10 +88,10 @@ public record OutboundEnvelope(
         isTlsOptional,
         accepted,
         relayDomain,
-        Optional.of(known));
+        Optional.of(newProvenance));
   }
 
-  /** Who gets reports on the message; empty: nobody. */
+  /** The recipient of DSNs for the message; empty if there is none. */
   public Optional<MailAddress> reportTo() {
     return provenance.flatMap(Provenance::reportTo).or(() -> reversePath);
   }
@@ -101,7 +101,7 @@ public record OutboundEnvelope(
     return provenance.flatMap(Provenance::reportedAs);
   }
 
-  /** The same with a later time of acceptance, from which its expiry counts. */
+  /** Returns a copy with a later acceptance time, from which expiry is counted. */
   OutboundEnvelope acceptedLaterBy(Duration lag) {
     return new OutboundEnvelope(
         destination,
@@ -119,7 +119,7 @@ public record OutboundEnvelope(
     return new RouteName(destination, relayDomain).toString();
   }
 
-  /** What it asks for; REQUIRETLS stands above its header (RFC 8689 4.1). */
+  /** The message's TLS requirement; REQUIRETLS overrides the TLS-Required field (RFC 8689 4.1). */
   TlsRequirement tls() {
     if (options.requiresTls()) {
       return TlsRequirement.VERIFIED;
@@ -127,7 +127,7 @@ public record OutboundEnvelope(
     return isTlsOptional ? TlsRequirement.OPTIONAL : TlsRequirement.AS_PUBLISHED;
   }
 
-  /** The id of a content on its way to other servers, by the id that its sender was told. */
+  /** Derives the id of a message's outbound copy from the id reported to its sender. */
   public static ContentId contentOf(ContentId accepted) {
     return accepted.derived("relay");
   }

@@ -15,12 +15,12 @@ import org.apache.pekko.util.ByteString;
  * (RFC 6376 3.4.2) stay valid where there is white space to fold at.
  */
 final class OutboundHeaderFolder {
-  /** Without its line end. */
+  /** The maximum line length, without the line end. */
   private static final int MAX_LINE_LENGTH = 998;
 
   private OutboundHeaderFolder() {}
 
-  /** The header folded; itself, if it need not be. */
+  /** Folds a header, returning it unchanged if no line is too long. */
   static ByteString fold(ByteString header) {
     byte[] octets = header.toArrayUnsafe();
     if (!hasLongLine(octets)) {
@@ -33,13 +33,13 @@ final class OutboundHeaderFolder {
     return ByteString.fromArrayUnsafe(out.toByteArray());
   }
 
-  /** The same of a header that is too long to be held: its lines go by. */
+  /** Folds a header that is too long for memory as it streams. */
   static Source<ByteString, NotUsed> fold(Source<ByteString, NotUsed> header) {
     return header.statefulMap(
         HeaderFolder::new,
-        (folder, piece) -> {
-          ByteArrayOutputStream out = new ByteArrayOutputStream(piece.size() + MAX_LINE_LENGTH);
-          folder.write(piece.toArrayUnsafe(), 0, piece.size(), out);
+        (folder, chunk) -> {
+          ByteArrayOutputStream out = new ByteArrayOutputStream(chunk.size() + MAX_LINE_LENGTH);
+          folder.write(chunk.toArrayUnsafe(), 0, chunk.size(), out);
           return Pair.create(folder, ByteString.fromArrayUnsafe(out.toByteArray()));
         },
         folder -> {

@@ -6,17 +6,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a queued message came to its recipients. The server sets it; nothing that a client sends,
- * such as ORCPT, has a part in it.
+ * How a queued message came to its recipients. Set by the server, and independent of anything a
+ * client sends, such as ORCPT.
  *
- * @param domains of the local aliases and accounts that lead to the recipients; none if the sender
- *     named them
- * @param reportedAs the address that reports name, because their reader must not learn the
+ * @param domains the domains of the local aliases and accounts that lead to the recipients; empty
+ *     if the sender named them directly
+ * @param reportedAs the address that DSNs name instead of the recipients, which must stay hidden
+ * @param reportTo the recipient of DSNs in place of the envelope sender
+ * @param reportSalt random and never shown, so that the id of a DSN does not confirm a guess of the
  *     recipients
- * @param reportTo gets the reports in place of the envelope sender
- * @param reportSalt random and never shown, so that the id of a report does not confirm a guess of
- *     the recipients
- * @param reportBudget to how many addresses each report may expand
+ * @param reportBudget the number of addresses to which each DSN may expand
  */
 public record Provenance(
     Set<String> domains,

@@ -24,116 +24,120 @@ final class QueueAdminHandler {
   private static final int OPERATION_BATCH_SIZE = 500;
   private static final int MAX_TRACE_RESULTS = 1000;
 
-  private final QueueContext work;
-  private final QueueWriter writing;
+  private final QueueContext queueContext;
+  private final QueueWriter writer;
   private final QueueDestinations destinations;
-  private final DsnDispatcher reports;
+  private final DsnDispatcher dsnDispatcher;
 
   QueueAdminHandler(
-      QueueContext work,
-      QueueWriter writing,
+      QueueContext queueContext,
+      QueueWriter writer,
       QueueDestinations destinations,
-      DsnDispatcher reports) {
-    this.work = work;
-    this.writing = writing;
+      DsnDispatcher dsnDispatcher) {
+    this.queueContext = queueContext;
+    this.writer = writer;
     this.destinations = destinations;
-    this.reports = reports;
+    this.dsnDispatcher = dsnDispatcher;
   }
 
   void onList(ListItems list) {
     find(
         list,
-        mail ->
-            new Items(mail.list(list.domain(), RelayQueueCommand.id(list.after()), list.limit())));
+        reader ->
+            new Items(
+                reader.list(list.domain(), RelayQueueCommand.id(list.after()), list.limit())));
   }
 
   void onTrace(Trace trace) {
-    find(trace, mail -> new Items(mail.trace(trace.name(), MAX_TRACE_RESULTS)));
+    find(trace, reader -> new Items(reader.trace(trace.name(), MAX_TRACE_RESULTS)));
   }
 
-  private <R> void find(EntityRequest<R> question, Function<QueueReader, R> reading) {
-    work.context()
+  private <R> void find(EntityRequest<R> request, Function<QueueReader, R> query) {
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(reading),
+            queueContext.read(query),
             (answer, failure) ->
-                failure == null ? new ReadCompleted<>(question, answer) : new ReadFailed(question));
+                failure == null ? new ReadCompleted<>(request, answer) : new ReadFailed(request));
   }
 
   void onSizes(GetSizes sizes) {
-    find(sizes, mail -> mail.sizes(sizes.limit()));
+    find(sizes, reader -> reader.sizes(sizes.limit()));
   }
 
-  void onOperate(ApplyOperation operate) {
-    writing.startReading();
-    work.context()
+  void onOperate(ApplyOperation command) {
+    writer.startReading();
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(
-                mail ->
-                    operate.item().isEmpty()
-                        ? mail.list(
-                            operate.domain(),
-                            RelayQueueCommand.id(operate.after()),
+            queueContext.read(
+                reader ->
+                    command.item().isEmpty()
+                        ? reader.list(
+                            command.domain(),
+                            RelayQueueCommand.id(command.after()),
                             OPERATION_BATCH_SIZE)
-                        : RelayQueueCommand.id(operate.item()).flatMap(mail::item).stream()
+                        : RelayQueueCommand.id(command.item()).flatMap(reader::item).stream()
                             .toList()),
             (items, failure) ->
                 new OperationItemsLoaded(
-                    operate, failure == null ? items : List.of(), failure != null));
+                    command, failure == null ? items : List.of(), failure != null));
   }
 
-  void onOperationItemsLoaded(OperationItemsLoaded toChange) {
-    Set<ContentId> changed = writing.endReading();
-    ApplyOperation operate = toChange.operate();
-    if (toChange.isFailed()) {
-      RelayQueue.refuse(operate);
+  void onOperationItemsLoaded(OperationItemsLoaded loaded) {
+    Set<ContentId> changed = writer.endReading();
+    ApplyOperation command = loaded.operate();
+    if (loaded.isFailed()) {
+      RelayQueue.refuse(command);
       return;
     }
-    List<QueueItem> read = toChange.items();
-    List<QueueItem> items = read.stream().filter(operate::isFor).toList();
-    Instant now = work.now();
+    List<QueueItem> read = loaded.items();
+    List<QueueItem> items = read.stream().filter(command::isFor).toList();
+    Instant now = queueContext.now();
     int held = 0;
     int changes = 0;
     for (QueueItem item : items) {
-      if (operate.operation().equals("RETRY") && item.isHeld()) {
+      if (command.operation().equals("RETRY") && item.isHeld()) {
         held++;
         continue;
       }
-      DestinationState to = destinations.get(item.mail().routeName());
-      // What has changed since it was read may be ready again, but not as it was read.
-      if (changed.contains(item.id()) || !takeBack(to, item)) {
+      DestinationState destination = destinations.get(item.mail().routeName());
+      // An item that changed since it was read may be ready again, but the copy read here is stale.
+      if (changed.contains(item.id()) || !claim(destination, item)) {
         continue;
       }
-      if (operate.operation().equals("RETRY")) {
-        to.forgetFailures();
+      if (command.operation().equals("RETRY")) {
+        destination.forgetFailures();
       }
-      QueueItem after = operated(operate.operation(), item, now);
-      to.isStale |= to.isLoading;
-      reports.change(item, after, () -> {});
+      QueueItem after = applyOperation(command.operation(), item, now);
+      destination.isStale |= destination.isLoading;
+      dsnDispatcher.change(item, after, () -> {});
       changes++;
     }
-    OperationResult operated =
+    OperationResult result =
         new OperationResult(
             changes,
             items.size() - changes - held,
             held,
             read.size() < OPERATION_BATCH_SIZE ? "" : read.get(read.size() - 1).id().toString());
     if (changes > 0) {
-      log.info("{}: {} of {} messages", work.id(), operate.operation(), changes);
+      log.info("{}: {} of {} messages", queueContext.id(), command.operation(), changes);
     }
-    writing.answer(operate, operated);
+    writer.answer(command, result);
   }
 
-  /** Makes an item busy that is not, or waits for a connection only. */
-  private static boolean takeBack(DestinationState to, QueueItem item) {
-    return to.ready.removeIf(ready -> ready.id().equals(item.id())) || to.busy.add(item.id());
+  /** Claims an item that is not in progress, or that is only waiting for a connection. */
+  private static boolean claim(DestinationState destination, QueueItem item) {
+    return destination.ready.removeIf(ready -> ready.id().equals(item.id()))
+        || destination.busy.add(item.id());
   }
 
-  private QueueItem operated(String operation, QueueItem item, Instant now) {
+  private QueueItem applyOperation(String operation, QueueItem item, Instant now) {
     return switch (operation) {
       case "HOLD" -> item.withHeld(true);
       case "RELEASE" -> item.withHeld(false);
-      case "CANCEL" -> work.progress().cancelled(item, now);
-      case "BOUNCE" -> work.progress().bounced(item, now);
+      case "CANCEL" -> queueContext.progress().cancelled(item, now);
+      case "BOUNCE" -> queueContext.progress().bounced(item, now);
       case "RETRY" -> item.withNext(item.failures(), now, item.isWarned(), false);
       default -> throw new IllegalArgumentException("unknown queue operation: " + operation);
     };

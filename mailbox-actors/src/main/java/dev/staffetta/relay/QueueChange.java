@@ -21,7 +21,7 @@ record QueueChange(
     List<ContentReference> starts,
     List<ContentReference> stops)
     implements StateChange<QueueState>, KeyChangingEvent, ContentReferencingEvent {
-  /** As it is read from the journal. */
+  /** The event as it is replayed from the journal, without data. */
   static final QueueChange REPLAYED = new QueueChange(List.of(), List.of(), List.of(), List.of());
 
   @Override
@@ -29,7 +29,7 @@ record QueueChange(
     return new QueueState(state.changes() + 1);
   }
 
-  /** Only what is accepted takes room. */
+  /** Only accepting a message uses additional space. */
   @Override
   public boolean freesSpace() {
     return ContentReferencingEvent.super.freesSpace();
@@ -44,13 +44,13 @@ record QueueChange(
     List<KeyChange> keys = new ArrayList<>();
     put(keys, item);
     keys.add(KeyChange.put(ofDestination(item), new byte[0]));
-    for (String name : names(item)) {
+    for (String name : traceNames(item)) {
       keys.add(KeyChange.put(QueueKeys.message(name, item.id()), new byte[0]));
     }
     return new QueueChange(keys, small.stream().toList(), List.of(reference(item)), List.of());
   }
 
-  /** What was {@code before} becomes {@code after}, which is finished when it is. */
+  /** Replaces an item with its new state, moving it to the finished items if it is done. */
   static QueueChange changed(QueueItem before, QueueItem after, Instant now) {
     List<KeyChange> keys = new ArrayList<>();
     keys.add(KeyChange.delete(dueKey(before)));
@@ -65,17 +65,17 @@ record QueueChange(
     return new QueueChange(keys, List.of(), List.of(), List.of(reference(after)));
   }
 
-  /** What was known of items that were finished long ago goes. */
+  /** Deletes the trace records of items that finished long ago. */
   static QueueChange forgotten(List<ExpiredItem> items) {
     List<KeyChange> keys = new ArrayList<>();
-    for (ExpiredItem forgotten : items) {
-      keys.add(KeyChange.delete(forgotten.finishedAt()));
-      forgotten
+    for (ExpiredItem expired : items) {
+      keys.add(KeyChange.delete(expired.finishedAt()));
+      expired
           .item()
           .ifPresent(
               item -> {
                 keys.add(KeyChange.delete(QueueKeys.finished(item.id())));
-                for (String name : names(item)) {
+                for (String name : traceNames(item)) {
                   keys.add(KeyChange.delete(QueueKeys.message(name, item.id())));
                 }
               });
@@ -83,8 +83,8 @@ record QueueChange(
     return new QueueChange(keys, List.of(), List.of(), List.of());
   }
 
-  /** An item to be forgotten, and the key that told its age. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  /** A finished item to delete, and the key that records its finish time. */
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record ExpiredItem(byte[] finishedAt, Optional<QueueItem> item) {}
 
   private static void put(List<KeyChange> keys, QueueItem item) {
@@ -110,14 +110,15 @@ record QueueChange(
     if (item.isHeld()) {
       return QueueKeys.HELD;
     }
-    // After a crash a report is sent at once, not with the next attempt.
+    // Pending DSNs make the item due at once, so that after a crash they do not wait for the next
+    // attempt.
     return item.hasReportsDue()
         ? item.mail().accepted().toEpochMilli()
         : item.nextAttempt().toEpochMilli();
   }
 
-  /** What it can be traced by. */
-  private static List<String> names(QueueItem item) {
+  /** The names by which the item can be traced: its content id and Message-ID. */
+  private static List<String> traceNames(QueueItem item) {
     return item.messageId().isEmpty()
         ? List.of(item.content().toString())
         : List.of(item.content().toString(), item.messageId());

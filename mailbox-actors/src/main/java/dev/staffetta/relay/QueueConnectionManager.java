@@ -31,105 +31,116 @@ final class QueueConnectionManager {
   private static final Logger log = LoggerFactory.getLogger(QueueConnectionManager.class);
   private static final Duration CONNECTION_LIMIT_RETRY_DELAY = Duration.ofMillis(100);
 
-  /** How long it begins nothing after it was told to settle: it should have moved by then. */
+  /** How long no delivery is started after a drain request; the queue should have moved by then. */
   private static final Duration DRAIN_DURATION = Duration.ofSeconds(10);
 
-  /** A move that fails is tried again soon; mail does not wait for each try. */
+  /**
+   * The minimum time between drains: a failed move is retried soon, and mail should not pause for
+   * each retry.
+   */
   private static final Duration MIN_DRAIN_INTERVAL = Duration.ofMinutes(2);
 
-  /** Longer than a node takes to stop. */
+  /** The drain duration at shutdown, longer than any node takes to stop. */
   private static final Duration SHUTDOWN_DRAIN_DURATION = Duration.ofHours(1);
 
-  private final QueueContext work;
-  private final QueueWriter writing;
+  private final QueueContext queueContext;
+  private final QueueWriter writer;
   private final QueueDestinations destinations;
-  private final DsnDispatcher reports;
+  private final DsnDispatcher dsnDispatcher;
 
-  /** Items that were given to a connection, and what became of them is not written. */
-  private int underWay;
+  /** The number of items handed to connections whose outcome is not yet persisted. */
+  private int inFlightCount;
 
-  /** Items that were put off, and that is not written. */
-  private int puttingOff;
+  /** The number of deferrals that are not yet persisted. */
+  private int pendingDeferralCount;
 
-  private long settlesUntilNanos = System.nanoTime() - MIN_DRAIN_INTERVAL.toNanos();
-  private final List<CompletableFuture<Void>> settling = new ArrayList<>();
+  private long drainUntilNanos = System.nanoTime() - MIN_DRAIN_INTERVAL.toNanos();
+  private final List<CompletableFuture<Void>> drainWaiters = new ArrayList<>();
 
   QueueConnectionManager(
-      QueueContext work,
-      QueueWriter writing,
+      QueueContext queueContext,
+      QueueWriter writer,
       QueueDestinations destinations,
-      DsnDispatcher reports) {
-    this.work = work;
-    this.writing = writing;
+      DsnDispatcher dsnDispatcher) {
+    this.queueContext = queueContext;
+    this.writer = writer;
     this.destinations = destinations;
-    this.reports = reports;
+    this.dsnDispatcher = dsnDispatcher;
   }
 
-  /** The queue is about to move: what is under way is to have its answer here. */
-  void onDrain(Drain settle) {
+  /**
+   * Starts draining before the queue moves, so that deliveries in flight get their replies here.
+   */
+  void onDrain(Drain drain) {
     long now = System.nanoTime();
-    if (!settle.isLast() && now - settlesUntilNanos < MIN_DRAIN_INTERVAL.toNanos()) {
-      settle.settled().complete(null);
+    if (!drain.isLast() && now - drainUntilNanos < MIN_DRAIN_INTERVAL.toNanos()) {
+      drain.settled().complete(null);
       return;
     }
-    Duration pause = settle.isLast() ? SHUTDOWN_DRAIN_DURATION : DRAIN_DURATION;
-    settlesUntilNanos = now + pause.toNanos();
-    work.timers().startSingleTimer(DRAIN_DURATION, Signal.PUMP, pause.plusMillis(1));
-    settling.add(settle.settled());
-    writing.flushPending();
-    completeIfSettled();
+    Duration pause = drain.isLast() ? SHUTDOWN_DRAIN_DURATION : DRAIN_DURATION;
+    drainUntilNanos = now + pause.toNanos();
+    queueContext.timers().startSingleTimer(DRAIN_DURATION, Signal.PUMP, pause.plusMillis(1));
+    drainWaiters.add(drain.settled());
+    writer.flushPending();
+    completeDrainIfIdle();
   }
 
-  private boolean isSettling() {
-    return System.nanoTime() - settlesUntilNanos < 0;
+  private boolean isDraining() {
+    return System.nanoTime() - drainUntilNanos < 0;
   }
 
-  private void written() {
-    underWay--;
-    completeIfSettled();
+  private void onOutcomePersisted() {
+    inFlightCount--;
+    completeDrainIfIdle();
   }
 
-  private void completeIfSettled() {
-    if (underWay == 0) {
-      settling.forEach(settled -> settled.complete(null));
-      settling.clear();
+  private void completeDrainIfIdle() {
+    if (inFlightCount == 0) {
+      drainWaiters.forEach(waiter -> waiter.complete(null));
+      drainWaiters.clear();
     }
   }
 
-  /** Opens connections for what is ready; whether there is a new one. */
-  boolean connect(DestinationState to) {
-    if (isSettling() || to.ready.isEmpty() || to.rate.waitMillis(work.millis()) > 0) {
+  /** Opens connections for the ready items, and returns whether it opened any. */
+  boolean connect(DestinationState destination) {
+    if (isDraining()
+        || destination.ready.isEmpty()
+        || destination.rate.waitMillis(queueContext.millis()) > 0) {
       return false;
     }
-    int most =
-        to.failures > 0
+    int maxConnections =
+        destination.failures > 0
             ? 1
-            : work.means()
+            : queueContext
+                .means()
                 .delivery()
                 .settings()
-                .of(RouteName.parse(to.name).destination())
+                .of(RouteName.parse(destination.name).destination())
                 .connectionsToHosts();
     boolean connected = false;
-    int free = to.connections.size() - to.sending.size();
-    while (free < to.ready.size() && to.connections.size() < most) {
+    int free = destination.connections.size() - destination.sending.size();
+    while (free < destination.ready.size() && destination.connections.size() < maxConnections) {
       DestinationState.Connection connection =
-          new DestinationState.Connection(to.health(), to.demand(), to.deferringServers(free));
-      if (!work.means().delivery().limits().tryAcquire(connection.standing())) {
+          new DestinationState.Connection(
+              destination.health(), destination.demand(), destination.deferringServers(free));
+      if (!queueContext.means().delivery().limits().tryAcquire(connection.standing())) {
         return connected;
       }
       ActorRef<DeliveryConnection.Command> actor =
-          work.context()
+          queueContext
+              .context()
               .spawnAnonymous(
                   DeliveryConnection.create(
-                      to.name,
+                      destination.name,
                       connection.demand(),
                       connection.putOffBy(),
-                      work.owner(),
-                      work.means().delivery(),
-                      work.context().getSelf()));
-      // It is not restarted: its end is an attempt in vain, and a fresh one starts when it is time.
-      work.context().watchWith(actor, new ConnectionEnded(to.name, actor));
-      to.connections.put(actor, connection);
+                      queueContext.owner(),
+                      queueContext.means().delivery(),
+                      queueContext.context().getSelf()));
+      // The actor is not restarted: its termination counts as a failed attempt, and a new one is
+      // started when needed.
+      queueContext.context().watchWith(actor, new ConnectionEnded(destination.name, actor));
+      destination.connections.put(actor, connection);
       free++;
       connected = true;
     }
@@ -137,81 +148,88 @@ final class QueueConnectionManager {
   }
 
   void onReady(ConnectionReady ready) {
-    give(destinations.get(ready.destination()), ready.connection());
+    assignNextItem(destinations.get(ready.destination()), ready.connection());
     destinations.scheduleDispatch();
   }
 
-  void serveIdle(DestinationState to) {
-    for (ActorRef<DeliveryConnection.Command> connection : List.copyOf(to.idle)) {
-      if (isSettling() || to.ready.isEmpty() || to.rate.waitMillis(work.millis()) > 0) {
+  void serveIdle(DestinationState destination) {
+    for (ActorRef<DeliveryConnection.Command> connection : List.copyOf(destination.idle)) {
+      if (isDraining()
+          || destination.ready.isEmpty()
+          || destination.rate.waitMillis(queueContext.millis()) > 0) {
         return;
       }
-      to.idle.remove(connection);
-      give(to, connection);
+      destination.idle.remove(connection);
+      assignNextItem(destination, connection);
     }
-    if (!to.ready.isEmpty()) {
-      // A connection may be free once what it sent last is written.
-      writing.flushPending();
+    if (!destination.ready.isEmpty()) {
+      // Flush, since a connection may become free once its last outcome is persisted.
+      writer.flushPending();
     }
   }
 
-  private void give(DestinationState to, ActorRef<DeliveryConnection.Command> connection) {
-    DestinationState.Connection kind = to.connections.get(connection);
-    if (kind == null) {
+  private void assignNextItem(
+      DestinationState destination, ActorRef<DeliveryConnection.Command> connection) {
+    DestinationState.Connection connectionState = destination.connections.get(connection);
+    if (connectionState == null) {
       return;
     }
-    if (isSettling() || to.ready.isEmpty() || to.rate.waitMillis(work.millis()) > 0) {
-      to.idle.add(connection);
+    if (isDraining()
+        || destination.ready.isEmpty()
+        || destination.rate.waitMillis(queueContext.millis()) > 0) {
+      destination.idle.add(connection);
       return;
     }
     Optional<QueueItem> next =
-        to.ready.stream()
-            .filter(item -> kind.demand().satisfies(item.mail().tls()))
-            // Others may be for another server, and cost a connection.
-            .min(Comparator.comparing(item -> !item.putOffBy().equals(kind.putOffBy())));
+        destination.ready.stream()
+            .filter(item -> connectionState.demand().satisfies(item.mail().tls()))
+            // Prefer items deferred by the same servers; others may need another server, and so a
+            // new connection.
+            .min(Comparator.comparing(item -> !item.putOffBy().equals(connectionState.putOffBy())));
     if (next.isEmpty()) {
       connection.tell(new DeliveryConnection.Close());
       return;
     }
-    to.rate.take(work.millis());
-    to.ready.remove(next.get());
-    to.connections.put(connection, kind.sending(next.get()));
-    to.sending.put(connection, next.get());
-    underWay++;
+    destination.rate.take(queueContext.millis());
+    destination.ready.remove(next.get());
+    destination.connections.put(connection, connectionState.sending(next.get()));
+    destination.sending.put(connection, next.get());
+    inFlightCount++;
     connection.tell(new DeliveryConnection.Send(next.get(), destinations.content(next.get())));
   }
 
-  void onSent(AttemptCompleted sent) {
-    DestinationState to = destinations.get(sent.destination());
-    DeliveryAttempt attempt = sent.attempt();
-    Instant now = work.now();
+  void onSent(AttemptCompleted completed) {
+    DestinationState destination = destinations.get(completed.destination());
+    DeliveryAttempt attempt = completed.attempt();
+    Instant now = queueContext.now();
     QueueItem before = attempt.item();
-    to.sending.remove(sent.connection());
-    attempt.tries().forEach(at -> log(before, at));
+    destination.sending.remove(completed.connection());
+    attempt.tries().forEach(result -> log(before, result));
     if (attempt.isConnectionAtFault()) {
-      to.failed(now.toEpochMilli(), work.progress());
-    } else if (to.markWorking(sent.connection())) {
-      log.info("{}: {} is reachable", work.id(), to.name);
+      destination.failed(now.toEpochMilli(), queueContext.progress());
+    } else if (destination.markWorking(completed.connection())) {
+      log.info("{}: {} is reachable", queueContext.id(), destination.name);
     }
-    QueueItem after = work.progress().after(attempt, now);
-    Runnable then =
+    QueueItem after = queueContext.progress().after(attempt, now);
+    Runnable onPersisted =
         () -> {
-          work.meters().recorded(attempt);
-          written();
-          if (!sent.isLast()) {
-            give(to, sent.connection());
+          queueContext.meters().recorded(attempt);
+          onOutcomePersisted();
+          if (!completed.isLast()) {
+            assignNextItem(destination, completed.connection());
           }
           destinations.scheduleDispatch();
         };
-    if (after.isFinished() && !to.hasMore(now.toEpochMilli()) && !isSettling()) {
-      reports.finish(before, after, then);
+    if (after.isFinished() && !destination.hasMore(now.toEpochMilli()) && !isDraining()) {
+      dsnDispatcher.finish(before, after, onPersisted);
     } else {
-      reports.change(before, after, then);
+      dsnDispatcher.change(before, after, onPersisted);
     }
   }
 
-  private static void log(QueueItem item, DeliveryAttempt.ServerResult at) {
-    at.outcomes()
+  private static void log(QueueItem item, DeliveryAttempt.ServerResult result) {
+    result
+        .outcomes()
         .forEach(
             outcome ->
                 log.info(
@@ -219,19 +237,19 @@ final class QueueConnectionManager {
                     item.content(),
                     item.id(),
                     outcome.recipient(),
-                    at.host(),
-                    at.tls().isEmpty() ? "plain" : at.tls(),
+                    result.host(),
+                    result.tls().isEmpty() ? "plain" : result.tls(),
                     item.failures() + 1,
                     outcome.result(),
                     outcome.reply()));
   }
 
-  /** The item is as it was, and goes over the next connection. */
-  void onNotAttempted(NotAttempted untouched) {
-    DestinationState to = destinations.get(untouched.destination());
-    if (to.sending.remove(untouched.connection()) != null) {
-      to.ready.addFirst(untouched.item());
-      written();
+  /** Requeues the item unchanged, for the next connection. */
+  void onNotAttempted(NotAttempted notAttempted) {
+    DestinationState destination = destinations.get(notAttempted.destination());
+    if (destination.sending.remove(notAttempted.connection()) != null) {
+      destination.ready.addFirst(notAttempted.item());
+      onOutcomePersisted();
     }
     destinations.scheduleDispatch();
   }
@@ -242,65 +260,76 @@ final class QueueConnectionManager {
     }
   }
 
-  void onConnectFailed(ConnectFailed no) {
-    DestinationState to = destinations.get(no.destination());
-    String by = no.host().isEmpty() ? "" : " by " + no.host();
-    log.info("{}: cannot deliver to {}{}: {}", work.id(), to.name, by, no.reply());
-    if (no.demand() == TlsRequirement.VERIFIED) {
-      List<QueueItem> those =
-          to.ready.stream().filter(item -> item.mail().tls() == TlsRequirement.VERIFIED).toList();
-      to.ready.removeAll(those);
-      // It takes other mail, for all that is known.
-      those.forEach(item -> defer(item, no, false));
+  void onConnectFailed(ConnectFailed failure) {
+    DestinationState destination = destinations.get(failure.destination());
+    String hostSuffix = failure.host().isEmpty() ? "" : " by " + failure.host();
+    log.info(
+        "{}: cannot deliver to {}{}: {}",
+        queueContext.id(),
+        destination.name,
+        hostSuffix,
+        failure.reply());
+    if (failure.demand() == TlsRequirement.VERIFIED) {
+      List<QueueItem> affected =
+          destination.ready.stream()
+              .filter(item -> item.mail().tls() == TlsRequirement.VERIFIED)
+              .toList();
+      destination.ready.removeAll(affected);
+      // The destination may still accept mail without REQUIRETLS.
+      affected.forEach(item -> defer(item, failure, false));
       return;
     }
-    to.failed(no, work.millis(), work.progress());
-    List<QueueItem> those = to.ready.stream().filter(to::isFailing).toList();
-    to.ready.removeAll(those);
-    those.forEach(item -> defer(item, no, true));
+    destination.failed(failure, queueContext.millis(), queueContext.progress());
+    List<QueueItem> affected = destination.ready.stream().filter(destination::isFailing).toList();
+    destination.ready.removeAll(affected);
+    affected.forEach(item -> defer(item, failure, true));
     destinations.scheduleDispatch();
   }
 
-  void defer(QueueItem item, ConnectFailed no, boolean isDestinationAtFault) {
-    puttingOff++;
-    reports.change(
+  void defer(QueueItem item, ConnectFailed failure, boolean isDestinationAtFault) {
+    pendingDeferralCount++;
+    dsnDispatcher.change(
         item,
-        work.progress().failed(item, no.reply(), no.host(), isDestinationAtFault, work.now()),
+        queueContext
+            .progress()
+            .failed(
+                item, failure.reply(), failure.host(), isDestinationAtFault, queueContext.now()),
         () -> {
-          puttingOff--;
+          pendingDeferralCount--;
           destinations.scheduleDispatch();
         });
   }
 
   int pendingDeferrals() {
-    return puttingOff;
+    return pendingDeferralCount;
   }
 
-  void onConnectionLimitReached(ConnectionLimitReached crowded) {
-    destinations.get(crowded.destination()).restsUntilMillis =
-        work.millis() + CONNECTION_LIMIT_RETRY_DELAY.toMillis();
+  void onConnectionLimitReached(ConnectionLimitReached limitReached) {
+    destinations.get(limitReached.destination()).restsUntilMillis =
+        queueContext.millis() + CONNECTION_LIMIT_RETRY_DELAY.toMillis();
   }
 
   void onEnded(ConnectionEnded ended) {
-    DestinationState to = destinations.get(ended.destination());
-    to.idle.remove(ended.connection());
-    DestinationState.Connection connection = to.connections.remove(ended.connection());
+    DestinationState destination = destinations.get(ended.destination());
+    destination.idle.remove(ended.connection());
+    DestinationState.Connection connection = destination.connections.remove(ended.connection());
     if (connection != null) {
-      work.means().delivery().limits().release(connection.standing());
+      queueContext.means().delivery().limits().release(connection.standing());
     }
-    QueueItem lost = to.sending.remove(ended.connection());
+    QueueItem lost = destination.sending.remove(ended.connection());
     if (lost != null) {
       log.warn("{}: the delivery of {} ended without a result", lost.content(), lost.id());
-      reports.change(
+      dsnDispatcher.change(
           lost,
-          work.progress()
+          queueContext
+              .progress()
               .failed(
                   lost,
                   new RemoteReply(0, "4.3.0", "the delivery ended without a result"),
                   "",
                   false,
-                  work.now()),
-          this::written);
+                  queueContext.now()),
+          this::onOutcomePersisted);
     }
     destinations.scheduleDispatch();
   }

@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * The context shared by all components of a {@link RelayQueue}. Each component is used only on that
  * actor's thread.
  *
- * @param id of the queue
- * @param owner of the contents of its items
+ * @param id the queue's id
+ * @param owner the account that owns the contents of its items
  */
 record QueueContext(
     String id,
@@ -25,7 +25,7 @@ record QueueContext(
     ActorContext<RelayQueueCommand> context,
     TimerScheduler<RelayQueueCommand> timers,
     QueueItemTransitions progress) {
-  /** What a queue works with. */
+  /** The collaborators and settings of a queue. */
   record Dependencies(
       Function<Function<QueueReader, Object>, CompletionStage<Object>> store,
       DeliveryConnection.Dependencies delivery,
@@ -34,10 +34,10 @@ record QueueContext(
       Clock clock,
       Supplier<Duration> clockLead,
       LocalQueueRegistry running) {
-    /** Reads off the actor's thread. */
-    @SuppressWarnings("unchecked") // the value is the one that the reading gave
-    <T> CompletionStage<T> read(Function<QueueReader, T> reading) {
-      return store.apply(reading::apply).thenApply(value -> (T) value);
+    /** Reads from the store, off the actor's thread. */
+    @SuppressWarnings("unchecked") // the value is the result of the given function
+    <T> CompletionStage<T> read(Function<QueueReader, T> query) {
+      return store.apply(query::apply).thenApply(value -> (T) value);
     }
   }
 
@@ -53,8 +53,8 @@ record QueueContext(
     return means.clock().millis();
   }
 
-  /** Reads off the actor's thread. */
-  <T> CompletionStage<T> read(Function<QueueReader, T> reading) {
-    return means.read(reading);
+  /** Reads from the store, off the actor's thread. */
+  <T> CompletionStage<T> read(Function<QueueReader, T> query) {
+    return means.read(query);
   }
 }

@@ -11,24 +11,25 @@ import java.util.Optional;
 
 /** All destinations that a queue has mail for or is connected to, in round-robin order. */
 final class QueueDestinations {
-  private static final long RECENT_BYTES = 1024 * 1024;
+  private static final long CONTENT_CACHE_BYTES = 1024 * 1024;
 
-  private final QueueContext work;
-  private final Map<String, DestinationState> byName = new LinkedHashMap<>();
-  private final RecentContentCache recent = new RecentContentCache(RECENT_BYTES);
-  private boolean isPumpDue;
+  private final QueueContext queueContext;
+  private final Map<String, DestinationState> destinationsByName = new LinkedHashMap<>();
+  private final RecentContentCache contentCache = new RecentContentCache(CONTENT_CACHE_BYTES);
+  private boolean isDispatchScheduled;
 
-  QueueDestinations(QueueContext work) {
-    this.work = work;
+  QueueDestinations(QueueContext queueContext) {
+    this.queueContext = queueContext;
   }
 
   DestinationState get(String name) {
-    return byName.computeIfAbsent(name, this::fresh);
+    return destinationsByName.computeIfAbsent(name, this::newDestination);
   }
 
-  private DestinationState fresh(String name) {
+  private DestinationState newDestination(String name) {
     int messagesPerMinute =
-        work.means()
+        queueContext
+            .means()
             .delivery()
             .settings()
             .of(RouteName.parse(name).destination())
@@ -36,46 +37,47 @@ final class QueueDestinations {
     return new DestinationState(name, new DestinationRateLimiter(messagesPerMinute));
   }
 
-  /** All that are not as good as new. */
+  /** All destinations, after evicting those with no state worth keeping. */
   Collection<DestinationState> all() {
-    long now = work.millis();
-    byName.values().removeIf(to -> to.isEvictable(now));
-    return byName.values();
+    long now = queueContext.millis();
+    destinationsByName.values().removeIf(destination -> destination.isEvictable(now));
+    return destinationsByName.values();
   }
 
-  /** These have had their turn, and come last next time. */
+  /** Moves the given destinations to the end of the round-robin order. */
   void served(List<String> names) {
-    names.forEach(name -> byName.put(name, byName.remove(name)));
+    names.forEach(name -> destinationsByName.put(name, destinationsByName.remove(name)));
   }
 
   /**
-   * An item has just been accepted. It is ready at once if no other waits for its turn; else it is
-   * loaded with them.
+   * Handles a newly accepted item: it is ready at once if no other is ahead of it, and otherwise is
+   * loaded in its turn.
    */
   void accepted(QueueItem item, Optional<SmallContent> content) {
-    DestinationState to = get(item.mail().routeName());
-    if (to.offer(item, work.millis())) {
-      content.ifPresent(small -> recent.keep(item, small));
+    DestinationState destination = get(item.mail().routeName());
+    if (destination.offer(item, queueContext.millis())) {
+      content.ifPresent(small -> contentCache.keep(item, small));
       scheduleDispatch();
     } else {
       due(item);
     }
   }
 
-  /** The content of an item that is about to be sent, if it need not be read. */
+  /** The cached content of an item that is about to be sent, if any. */
   Optional<SmallContent> content(QueueItem item) {
-    // Later it may have been lost, and its sender has to hear of that.
-    return recent.take(item).filter(content -> item.attempts().isEmpty());
+    // Use the cache only for the first attempt: later the stored content may be lost, and the
+    // sender must be told.
+    return contentCache.take(item).filter(content -> item.attempts().isEmpty());
   }
 
-  /** An item that is not loaded waits until its time. */
+  /** Notes when an item that is not loaded becomes due. */
   void due(QueueItem item) {
-    DestinationState to = get(item.mail().routeName());
-    to.nextDueMillis = Math.min(to.nextDueMillis, QueueChange.dueMillis(item));
+    DestinationState destination = get(item.mail().routeName());
+    destination.nextDueMillis = Math.min(destination.nextDueMillis, QueueChange.dueMillis(item));
     scheduleDispatch();
   }
 
-  /** Nobody works on an item any more. */
+  /** Releases an item that is no longer in progress, and reschedules it if it is unfinished. */
   void release(QueueItem item) {
     get(item.mail().routeName()).busy.remove(item.id());
     if (!item.isFinished()) {
@@ -83,22 +85,22 @@ final class QueueDestinations {
     }
   }
 
-  /** There may be something to do. */
+  /** Schedules a dispatch run, unless one is already pending. */
   void scheduleDispatch() {
-    if (!isPumpDue) {
-      isPumpDue = true;
-      work.context().getSelf().tell(Signal.PUMP);
+    if (!isDispatchScheduled) {
+      isDispatchScheduled = true;
+      queueContext.context().getSelf().tell(Signal.PUMP);
     }
   }
 
   void dispatchStarted() {
-    isPumpDue = false;
+    isDispatchScheduled = false;
   }
 
-  /** The queue ends, and with it its connections. */
+  /** Releases the slots of all connections when the queue stops. */
   void releaseConnections() {
-    byName.values().stream()
-        .flatMap(to -> to.connections.values().stream())
-        .forEach(c -> work.means().delivery().limits().release(c.standing()));
+    destinationsByName.values().stream()
+        .flatMap(destination -> destination.connections.values().stream())
+        .forEach(c -> queueContext.means().delivery().limits().release(c.standing()));
   }
 }

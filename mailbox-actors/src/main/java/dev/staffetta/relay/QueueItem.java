@@ -10,16 +10,16 @@ import java.util.function.UnaryOperator;
 /**
  * A message queued for one destination.
  *
+ * @param messageId its Message-ID; an empty string if it has none
  * @param mail its envelope
- * @param messageId of its header; empty text: it has none
  * @param recipients in the order of the envelope
- * @param failures attempts in vain so far
+ * @param failures the number of failed attempts so far
  * @param nextAttempt when it is due
- * @param isWarned whether its sender was told of the delay
- * @param waitsForDestination its last failure was not its own: it is due when the destination is
- *     back
- * @param attempts the last ones
- * @param putOffBy servers that did not take it, the last one last: the next attempt begins with
+ * @param isWarned whether its sender was notified of the delay
+ * @param waitsForDestination whether its last failure was the destination's, so that it is due as
+ *     soon as the destination recovers
+ * @param attempts the most recent attempts
+ * @param putOffBy the servers that deferred it, the most recent last; the next attempt starts with
  *     others (RFC 5321 5.1)
  */
 record QueueItem(
@@ -35,27 +35,27 @@ record QueueItem(
     boolean waitsForDestination,
     List<Attempt> attempts,
     List<String> putOffBy) {
-  private static final int MAX_ATTEMPTS = 60;
-  private static final int MAX_SERVERS = 16;
+  private static final int MAX_RECORDED_ATTEMPTS = 60;
+  private static final int MAX_DEFERRING_SERVERS = 16;
 
   QueueItem {
     recipients = List.copyOf(recipients);
     attempts =
         List.copyOf(
-            attempts.size() > MAX_ATTEMPTS
-                ? attempts.subList(attempts.size() - MAX_ATTEMPTS, attempts.size())
+            attempts.size() > MAX_RECORDED_ATTEMPTS
+                ? attempts.subList(attempts.size() - MAX_RECORDED_ATTEMPTS, attempts.size())
                 : attempts);
     putOffBy =
         List.copyOf(
-            putOffBy.size() > MAX_SERVERS
-                ? putOffBy.subList(putOffBy.size() - MAX_SERVERS, putOffBy.size())
+            putOffBy.size() > MAX_DEFERRING_SERVERS
+                ? putOffBy.subList(putOffBy.size() - MAX_DEFERRING_SERVERS, putOffBy.size())
                 : putOffBy);
   }
 
-  /** What one attempt came to for one recipient. */
+  /** The outcome of one attempt for one recipient. */
   record Attempt(Instant at, String host, String recipient, String result, RemoteReply reply) {}
 
-  /** The same for the same content and destination. */
+  /** The item's id, derived from its content id and destination. */
   ContentId id() {
     return idOf(content, mail.destination());
   }
@@ -64,7 +64,10 @@ record QueueItem(
     return content.derived("queue item", destination);
   }
 
-  /** A field of a header may have many KB, and stands in the item at each of its changes. */
+  /**
+   * Creates a new item. The Message-ID is truncated, since it may be many KB long and is rewritten
+   * with every change of the item.
+   */
   static QueueItem accepted(ContentId content, long size, String messageId, OutboundEnvelope mail) {
     return new QueueItem(
         content,
@@ -91,7 +94,7 @@ record QueueItem(
     return recipients.stream().anyMatch(r -> r.due() != RecipientState.PendingDsn.NOTHING);
   }
 
-  /** Nothing is left to be done for it. */
+  /** Whether no recipient is waiting and no DSN is pending. */
   boolean isFinished() {
     return waiting().isEmpty() && !hasReportsDue();
   }

@@ -22,12 +22,13 @@ import java.util.stream.Collectors;
 
 /** Encodes and decodes queue items as defined in {@code relay.proto}. */
 final class QueueItemCodec {
-  // Places in these lists are in the store: new values go to the end.
+  // Indexes into these lists are persisted, so new values must be appended.
   private static final List<Stage> STAGES = List.of(Stage.WAITING, Stage.DELIVERED, Stage.FAILED);
-  private static final List<PendingDsn> TOLD =
+  private static final List<PendingDsn> PENDING_DSNS =
       List.of(PendingDsn.NOTHING, PendingDsn.SUCCESS, PendingDsn.DELAY, PendingDsn.FAILURE);
-  private static final List<Notify> NOTIFY = List.of(Notify.SUCCESS, Notify.FAILURE, Notify.DELAY);
-  private static final List<Returned> RETURNED = List.of(Returned.FULL, Returned.HDRS);
+  private static final List<Notify> NOTIFY_VALUES =
+      List.of(Notify.SUCCESS, Notify.FAILURE, Notify.DELAY);
+  private static final List<Returned> RETURNED_VALUES = List.of(Returned.FULL, Returned.HDRS);
 
   private QueueItemCodec() {}
 
@@ -57,7 +58,7 @@ final class QueueItemCodec {
             .setIsUtf8(options.isUtf8())
             .setRequiresTls(options.requiresTls())
             .setIsTlsOptional(mail.isTlsOptional())
-            .setReturned(options.returned().map(r -> RETURNED.indexOf(r) + 1).orElse(0))
+            .setReturned(options.returned().map(r -> RETURNED_VALUES.indexOf(r) + 1).orElse(0))
             .setAcceptedMillis(mail.accepted().toEpochMilli())
             .setFailures(item.failures())
             .setNextAttemptMillis(item.nextAttempt().toEpochMilli())
@@ -67,7 +68,7 @@ final class QueueItemCodec {
             .addAllPutOffBy(item.putOffBy());
     mail.reversePath().ifPresent(path -> to.setReversePath(address(path)));
     mail.relayDomain().ifPresent(to::setRelayDomain);
-    mail.provenance().ifPresent(known -> to.setProvenance(provenance(known)));
+    mail.provenance().ifPresent(value -> to.setProvenance(provenance(value)));
     options.envelopeId().ifPresent(to::setEnvelopeId);
     options.submitter().ifPresent(submitter -> to.setSubmitter(submitter.key()));
     options
@@ -94,39 +95,41 @@ final class QueueItemCodec {
         RelayProto.Recipient.newBuilder()
             .setAddress(address(state.address()))
             .setStage(STAGES.indexOf(state.stage()))
-            .setDueReport(TOLD.indexOf(state.due()))
+            .setDueReport(PENDING_DSNS.indexOf(state.due()))
             .setLastReply(reply(state.reply()))
             .setLastHost(state.host().orElse(""))
             .setLastAttemptMillis(state.lastAttempt().toEpochMilli())
             .setIsRelayed(state.isRelayed());
-    ForRecipient asked = options.getOrDefault(state.address(), ForRecipient.NONE);
-    asked
+    ForRecipient recipientOptions = options.getOrDefault(state.address(), ForRecipient.NONE);
+    recipientOptions
         .reports()
         .ifPresent(
             reports -> {
               to.setHasNotify(true);
-              reports.stream().sorted().forEach(notify -> to.addNotify(NOTIFY.indexOf(notify)));
+              reports.stream()
+                  .sorted()
+                  .forEach(notify -> to.addNotify(NOTIFY_VALUES.indexOf(notify)));
             });
-    asked.originalRecipient().ifPresent(to::setOriginalRecipient);
+    recipientOptions.originalRecipient().ifPresent(to::setOriginalRecipient);
     return to.build();
   }
 
   static QueueItem read(RelayProto.Item from) {
-    Map<MailAddress, ForRecipient> asked = new HashMap<>();
+    Map<MailAddress, ForRecipient> recipientOptions = new HashMap<>();
     for (RelayProto.Recipient recipient : from.getRecipientsList()) {
       ForRecipient options =
           new ForRecipient(
               recipient.getHasNotify()
                   ? Optional.of(
                       recipient.getNotifyList().stream()
-                          .map(number -> NOTIFY.get(number))
+                          .map(number -> NOTIFY_VALUES.get(number))
                           .collect(Collectors.toSet()))
                   : Optional.empty(),
               recipient.hasOriginalRecipient()
                   ? Optional.of(recipient.getOriginalRecipient())
                   : Optional.empty());
       if (!options.equals(ForRecipient.NONE)) {
-        asked.put(address(recipient.getAddress()), options);
+        recipientOptions.put(address(recipient.getAddress()), options);
       }
     }
     List<RecipientState> recipients =
@@ -142,7 +145,7 @@ final class QueueItemCodec {
                 from.getRequiresTls(),
                 from.getReturned() == 0
                     ? Optional.empty()
-                    : Optional.of(RETURNED.get(from.getReturned() - 1)),
+                    : Optional.of(RETURNED_VALUES.get(from.getReturned() - 1)),
                 from.hasEnvelopeId() ? Optional.of(from.getEnvelopeId()) : Optional.empty(),
                 from.hasSubmitter()
                     ? Optional.of(
@@ -150,7 +153,7 @@ final class QueueItemCodec {
                             ? AccountId.ofKey(from.getSubmitter())
                             : new AccountId(from.getSubmitterAddress(), from.getSubmitter()))
                     : Optional.empty(),
-                asked),
+                recipientOptions),
             from.getIsTlsOptional(),
             Instant.ofEpochMilli(from.getAcceptedMillis()),
             from.hasRelayDomain() ? Optional.of(from.getRelayDomain()) : Optional.empty(),
@@ -185,7 +188,7 @@ final class QueueItemCodec {
     return new RecipientState(
         address(from.getAddress()),
         STAGES.get(from.getStage()),
-        TOLD.get(from.getDueReport()),
+        PENDING_DSNS.get(from.getDueReport()),
         reply(from.getLastReply()),
         from.getLastHost().isEmpty() ? Optional.empty() : Optional.of(from.getLastHost()),
         Instant.ofEpochMilli(from.getLastAttemptMillis()),

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /** Computes the next state of a queue item from a delivery attempt. Pure. */
 final class QueueItemTransitions {
-  /** What stands for a server's answer when an administrator wants no more attempts. */
+  /** The reply recorded when an administrator bounces or cancels a message. */
   static final RemoteReply REMOVED_BY_ADMIN =
       new RemoteReply(0, "5.7.0", "removed from the queue by an administrator");
 
@@ -31,7 +31,9 @@ final class QueueItemTransitions {
   private final Supplier<Duration> clockLead;
 
   /**
-   * @param clockLead how far the clock may be ahead
+   * Creates the transitions.
+   *
+   * @param clockLead supplies how far the clock may be ahead
    */
   QueueItemTransitions(
       RelayScheduleSettings settings, DoubleSupplier random, Supplier<Duration> clockLead) {
@@ -41,13 +43,13 @@ final class QueueItemTransitions {
     this.random = random;
   }
 
-  /** How long a destination is left alone that failed so often in a row. */
+  /** The backoff of a destination after this many consecutive failures. */
   Duration destinationBackoff(String destination, int failures) {
     return schedule.destinationBackoff(
         RouteName.parse(destination).destination(), failures, random);
   }
 
-  /** Until a destination is tried of which it is not known whether it failed. */
+  /** The delay before probing a destination whose health is unknown. */
   Duration probeDelay(String destination) {
     return schedule.probeDelay(RouteName.parse(destination).destination(), random);
   }
@@ -57,14 +59,17 @@ final class QueueItemTransitions {
     return schedule.horizon(RouteName.parse(destination).destination(), now);
   }
 
-  /** After it was sent, or not. */
+  /** The item's state after a delivery attempt. */
   QueueItem after(DeliveryAttempt attempt, Instant now) {
     QueueItem item = attempt.item();
     Map<MailAddress, DeliveryAttempt.RecipientResult> decided = attempt.resultsByRecipient();
     List<Attempt> attempts = new ArrayList<>(item.attempts());
-    for (DeliveryAttempt.ServerResult at : attempt.tries()) {
-      String host = at.host() + (at.tls().isEmpty() ? "" : " (" + at.tls() + ")");
-      at.outcomes()
+    for (DeliveryAttempt.ServerResult serverResult : attempt.tries()) {
+      String host =
+          serverResult.host()
+              + (serverResult.tls().isEmpty() ? "" : " (" + serverResult.tls() + ")");
+      serverResult
+          .outcomes()
           .forEach(
               o ->
                   attempts.add(
@@ -76,16 +81,16 @@ final class QueueItemTransitions {
             .withDeferringServers(attempt.deferringServers())
             .withRecipients(
                 recipient -> {
-                  DeliveryAttempt.RecipientResult by = decided.get(recipient.address());
-                  return recipient.isWaiting() && by != null
-                      ? after(item, recipient, by.outcome(), by.at().host(), now)
+                  DeliveryAttempt.RecipientResult result = decided.get(recipient.address());
+                  return recipient.isWaiting() && result != null
+                      ? after(item, recipient, result.outcome(), result.at().host(), now)
                       : recipient;
                 });
     if (attempt.needsAnotherTransaction() && !tried.waiting().isEmpty()) {
       return tried.withNext(item.failures(), now, item.isWarned(), false);
     }
-    // Even if the connection was lost, it may be this message that it was lost by: were it due as
-    // soon as the destination is back, it could go round without end.
+    // Even a lost connection may have been caused by this message; if it were due as soon as the
+    // destination recovers, it could loop forever.
     return rescheduled(tried, false, now);
   }
 
@@ -104,7 +109,7 @@ final class QueueItemTransitions {
           case PERMANENT -> Stage.FAILED;
           case TEMPORARY -> Stage.WAITING;
         };
-    PendingDsn told =
+    PendingDsn pendingDsn =
         switch (outcome.result()) {
           case DELIVERED -> wantsSuccess ? PendingDsn.SUCCESS : PendingDsn.NOTHING;
           case PERMANENT -> PendingDsn.FAILURE;
@@ -112,7 +117,7 @@ final class QueueItemTransitions {
         };
     return recipient.with(
         stage,
-        told,
+        pendingDsn,
         outcome.reply(),
         host.isEmpty() ? Optional.empty() : Optional.of(host),
         now,
@@ -120,8 +125,8 @@ final class QueueItemTransitions {
   }
 
   /**
-   * After no connection came about. What was not due, and was to find out whether the destination
-   * is back, keeps its time.
+   * The item's state after a failure to connect. An item that was not due, and was only used as a
+   * probe, keeps its schedule.
    */
   QueueItem failed(
       QueueItem item, RemoteReply reply, String host, boolean isDestinationAtFault, Instant now) {
@@ -158,7 +163,7 @@ final class QueueItemTransitions {
     int failures = item.failures() + 1;
     Instant accepted = waitingSince(item, failures, now);
     if (schedule.isExpired(destination, accepted, now)) {
-      return item.withRecipients(r -> r.isWaiting() ? givenUp(r, destination) : r)
+      return item.withRecipients(r -> r.isWaiting() ? expired(r, destination) : r)
           .withNext(failures, now, item.isWarned(), false);
     }
     boolean warns = !item.isWarned() && schedule.isDelayWarningDue(destination, accepted, now);
@@ -173,7 +178,10 @@ final class QueueItemTransitions {
         : later;
   }
 
-  /** Time that the clock may have skipped does not count, nor does an acceptance in the future. */
+  /**
+   * The time from which the item's age counts, ignoring time that the clock may have skipped and an
+   * acceptance time in the future.
+   */
   private Instant waitingSince(QueueItem item, int failures, Instant now) {
     Instant accepted = item.mail().accepted();
     return accepted.isAfter(now.plus(ClockGuard.TOLERANCE))
@@ -181,7 +189,7 @@ final class QueueItemTransitions {
         : accepted.plus(clockLead.get());
   }
 
-  private RecipientState givenUp(RecipientState recipient, String destination) {
+  private RecipientState expired(RecipientState recipient, String destination) {
     RemoteReply last = recipient.reply();
     return recipient.with(
         Stage.FAILED,
@@ -191,27 +199,27 @@ final class QueueItemTransitions {
             last.status(),
             last.text()
                 + " (given up after "
-                + words(settings.of(destination).giveUpAfter())
+                + formatDuration(settings.of(destination).giveUpAfter())
                 + ")"),
         recipient.host(),
         recipient.lastAttempt(),
         false);
   }
 
-  private static String words(Duration time) {
+  private static String formatDuration(Duration time) {
     if (time.toMinutes() == 0) {
-      return count(time.toSeconds(), "second");
+      return pluralize(time.toSeconds(), "second");
     }
     return time.toMinutesPart() == 0
-        ? count(time.toHours(), "hour")
-        : count(time.toMinutes(), "minute");
+        ? pluralize(time.toHours(), "hour")
+        : pluralize(time.toMinutes(), "minute");
   }
 
-  private static String count(long number, String unit) {
+  private static String pluralize(long number, String unit) {
     return number + " " + unit + (number == 1 ? "" : "s");
   }
 
-  /** An administrator wants no more attempts, and the sender to be told. */
+  /** The item's state after an administrator bounces it, which notifies the sender. */
   QueueItem bounced(QueueItem item, Instant now) {
     return item.withRecipients(
             r ->
@@ -228,12 +236,12 @@ final class QueueItemTransitions {
         .withNext(item.failures(), now, item.isWarned(), false);
   }
 
-  /** An administrator wants no more attempts, and nobody to be told. */
+  /** The item's state after an administrator cancels it, which notifies no one. */
   QueueItem cancelled(QueueItem item, Instant now) {
     return bounced(item, now).withRecipients(r -> r.withPendingDsn(PendingDsn.NOTHING));
   }
 
-  /** Until when an item is tried. */
+  /** When the item expires. */
   Instant expiry(QueueItem item) {
     return schedule.expiry(item.mail().destination(), item.mail().accepted());
   }

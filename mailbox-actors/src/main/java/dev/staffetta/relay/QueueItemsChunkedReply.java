@@ -12,21 +12,21 @@ import java.util.List;
 final class QueueItemsChunkedReply implements ChunkedReply<Items> {
   private final Items value;
 
-  /** The index of each part's first item, and behind the last. */
-  private final List<Integer> starts = new ArrayList<>();
+  /** The index of each chunk's first item, followed by the total count. */
+  private final List<Integer> chunkStarts = new ArrayList<>();
 
   QueueItemsChunkedReply(List<QueueItem> items) {
     this.value = new Items(items);
     int bytes = CHUNK_BYTES;
     for (int i = 0; i < items.size(); i++) {
-      int more = QueueItemCodec.write(items.get(i)).getSerializedSize();
-      if (bytes + more > CHUNK_BYTES) {
-        starts.add(i);
+      int itemBytes = QueueItemCodec.write(items.get(i)).getSerializedSize();
+      if (bytes + itemBytes > CHUNK_BYTES) {
+        chunkStarts.add(i);
         bytes = 0;
       }
-      bytes += more;
+      bytes += itemBytes;
     }
-    starts.add(items.size());
+    chunkStarts.add(items.size());
   }
 
   @Override
@@ -41,15 +41,15 @@ final class QueueItemsChunkedReply implements ChunkedReply<Items> {
 
   @Override
   public int parts() {
-    return starts.size() - 1;
+    return chunkStarts.size() - 1;
   }
 
   @Override
   public EntityMessage chunk(int number) {
-    return new Items(value.items().subList(starts.get(number), starts.get(number + 1)));
+    return new Items(value.items().subList(chunkStarts.get(number), chunkStarts.get(number + 1)));
   }
 
-  /** The whole list comes of its parts. */
+  /** Reassembles the list from its chunks. */
   @JsonTypeName("ItemsParcel.ItemsLabel")
   record ItemsHeader() implements Header<Items> {
     @Override

@@ -19,55 +19,61 @@ final class QueueScheduler {
   private static final Duration MIN_SLEEP = Duration.ofMillis(100);
 
   /**
-   * Items that are being put off or given up, at which no more are read for that: reading is
-   * quicker than writing, and new mail would wait behind all that is due.
+   * The number of unpersisted deferrals and bounces at which no more items are loaded for deferral:
+   * reading is faster than writing, and new mail would wait behind the whole backlog.
    */
   static final int MAX_PENDING_DEFERRALS = 2 * DestinationState.PAGE_SIZE;
 
-  private final QueueContext work;
+  private final QueueContext queueContext;
   private final QueueDestinations destinations;
   private final QueueConnectionManager connections;
-  private final DsnDispatcher reports;
+  private final DsnDispatcher dsnDispatcher;
 
   QueueScheduler(
-      QueueContext work,
+      QueueContext queueContext,
       QueueDestinations destinations,
       QueueConnectionManager connections,
-      DsnDispatcher reports) {
-    this.work = work;
+      DsnDispatcher dsnDispatcher) {
+    this.queueContext = queueContext;
     this.destinations = destinations;
     this.connections = connections;
-    this.reports = reports;
+    this.dsnDispatcher = dsnDispatcher;
   }
 
   void dispatch() {
-    long now = work.millis();
+    long now = queueContext.millis();
     long next = Long.MAX_VALUE;
     List<String> served = new ArrayList<>();
     Collection<DestinationState> all = destinations.all();
-    int room = roomToPutOff(all);
-    for (DestinationState to : all) {
-      to.forgetTimesAfter(horizon(to, now).toEpochMilli(), now);
-      to.markDeferred(now);
-      if (to.failure.isEmpty() && to.isOpen(now)) {
-        load(to, now);
-      } else if (to.failure.isPresent() && room > 0 && load(to, now)) {
-        room -= DestinationState.PAGE_SIZE;
-        served.add(to.name);
+    int deferralBudget = remainingDeferralBudget(all);
+    for (DestinationState destination : all) {
+      destination.forgetTimesAfter(horizon(destination, now).toEpochMilli(), now);
+      destination.markDeferred(now);
+      if (destination.failure.isEmpty() && destination.isOpen(now)) {
+        load(destination, now);
+      } else if (destination.failure.isPresent() && deferralBudget > 0 && load(destination, now)) {
+        deferralBudget -= DestinationState.PAGE_SIZE;
+        served.add(destination.name);
       }
-      if (to.isOpen(now)) {
-        connections.serveIdle(to);
-        if (connections.connect(to)) {
-          served.add(to.name);
+      if (destination.isOpen(now)) {
+        connections.serveIdle(destination);
+        if (connections.connect(destination)) {
+          served.add(destination.name);
         }
       }
-      long wakes = wakes(to, now);
-      next = Math.min(next, to.isTlsAtFault ? wakes : Math.max(wakes, to.restsUntilMillis));
+      long wakeAtMillis = nextWakeMillis(destination, now);
+      next =
+          Math.min(
+              next,
+              destination.isTlsAtFault
+                  ? wakeAtMillis
+                  : Math.max(wakeAtMillis, destination.restsUntilMillis));
     }
-    // Those that got a connection, or a page put off, come last next time.
+    // Destinations that got a connection, or had a page deferred, come last next time.
     destinations.served(served);
     if (next < Long.MAX_VALUE) {
-      work.timers()
+      queueContext
+          .timers()
           .startSingleTimer(
               Signal.PUMP,
               Signal.PUMP,
@@ -76,105 +82,112 @@ final class QueueScheduler {
     }
   }
 
-  private Instant horizon(DestinationState to, long now) {
-    return work.progress().horizon(to.name, Instant.ofEpochMilli(now));
+  private Instant horizon(DestinationState destination, long now) {
+    return queueContext.progress().horizon(destination.name, Instant.ofEpochMilli(now));
   }
 
-  private int roomToPutOff(Collection<DestinationState> all) {
-    int room = MAX_PENDING_DEFERRALS - connections.pendingDeferrals() - reports.inFlight();
-    for (DestinationState to : all) {
-      room -= to.isLoading && to.failure.isPresent() ? DestinationState.PAGE_SIZE : 0;
+  private int remainingDeferralBudget(Collection<DestinationState> all) {
+    int deferralBudget =
+        MAX_PENDING_DEFERRALS - connections.pendingDeferrals() - dsnDispatcher.inFlight();
+    for (DestinationState destination : all) {
+      deferralBudget -=
+          destination.isLoading && destination.failure.isPresent() ? DestinationState.PAGE_SIZE : 0;
     }
-    return room;
+    return deferralBudget;
   }
 
-  /** When there is something to do for a destination, if nothing comes before. */
-  private static long wakes(DestinationState to, long now) {
-    long rateMillis = to.rate.waitMillis(now);
-    if (!to.ready.isEmpty() && (to.connections.isEmpty() || rateMillis > 0)) {
+  /** The next time that a destination needs attention, unless an event comes first. */
+  private static long nextWakeMillis(DestinationState destination, long now) {
+    long rateMillis = destination.rate.waitMillis(now);
+    if (!destination.ready.isEmpty() && (destination.connections.isEmpty() || rateMillis > 0)) {
       return now + Math.max(MIN_SLEEP.toMillis(), rateMillis);
     }
-    return Math.min(to.nextDueMillis, to.probeAtMillis);
+    return Math.min(destination.nextDueMillis, destination.probeAtMillis);
   }
 
-  /** Whether it has begun to read. */
-  private boolean load(DestinationState to, long now) {
-    if (to.isLoading || to.ready.size() >= DestinationState.PAGE_SIZE) {
+  /** Starts loading due items if needed, and returns whether it did. */
+  private boolean load(DestinationState destination, long now) {
+    if (destination.isLoading || destination.ready.size() >= DestinationState.PAGE_SIZE) {
       return false;
     }
     boolean isDue =
-        to.loadedTo.isPresent()
-            || to.nextDueMillis <= now
-            || (to.isBack && to.nextDueMillis != QueueKeys.HELD);
+        destination.loadedTo.isPresent()
+            || destination.nextDueMillis <= now
+            || (destination.isBack && destination.nextDueMillis != QueueKeys.HELD);
     boolean isProbe =
-        !isDue && now >= to.probeAtMillis && to.ready.isEmpty() && to.connections.isEmpty();
+        !isDue
+            && now >= destination.probeAtMillis
+            && destination.ready.isEmpty()
+            && destination.connections.isEmpty();
     if (!isDue && !isProbe) {
       return false;
     }
-    to.isLoading = true;
-    if (now >= to.probeAtMillis) {
-      to.probeAtMillis = Long.MAX_VALUE;
+    destination.isLoading = true;
+    if (now >= destination.probeAtMillis) {
+      destination.probeAtMillis = Long.MAX_VALUE;
     }
-    // Looking for one to find out with says nothing of the others.
-    if (to.loadedTo.isEmpty() && !isProbe) {
-      to.nextDueMillis = Long.MAX_VALUE;
+    // Loading one item as a probe says nothing about when the others are due.
+    if (destination.loadedTo.isEmpty() && !isProbe) {
+      destination.nextDueMillis = Long.MAX_VALUE;
     }
-    QueueReader.DueQuery wanted =
+    QueueReader.DueQuery query =
         new QueueReader.DueQuery(
-            to.name,
+            destination.name,
             Instant.ofEpochMilli(now),
-            horizon(to, now),
-            to.loadedTo,
-            Set.copyOf(to.busy),
-            to.isBack || isProbe,
+            horizon(destination, now),
+            destination.loadedTo,
+            Set.copyOf(destination.busy),
+            destination.isBack || isProbe,
             isProbe ? 1 : DestinationState.PAGE_SIZE);
-    work.context()
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(mail -> mail.due(wanted)),
+            queueContext.read(reader -> reader.due(query)),
             (due, failure) ->
                 failure == null
                     ? new DueItemsLoaded(
-                        to.name,
+                        destination.name,
                         due.items(),
                         due.nextDueMillis(),
                         isProbe ? Optional.empty() : due.last(),
                         false)
-                    : new DueItemsLoaded(to.name, List.of(), now, Optional.empty(), true));
+                    : new DueItemsLoaded(destination.name, List.of(), now, Optional.empty(), true));
     return true;
   }
 
   void onLoaded(DueItemsLoaded loaded) {
-    DestinationState to = destinations.get(loaded.destination());
-    to.isLoading = false;
-    to.loadedTo = loaded.last();
-    if (to.isStale) {
-      to.isStale = false;
-      to.loadedTo = Optional.empty();
-      to.nextDueMillis = 0;
+    DestinationState destination = destinations.get(loaded.destination());
+    destination.isLoading = false;
+    destination.loadedTo = loaded.last();
+    if (destination.isStale) {
+      destination.isStale = false;
+      destination.loadedTo = Optional.empty();
+      destination.nextDueMillis = 0;
       destinations.scheduleDispatch();
       return;
     }
-    to.nextDueMillis = Math.min(to.nextDueMillis, loaded.nextDueMillis());
+    destination.nextDueMillis = Math.min(destination.nextDueMillis, loaded.nextDueMillis());
     if (loaded.isFailed()) {
-      to.restsUntilMillis = Math.max(to.restsUntilMillis, work.millis() + 1000);
+      destination.restsUntilMillis =
+          Math.max(destination.restsUntilMillis, queueContext.millis() + 1000);
     } else if (loaded.last().isEmpty()) {
-      // All that is due, or waits for it, has been gone through.
-      to.isBack = false;
+      // The scan has covered all items that are due or waiting for the destination.
+      destination.isBack = false;
     }
     for (QueueItem item : loaded.items()) {
-      if (!to.busy.add(item.id())) {
+      if (!destination.busy.add(item.id())) {
         continue;
       }
       if (item.hasReportsDue()) {
-        reports.send(item);
-      } else if (to.isFailing(item)) {
-        connections.defer(item, to.failure.orElseThrow(), true);
+        dsnDispatcher.send(item);
+      } else if (destination.isFailing(item)) {
+        connections.defer(item, destination.failure.orElseThrow(), true);
       } else {
-        to.ready.add(item);
+        destination.ready.add(item);
       }
     }
-    to.markDeferred(work.millis());
-    connections.serveIdle(to);
+    destination.markDeferred(queueContext.millis());
+    connections.serveIdle(destination);
     destinations.scheduleDispatch();
   }
 }

@@ -20,124 +20,128 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 final class QueueWriter {
   /**
-   * How long something waits to be written with something else, when nobody waits for it. What a
-   * server has taken is sent again by who dies meanwhile (RFC 1047).
+   * How long a write that nothing waits for may be delayed, to batch it with another. If the node
+   * dies meanwhile, a message that a server has accepted is sent again (RFC 1047).
    */
   private static final Duration MAX_WRITE_DELAY = Duration.ofMillis(50);
 
   private final ActorContext<RelayQueueCommand> context;
   private final TimerScheduler<RelayQueueCommand> timers;
 
-  /** Has things written in their order, together with what comes meanwhile. */
-  private final Consumer<Write<?>> queue;
+  /** Submits writes in order, to be batched with others that arrive meanwhile. */
+  private final Consumer<Write<?>> writeSink;
 
-  /** Changed while items to be operated on were read. */
-  private final Set<ContentId> touched = new HashSet<>();
+  /** The items that changed while items were being read for an admin operation. */
+  private final Set<ContentId> changedDuringRead = new HashSet<>();
 
-  private int readers;
+  private int activeReadCount;
 
-  /** For the next write, whatever that is for. */
-  private final List<Write<?>> waiting = new ArrayList<>();
+  /** Delayed writes, which go out with the next write of any kind. */
+  private final List<Write<?>> delayedWrites = new ArrayList<>();
 
-  private boolean isTimed;
+  private boolean isDelayTimerRunning;
 
-  /** For the queue whose context and timers these are. */
+  /** Creates the writer for the queue with this context and these timers. */
   QueueWriter(
       ActorContext<RelayQueueCommand> context,
       TimerScheduler<RelayQueueCommand> timers,
-      Consumer<Write<?>> queue) {
+      Consumer<Write<?>> writeSink) {
     this.context = context;
     this.timers = timers;
-    this.queue = queue;
+    this.writeSink = writeSink;
   }
 
-  /** Writes a change that makes no refusal necessary, and goes on when it is durable. */
-  void write(QueueChange change, Runnable then) {
-    write(List.of(change), then, () -> {});
+  /** Writes a change that is never refused, and runs the callback when it is durable. */
+  void write(QueueChange change, Runnable onDurable) {
+    write(List.of(change), onDurable, () -> {});
   }
 
   /**
-   * Writes changes, and goes on when they are durable. Without any it goes on when it is sure that
-   * what was read is still so.
+   * Writes changes, and runs the callback when they are durable. With no changes, it runs once what
+   * was read is confirmed to be current.
    *
-   * @param refused is run instead, when there is no room
+   * @param onRefused runs instead if there is no space
    */
-  void write(List<QueueChange> changes, Runnable then, Runnable refused) {
+  void write(List<QueueChange> changes, Runnable onDurable, Runnable onRefused) {
     flushPending();
-    queue.accept(toWrite(changes, then, refused));
+    writeSink.accept(toWrite(changes, onDurable, onRefused));
   }
 
-  private Write<Done> toWrite(List<QueueChange> changes, Runnable then, Runnable refused) {
-    return new Write<>(changes, Done.getInstance(), context.getSystem().ignoreRef(), then, refused);
+  private Write<Done> toWrite(List<QueueChange> changes, Runnable onDurable, Runnable onRefused) {
+    return new Write<>(
+        changes, Done.getInstance(), context.getSystem().ignoreRef(), onDurable, onRefused);
   }
 
-  /** Has written what waits for another write. */
+  /** Submits the delayed writes. */
   void flushPending() {
-    waiting.forEach(queue);
-    waiting.clear();
+    delayedWrites.forEach(writeSink);
+    delayedWrites.clear();
   }
 
-  /** It has waited long enough. */
+  /** Submits the delayed writes when their timer fires. */
   void onWriteDelayElapsed() {
-    isTimed = false;
-    flushPending();
-  }
-
-  /** Answers when all that is to be written by now is durable, and this queue is the only one. */
-  <R> void answer(EntityRequest<R> question, R answer) {
-    flushPending();
-    queue.accept(new Write<>(List.of(), answer, question.replyTo(), () -> {}, () -> {}));
-  }
-
-  /**
-   * Writes what has become of an item. Whoever reads items while that is not yet written may read
-   * it as it was, so it has changed for those too who began when the write was already under way.
-   */
-  void write(QueueItem before, QueueChange change, Runnable then) {
-    waiting.add(toWrite(before, change, then));
+    isDelayTimerRunning = false;
     flushPending();
   }
 
   /**
-   * The same, with the next write or a little later: an entry of the log costs as much as all else
-   * that is done for a message.
+   * Replies once all earlier writes are durable and this is confirmed to be the only instance of
+   * the queue.
    */
-  void writeWithNext(QueueItem before, QueueChange change, Runnable then) {
-    waiting.add(toWrite(before, change, then));
-    if (!isTimed) {
-      isTimed = true;
+  <R> void answer(EntityRequest<R> request, R answer) {
+    flushPending();
+    writeSink.accept(new Write<>(List.of(), answer, request.replyTo(), () -> {}, () -> {}));
+  }
+
+  /**
+   * Writes an item's new state. A read during the write may see the old state, so the item also
+   * counts as changed for reads that start while the write is in progress.
+   */
+  void write(QueueItem before, QueueChange change, Runnable onDurable) {
+    delayedWrites.add(toWrite(before, change, onDurable));
+    flushPending();
+  }
+
+  /**
+   * Writes an item's new state with the next write or after a short delay, since a log entry costs
+   * as much as all other work for a message.
+   */
+  void writeWithNext(QueueItem before, QueueChange change, Runnable onDurable) {
+    delayedWrites.add(toWrite(before, change, onDurable));
+    if (!isDelayTimerRunning) {
+      isDelayTimerRunning = true;
       timers.startSingleTimer(Signal.WRITE, Signal.WRITE, MAX_WRITE_DELAY);
     }
   }
 
-  private Write<Done> toWrite(QueueItem before, QueueChange change, Runnable then) {
-    touch(before);
+  private Write<Done> toWrite(QueueItem before, QueueChange change, Runnable onDurable) {
+    markChanged(before);
     return toWrite(
         List.of(change),
         () -> {
-          touch(before);
-          then.run();
+          markChanged(before);
+          onDurable.run();
         },
         () -> {});
   }
 
-  private void touch(QueueItem item) {
-    if (readers > 0) {
-      touched.add(item.id());
+  private void markChanged(QueueItem item) {
+    if (activeReadCount > 0) {
+      changedDuringRead.add(item.id());
     }
   }
 
-  /** Items are being read by somebody who is going to change them. */
+  /** Starts tracking changes, for a caller that reads items in order to change them. */
   void startReading() {
-    readers++;
+    activeReadCount++;
   }
 
-  /** They have been read; returns those that may have changed meanwhile. */
+  /** Ends a read, and returns the items that may have changed since it started. */
   Set<ContentId> endReading() {
-    Set<ContentId> changed = Set.copyOf(touched);
-    readers--;
-    if (readers == 0) {
-      touched.clear();
+    Set<ContentId> changed = Set.copyOf(changedDuringRead);
+    activeReadCount--;
+    if (activeReadCount == 0) {
+      changedDuringRead.clear();
     }
     return changed;
   }

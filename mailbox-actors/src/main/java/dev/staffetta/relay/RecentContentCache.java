@@ -13,33 +13,36 @@ import java.util.Optional;
  * by one queue actor and used only on its thread.
  */
 final class RecentContentCache {
-  private final long mostBytes;
-  private final Map<ContentId, SmallContent> byItem = new LinkedHashMap<>();
-  private long bytes;
+  private final long maxBytes;
+  private final Map<ContentId, SmallContent> contentsByItem = new LinkedHashMap<>();
+  private long cachedBytes;
 
   /**
-   * @param mostBytes of all contents together
+   * Creates a cache.
+   *
+   * @param maxBytes the maximum total size of the cached contents
    */
-  RecentContentCache(long mostBytes) {
-    this.mostBytes = mostBytes;
+  RecentContentCache(long maxBytes) {
+    this.maxBytes = maxBytes;
   }
 
   void keep(QueueItem item, SmallContent content) {
-    if (content.bytes().size() > mostBytes || byItem.putIfAbsent(item.id(), content) != null) {
+    if (content.bytes().size() > maxBytes
+        || contentsByItem.putIfAbsent(item.id(), content) != null) {
       return;
     }
-    bytes += content.bytes().size();
-    Iterator<SmallContent> oldest = byItem.values().iterator();
-    while (bytes > mostBytes) {
-      bytes -= oldest.next().bytes().size();
+    cachedBytes += content.bytes().size();
+    Iterator<SmallContent> oldest = contentsByItem.values().iterator();
+    while (cachedBytes > maxBytes) {
+      cachedBytes -= oldest.next().bytes().size();
       oldest.remove();
     }
   }
 
-  /** The content of an item, once. */
+  /** Removes and returns an item's cached content. */
   Optional<SmallContent> take(QueueItem item) {
-    Optional<SmallContent> content = Optional.ofNullable(byItem.remove(item.id()));
-    content.ifPresent(taken -> bytes -= taken.bytes().size());
+    Optional<SmallContent> content = Optional.ofNullable(contentsByItem.remove(item.id()));
+    content.ifPresent(taken -> cachedBytes -= taken.bytes().size());
     return content;
   }
 }

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The delivery state of a message for one recipient.
  *
- * @param due a report that has to be sent, and is not yet
- * @param host that said the last reply; empty: it was decided here
- * @param isRelayed it went to a host that does not report
+ * @param due the DSN that still has to be sent
+ * @param host the host that gave the last reply; empty if it was decided locally
+ * @param isRelayed whether the message went to a host that does not send DSNs
  */
 record RecipientState(
     MailAddress address,
@@ -20,17 +20,17 @@ record RecipientState(
     Optional<String> host,
     Instant lastAttempt,
     boolean isRelayed) {
-  /** Before the first attempt. */
+  /** The placeholder reply before the first attempt. */
   static final RemoteReply NOT_TRIED = new RemoteReply(0, "4.0.0", "not tried yet");
 
-  /** Where it stands. */
+  /** Whether delivery is pending, has succeeded or has failed. */
   enum Stage {
     WAITING,
     DELIVERED,
     FAILED
   }
 
-  /** What has to be told. */
+  /** The kind of DSN that is still to be sent. */
   enum PendingDsn {
     NOTHING,
     FAILURE,
@@ -49,15 +49,15 @@ record RecipientState(
 
   RecipientState with(
       Stage next,
-      PendingDsn report,
-      RemoteReply said,
-      Optional<String> by,
-      Instant at,
+      PendingDsn dsn,
+      RemoteReply newReply,
+      Optional<String> newHost,
+      Instant attemptTime,
       boolean relayed) {
-    return new RecipientState(address, next, report, said, by, at, relayed);
+    return new RecipientState(address, next, dsn, newReply, newHost, attemptTime, relayed);
   }
 
-  RecipientState withPendingDsn(PendingDsn report) {
-    return new RecipientState(address, stage, report, reply, host, lastAttempt, isRelayed);
+  RecipientState withPendingDsn(PendingDsn dsn) {
+    return new RecipientState(address, stage, dsn, reply, host, lastAttempt, isRelayed);
   }
 }

@@ -17,40 +17,44 @@ import java.util.Optional;
  * are counters that are looked up once and kept.
  */
 final class RelayMeters {
-  private static final String RECIPIENTS = "staffetta.relay.recipients";
-  private static final String CONNECT = "staffetta.relay.connect";
-  private static final String TRANSACTION = "staffetta.relay.transaction";
+  private static final String RECIPIENTS_METRIC = "staffetta.relay.recipients";
+  private static final String CONNECT_METRIC = "staffetta.relay.connect";
+  private static final String TRANSACTION_METRIC = "staffetta.relay.transaction";
 
-  /** From a write on a quick disk to the longest that a write may take. */
+  /** Histogram buckets, from a write on a fast disk to the write timeout. */
   private static final Duration[] WRITE_LATENCY_BUCKETS =
       millis(1, 2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000);
 
-  /** From a nearby server's latency to the timeouts of RFC 5321 4.5.3.2. */
+  /** Histogram buckets, from a nearby server's latency to the timeouts of RFC 5321 4.5.3.2. */
   private static final Duration[] REMOTE_LATENCY_BUCKETS =
       millis(10, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 300_000);
 
-  private final Counter delivered;
-  private final Counter deferred;
-  private final Map<BounceReason, Counter> bounced = new EnumMap<>(BounceReason.class);
-  private final Map<DsnRequest.Kind, Counter> reports = new EnumMap<>(DsnRequest.Kind.class);
-  private final Counter accepted;
-  private final Counter reportsFailed;
-  private final Timer connected;
-  private final Timer notConnected;
-  private final Timer answered;
-  private final Timer lost;
-  private final Timer window;
-  private final TopDestinationMetrics destinations;
+  private final Counter deliveredRecipients;
+  private final Counter deferredRecipients;
+  private final Map<BounceReason, Counter> bouncesByReason = new EnumMap<>(BounceReason.class);
+  private final Map<DsnRequest.Kind, Counter> dsnsSentByKind = new EnumMap<>(DsnRequest.Kind.class);
+  private final Counter acceptedMessages;
+  private final Counter dsnFailures;
+  private final Timer connectSuccessTimer;
+  private final Timer connectFailureTimer;
+  private final Timer answeredTransactionTimer;
+  private final Timer lostTransactionTimer;
+  private final Timer duplicateWindowTimer;
+  private final TopDestinationMetrics topDestinations;
 
   /**
-   * @param busiest destinations that are counted by name
+   * Registers the meters.
+   *
+   * @param maxNamedDestinations the number of destinations that are counted by name
    */
-  RelayMeters(MeterRegistry registry, int busiest) {
+  RelayMeters(MeterRegistry registry, int maxNamedDestinations) {
     String recipients = "Delivery attempts per recipient, by result";
-    this.delivered = counter(registry, RECIPIENTS, recipients, "result", "delivered");
-    this.deferred = counter(registry, RECIPIENTS, recipients, "result", "deferred");
+    this.deliveredRecipients =
+        counter(registry, RECIPIENTS_METRIC, recipients, "result", "delivered");
+    this.deferredRecipients =
+        counter(registry, RECIPIENTS_METRIC, recipients, "result", "deferred");
     for (BounceReason reason : BounceReason.values()) {
-      bounced.put(
+      bouncesByReason.put(
           reason,
           counter(
               registry,
@@ -60,7 +64,7 @@ final class RelayMeters {
               reason.label()));
     }
     for (DsnRequest.Kind kind : DsnRequest.Kind.values()) {
-      reports.put(
+      dsnsSentByKind.put(
           kind,
           counter(
               registry,
@@ -69,26 +73,30 @@ final class RelayMeters {
               "kind",
               kind.name().toLowerCase(Locale.ROOT)));
     }
-    this.reportsFailed =
+    this.dsnFailures =
         Counter.builder("staffetta.relay.reports.failed")
             .description("Failed attempts to send a delivery status notification")
             .register(registry);
-    this.accepted =
+    this.acceptedMessages =
         Counter.builder("staffetta.relay.accepted")
             .description("Messages added to the outbound queue, once per destination")
             .register(registry);
     String connect = "Time from route lookup until a connection is ready or has failed";
-    this.connected = timer(registry, CONNECT, connect, "opened", REMOTE_LATENCY_BUCKETS);
-    this.notConnected = timer(registry, CONNECT, connect, "failed", REMOTE_LATENCY_BUCKETS);
+    this.connectSuccessTimer =
+        timer(registry, CONNECT_METRIC, connect, "opened", REMOTE_LATENCY_BUCKETS);
+    this.connectFailureTimer =
+        timer(registry, CONNECT_METRIC, connect, "failed", REMOTE_LATENCY_BUCKETS);
     String transaction = "Duration of one outbound SMTP transaction";
-    this.answered = timer(registry, TRANSACTION, transaction, "answered", REMOTE_LATENCY_BUCKETS);
-    this.lost = timer(registry, TRANSACTION, transaction, "lost", REMOTE_LATENCY_BUCKETS);
-    this.window =
+    this.answeredTransactionTimer =
+        timer(registry, TRANSACTION_METRIC, transaction, "answered", REMOTE_LATENCY_BUCKETS);
+    this.lostTransactionTimer =
+        timer(registry, TRANSACTION_METRIC, transaction, "lost", REMOTE_LATENCY_BUCKETS);
+    this.duplicateWindowTimer =
         Timer.builder("staffetta.relay.duplicate.window")
             .description("Time from a destination's 250 reply until it is persisted (RFC 1047)")
             .serviceLevelObjectives(WRITE_LATENCY_BUCKETS)
             .register(registry);
-    this.destinations = new TopDestinationMetrics(registry, busiest);
+    this.topDestinations = new TopDestinationMetrics(registry, maxNamedDestinations);
   }
 
   private static Counter counter(
@@ -109,13 +117,13 @@ final class RelayMeters {
     return java.util.Arrays.stream(values).mapToObj(Duration::ofMillis).toArray(Duration[]::new);
   }
 
-  /** Of the connections of a node. */
+  /** Registers the gauges for a node's outbound connections. */
   static void connections(MeterRegistry registry, OutboundConnectionLimiter limits) {
-    for (OutboundConnectionLimiter.DestinationHealth standing :
+    for (OutboundConnectionLimiter.DestinationHealth health :
         OutboundConnectionLimiter.DestinationHealth.values()) {
-      Gauge.builder("staffetta.relay.connections", limits, all -> all.open(standing))
+      Gauge.builder("staffetta.relay.connections", limits, all -> all.open(health))
           .description("Outbound connections, open or being opened")
-          .tag("destination", standing.name().toLowerCase(Locale.ROOT))
+          .tag("destination", health.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
     Gauge.builder(
@@ -125,80 +133,81 @@ final class RelayMeters {
   }
 
   TopDestinationMetrics destinations() {
-    return destinations;
+    return topDestinations;
   }
 
-  /** A message is in a queue. */
+  /** Counts a message added to a queue. */
   void accepted() {
-    accepted.increment();
+    acceptedMessages.increment();
   }
 
-  /** What was {@code before} is {@code after}, durably. */
-  void changed(QueueItem before, QueueItem after, DestinationState to) {
-    List<RecipientState> was = before.recipients();
-    List<RecipientState> is = after.recipients();
-    for (int i = 0; i < was.size(); i++) {
-      if (was.get(i).isWaiting()) {
-        changed(was.get(i), is.get(i), to);
+  /** Counts the recipient outcomes of a persisted change to an item. */
+  void changed(QueueItem before, QueueItem after, DestinationState destination) {
+    List<RecipientState> previous = before.recipients();
+    List<RecipientState> current = after.recipients();
+    for (int i = 0; i < previous.size(); i++) {
+      if (previous.get(i).isWaiting()) {
+        changed(previous.get(i), current.get(i), destination);
       }
     }
   }
 
-  private void changed(RecipientState was, RecipientState is, DestinationState to) {
-    switch (is.stage()) {
+  private void changed(
+      RecipientState previous, RecipientState current, DestinationState destination) {
+    switch (current.stage()) {
       case DELIVERED -> {
-        delivered.increment();
-        tally(to).delivered();
+        deliveredRecipients.increment();
+        statsOf(destination).delivered();
       }
       case FAILED -> {
-        bounced.get(BounceReason.of(is)).increment();
-        tally(to).bounced();
+        bouncesByReason.get(BounceReason.of(current)).increment();
+        statsOf(destination).bounced();
       }
       case WAITING -> {
-        // Otherwise it was held, released, or is to be tried at once.
-        if (!is.lastAttempt().equals(was.lastAttempt())) {
-          deferred.increment();
-          tally(to).deferred();
+        // Without a new attempt, the item was only held, released or scheduled for retry.
+        if (!current.lastAttempt().equals(previous.lastAttempt())) {
+          deferredRecipients.increment();
+          statsOf(destination).deferred();
         }
       }
     }
   }
 
-  /** It is found anew when it is stale only. */
-  private DestinationStats tally(DestinationState to) {
-    Optional<DestinationStats> kept = to.tally.filter(tally -> !tally.isStale());
-    if (kept.isPresent()) {
-      return kept.get();
+  /** The destination's stats, looked up again only if the cached ones are stale. */
+  private DestinationStats statsOf(DestinationState destination) {
+    Optional<DestinationStats> cached = destination.tally.filter(stats -> !stats.isStale());
+    if (cached.isPresent()) {
+      return cached.get();
     }
-    DestinationStats found = destinations.of(RouteName.parse(to.name).destination());
-    to.tally = Optional.of(found);
+    DestinationStats found = topDestinations.of(RouteName.parse(destination.name).destination());
+    destination.tally = Optional.of(found);
     return found;
   }
 
-  /** A report was sent. */
+  /** Counts a DSN that was sent. */
   void reported(DsnRequest.Kind kind) {
-    reports.get(kind).increment();
+    dsnsSentByKind.get(kind).increment();
   }
 
-  /** Reports on a message were not, or not all. */
+  /** Counts a failure to send some or all of a message's DSNs. */
   void notReported() {
-    reportsFailed.increment();
+    dsnFailures.increment();
   }
 
-  /** A connection takes mail, or did not come about. */
-  void connected(boolean isOpen, Duration after) {
-    (isOpen ? connected : notConnected).record(after);
+  /** Records the time until a connection was ready or had failed. */
+  void connected(boolean isOpen, Duration duration) {
+    (isOpen ? connectSuccessTimer : connectFailureTimer).record(duration);
   }
 
-  /** A message was sent over a connection, or this was lost. */
-  void sent(boolean isAnswered, Duration after) {
-    (isAnswered ? answered : lost).record(after);
+  /** Records the duration of a transaction that was answered or lost its connection. */
+  void sent(boolean isAnswered, Duration duration) {
+    (isAnswered ? answeredTransactionTimer : lostTransactionTimer).record(duration);
   }
 
-  /** What was answered is durable. */
+  /** Records the time from a successful reply until it was persisted. */
   void recorded(DeliveryAttempt attempt) {
     if (attempt.hasDelivered()) {
-      window.record(Duration.ofNanos(System.nanoTime() - attempt.readAtNanos()));
+      duplicateWindowTimer.record(Duration.ofNanos(System.nanoTime() - attempt.readAtNanos()));
     }
   }
 }

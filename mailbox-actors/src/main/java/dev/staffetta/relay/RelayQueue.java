@@ -68,69 +68,72 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   private static final Duration INITIAL_SCAN_RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(10);
 
-  private final EntityHost<RelayQueueCommand> place;
+  private final EntityHost<RelayQueueCommand> entityHost;
 
-  // What follows is this incarnation's alone and is used on the actor's thread only.
+  // This and the following fields belong to this incarnation, and are used only on the actor's
+  // thread.
 
-  private final QueueContext work;
-  private final QueueWriter writing;
+  private final QueueContext queueContext;
+  private final QueueWriter writer;
   private final QueueDestinations destinations;
-  private final DsnDispatcher reports;
+  private final DsnDispatcher dsnDispatcher;
   private final QueueConnectionManager connections;
-  private final QueueScheduler round;
-  private final QueueAdminHandler administration;
-  private final Map<ContentId, List<Accept>> accepting = new HashMap<>();
+  private final QueueScheduler scheduler;
+  private final QueueAdminHandler adminHandler;
+  private final Map<ContentId, List<Accept>> pendingAcceptsByItem = new HashMap<>();
 
-  /** For what is being accepted. */
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  /** Limits the backlog of messages being accepted. */
+  private final EntityBacklogLimiter acceptBacklog = new EntityBacklogLimiter();
 
-  private final List<EntityRequest<?>> beforeSurvey = new ArrayList<>();
-  private boolean isSurveyed;
-  private DuplicateContentFilter newContents = DuplicateContentFilter.unknown();
+  private final List<EntityRequest<?>> requestsAwaitingScan = new ArrayList<>();
+  private boolean isInitialScanDone;
+  private DuplicateContentFilter duplicateFilter = DuplicateContentFilter.unknown();
 
-  private final CommandHandler<RelayQueueCommand, QueueChange, QueueState> others;
+  private final CommandHandler<RelayQueueCommand, QueueChange, QueueState> commandHandler;
 
-  /** The queue of a partition, whose id is {@code #} and its number. */
+  /** Creates the queue of a partition, whose id is {@code #} followed by the partition number. */
   static Behavior<RelayQueueCommand> create(
-      String id, QueueContext.Dependencies means, EntityHost<RelayQueueCommand> place) {
-    return start(RelayQueueCommand.class, start -> new RelayQueue(id, means, place, start));
+      String id, QueueContext.Dependencies dependencies, EntityHost<RelayQueueCommand> entityHost) {
+    return start(
+        RelayQueueCommand.class, start -> new RelayQueue(id, dependencies, entityHost, start));
   }
 
-  /** Who owns the contents of a queue. */
+  /** The pseudo-account that owns a queue's contents. */
   static AccountId owner(String id) {
     return new AccountId("queue@" + id);
   }
 
   private RelayQueue(
       String id,
-      QueueContext.Dependencies means,
-      EntityHost<RelayQueueCommand> place,
+      QueueContext.Dependencies dependencies,
+      EntityHost<RelayQueueCommand> entityHost,
       StartContext<RelayQueueCommand> start) {
     super(
         "RelayQueue|" + id,
         start,
-        place,
+        entityHost,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
-    this.place = place;
-    this.work =
+    this.entityHost = entityHost;
+    this.queueContext =
         new QueueContext(
             id,
             owner(id),
-            means,
+            dependencies,
             start.context(),
             start.timers(),
             new QueueItemTransitions(
-                means.schedule(),
+                dependencies.schedule(),
                 () -> ThreadLocalRandom.current().nextDouble(),
-                means.clockLead()));
-    this.writing = new QueueWriter(start.context(), start.timers(), this::enqueue);
-    this.destinations = new QueueDestinations(work);
-    this.reports = new DsnDispatcher(work, writing, destinations);
-    this.connections = new QueueConnectionManager(work, writing, destinations, reports);
-    this.round = new QueueScheduler(work, destinations, connections, reports);
-    this.administration = new QueueAdminHandler(work, writing, destinations, reports);
-    this.others = others();
+                dependencies.clockLead()));
+    this.writer = new QueueWriter(start.context(), start.timers(), this::enqueue);
+    this.destinations = new QueueDestinations(queueContext);
+    this.dsnDispatcher = new DsnDispatcher(queueContext, writer, destinations);
+    this.connections =
+        new QueueConnectionManager(queueContext, writer, destinations, dsnDispatcher);
+    this.scheduler = new QueueScheduler(queueContext, destinations, connections, dsnDispatcher);
+    this.adminHandler = new QueueAdminHandler(queueContext, writer, destinations, dsnDispatcher);
+    this.commandHandler = buildCommandHandler();
   }
 
   @Override
@@ -140,10 +143,10 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   @Override
   protected Instant decisionContext(long lastChange) {
-    return work.now();
+    return queueContext.now();
   }
 
-  /** As large as what it takes over. */
+  /** Batches are sized for the message contents that the queue accepts. */
   @Override
   protected int batchBytes() {
     return BATCH_BYTES;
@@ -166,181 +169,209 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   @Override
   protected Effect<QueueChange, QueueState> onOther(QueueState state, RelayQueueCommand message) {
-    return others.apply(state, message);
+    return commandHandler.apply(state, message);
   }
 
-  private CommandHandler<RelayQueueCommand, QueueChange, QueueState> others() {
+  private CommandHandler<RelayQueueCommand, QueueChange, QueueState> buildCommandHandler() {
     return newCommandHandlerBuilder()
         .forAnyState()
-        .onCommand(Accept.class, command -> did(() -> onAccept(command)))
-        .onCommand(DuplicateChecked.class, command -> did(() -> onChecked(command)))
-        .onCommand(Wake.class, command -> did(destinations::scheduleDispatch))
-        .onCommand(InitialScanCompleted.class, command -> did(() -> onSurveyed(command)))
-        .onCommand(DueItemsLoaded.class, command -> did(() -> round.onLoaded(command)))
-        .onCommand(ConnectionReady.class, command -> did(() -> connections.onReady(command)))
-        .onCommand(AttemptCompleted.class, command -> did(() -> connections.onSent(command)))
-        .onCommand(Drain.class, command -> did(() -> connections.onDrain(command)))
-        .onCommand(NotAttempted.class, command -> did(() -> connections.onNotAttempted(command)))
-        .onCommand(ConnectionIdle.class, command -> did(() -> connections.onIdle(command)))
-        .onCommand(ConnectFailed.class, command -> did(() -> connections.onConnectFailed(command)))
+        .onCommand(Accept.class, command -> runWithoutEvent(() -> onAccept(command)))
+        .onCommand(
+            DuplicateChecked.class, command -> runWithoutEvent(() -> onDuplicateChecked(command)))
+        .onCommand(Wake.class, command -> runWithoutEvent(destinations::scheduleDispatch))
+        .onCommand(
+            InitialScanCompleted.class,
+            command -> runWithoutEvent(() -> onInitialScanCompleted(command)))
+        .onCommand(
+            DueItemsLoaded.class, command -> runWithoutEvent(() -> scheduler.onLoaded(command)))
+        .onCommand(
+            ConnectionReady.class, command -> runWithoutEvent(() -> connections.onReady(command)))
+        .onCommand(
+            AttemptCompleted.class, command -> runWithoutEvent(() -> connections.onSent(command)))
+        .onCommand(Drain.class, command -> runWithoutEvent(() -> connections.onDrain(command)))
+        .onCommand(
+            NotAttempted.class,
+            command -> runWithoutEvent(() -> connections.onNotAttempted(command)))
+        .onCommand(
+            ConnectionIdle.class, command -> runWithoutEvent(() -> connections.onIdle(command)))
+        .onCommand(
+            ConnectFailed.class,
+            command -> runWithoutEvent(() -> connections.onConnectFailed(command)))
         .onCommand(
             ConnectionLimitReached.class,
-            command -> did(() -> connections.onConnectionLimitReached(command)))
-        .onCommand(ConnectionEnded.class, command -> did(() -> connections.onEnded(command)))
-        .onCommand(DsnCompleted.class, command -> did(() -> reports.onReported(command)))
-        .onCommand(RetryDsn.class, command -> did(() -> reports.send(command.item())))
-        .onCommand(ExpiredItemsLoaded.class, command -> did(() -> onOld(command)))
-        .onCommand(ListItems.class, command -> did(() -> administration.onList(command)))
-        .onCommand(Trace.class, command -> did(() -> administration.onTrace(command)))
-        .onCommand(ReadFailed.class, command -> did(() -> refuse(command.question())))
-        .onCommand(GetSizes.class, command -> did(() -> administration.onSizes(command)))
-        .onCommand(ApplyOperation.class, command -> did(() -> onOperate(command)))
+            command -> runWithoutEvent(() -> connections.onConnectionLimitReached(command)))
+        .onCommand(
+            ConnectionEnded.class, command -> runWithoutEvent(() -> connections.onEnded(command)))
+        .onCommand(
+            DsnCompleted.class, command -> runWithoutEvent(() -> dsnDispatcher.onReported(command)))
+        .onCommand(
+            RetryDsn.class, command -> runWithoutEvent(() -> dsnDispatcher.send(command.item())))
+        .onCommand(
+            ExpiredItemsLoaded.class,
+            command -> runWithoutEvent(() -> onExpiredItemsLoaded(command)))
+        .onCommand(ListItems.class, command -> runWithoutEvent(() -> adminHandler.onList(command)))
+        .onCommand(Trace.class, command -> runWithoutEvent(() -> adminHandler.onTrace(command)))
+        .onCommand(ReadFailed.class, command -> runWithoutEvent(() -> refuse(command.question())))
+        .onCommand(GetSizes.class, command -> runWithoutEvent(() -> adminHandler.onSizes(command)))
+        .onCommand(ApplyOperation.class, command -> runWithoutEvent(() -> onOperate(command)))
         .onCommand(
             OperationItemsLoaded.class,
-            command -> did(() -> administration.onOperationItemsLoaded(command)))
-        .onCommand(Signal.class, signal -> did(() -> onSignal(signal)))
+            command -> runWithoutEvent(() -> adminHandler.onOperationItemsLoaded(command)))
+        .onCommand(Signal.class, signal -> runWithoutEvent(() -> onSignal(signal)))
         .build();
   }
 
   @Override
   protected void recovered(QueueState state) {
-    work.means().running().started(work.id(), work.context().getSelf());
+    queueContext.means().running().started(queueContext.id(), queueContext.context().getSelf());
     start();
   }
 
-  private Effect<QueueChange, QueueState> did(Runnable action) {
+  private Effect<QueueChange, QueueState> runWithoutEvent(Runnable action) {
     action.run();
     return Effect().none();
   }
 
   private void onSignal(Signal signal) {
     switch (signal) {
-      case PUMP -> pump();
+      case PUMP -> dispatch();
       case SWEEP -> sweep();
-      case SURVEY -> survey();
+      case SURVEY -> startInitialScan();
       case SURVEY_AGAIN ->
-          work.timers().startSingleTimer(Signal.SURVEY, Signal.SURVEY, INITIAL_SCAN_RETRY_DELAY);
-      case WRITE -> writing.onWriteDelayElapsed();
+          queueContext
+              .timers()
+              .startSingleTimer(Signal.SURVEY, Signal.SURVEY, INITIAL_SCAN_RETRY_DELAY);
+      case WRITE -> writer.onWriteDelayElapsed();
       case FLUSH, STOP -> throw new IllegalStateException("every entity's own: " + signal);
     }
   }
 
   private void start() {
-    survey();
-    work.timers().startTimerWithFixedDelay(Signal.SWEEP, Signal.SWEEP, SWEEP_INTERVAL);
+    startInitialScan();
+    queueContext.timers().startTimerWithFixedDelay(Signal.SWEEP, Signal.SWEEP, SWEEP_INTERVAL);
   }
 
-  private void survey() {
-    Instant now = work.now();
-    work.context()
+  private void startInitialScan() {
+    Instant now = queueContext.now();
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(mail -> new InitialScanCompleted(mail.firstDue(), mail.duplicateFilter(now))),
+            queueContext.read(
+                reader -> new InitialScanCompleted(reader.firstDue(), reader.duplicateFilter(now))),
             (found, failure) -> failure == null ? found : Signal.SURVEY_AGAIN);
   }
 
-  private void onSurveyed(InitialScanCompleted found) {
-    newContents = found.contents();
+  private void onInitialScanCompleted(InitialScanCompleted found) {
+    duplicateFilter = found.contents();
     found.firstDue().forEach((name, millis) -> start(destinations.get(name), millis));
     if (!found.firstDue().isEmpty()) {
-      log.info("{}: messages wait for {} destinations", work.id(), found.firstDue().size());
+      log.info("{}: messages wait for {} destinations", queueContext.id(), found.firstDue().size());
     }
-    isSurveyed = true;
-    for (EntityRequest<?> question : beforeSurvey) {
-      if (question instanceof Accept accept) {
-        take(accept);
-      } else if (question instanceof ApplyOperation operate) {
-        onOperate(operate);
+    isInitialScanDone = true;
+    for (EntityRequest<?> request : requestsAwaitingScan) {
+      if (request instanceof Accept accept) {
+        processAccept(accept);
+      } else if (request instanceof ApplyOperation operation) {
+        onOperate(operation);
       }
     }
-    beforeSurvey.clear();
+    requestsAwaitingScan.clear();
     destinations.scheduleDispatch();
   }
 
-  /** Its failures were known to an earlier incarnation only: it may be back. */
-  private void start(DestinationState to, long nextDueMillis) {
-    to.nextDueMillis = nextDueMillis;
-    to.probeAtMillis = work.millis() + work.progress().probeDelay(to.name).toMillis();
+  /**
+   * Initializes a destination found by the initial scan. Earlier failures are forgotten, so it is
+   * probed soon in case it has recovered.
+   */
+  private void start(DestinationState destination, long nextDueMillis) {
+    destination.nextDueMillis = nextDueMillis;
+    destination.probeAtMillis =
+        queueContext.millis() + queueContext.progress().probeDelay(destination.name).toMillis();
   }
 
-  private void pump() {
+  private void dispatch() {
     destinations.dispatchStarted();
-    if (isSurveyed) {
-      round.dispatch();
+    if (isInitialScanDone) {
+      scheduler.dispatch();
     }
   }
 
   @Override
   protected void ended() {
-    work.means().running().ended(work.id(), work.context().getSelf());
+    queueContext.means().running().ended(queueContext.id(), queueContext.context().getSelf());
     destinations.releaseConnections();
-    beforeSurvey.forEach(RelayQueue::refuse);
-    accepting.values().forEach(all -> all.forEach(RelayQueue::refuse));
+    requestsAwaitingScan.forEach(RelayQueue::refuse);
+    pendingAcceptsByItem.values().forEach(all -> all.forEach(RelayQueue::refuse));
   }
 
-  static void refuse(EntityRequest<?> question) {
-    question.refuse(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later");
+  static void refuse(EntityRequest<?> request) {
+    request.refuse(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later");
   }
 
-  // Accepting.
+  // Admits a message, and accepts it once the initial scan is done.
 
   private void onAccept(Accept accept) {
-    if (room.tryAdmit(accept)) {
-      if (isSurveyed) {
-        take(accept);
+    if (acceptBacklog.tryAdmit(accept)) {
+      if (isInitialScanDone) {
+        processAccept(accept);
       } else {
-        beforeSurvey.add(accept);
+        requestsAwaitingScan.add(accept);
       }
     }
   }
 
-  private void take(Accept accept) {
-    if (!place.hasRoom()) {
-      room.release(accept);
+  private void processAccept(Accept accept) {
+    if (!entityHost.hasRoom()) {
+      acceptBacklog.release(accept);
       accept.refuse(Refusal.Code.UNAVAILABLE, "the disk is nearly full");
       return;
     }
     ContentId item = accept.item().id();
-    List<Accept> same = accepting.get(item);
-    if (same != null) {
-      same.add(accept);
+    List<Accept> duplicates = pendingAcceptsByItem.get(item);
+    if (duplicates != null) {
+      duplicates.add(accept);
       return;
     }
-    accepting.put(item, new ArrayList<>(List.of(accept)));
-    if (newContents.offer(accept.item().content())) {
-      onChecked(new DuplicateChecked(accept, false, false));
+    pendingAcceptsByItem.put(item, new ArrayList<>(List.of(accept)));
+    if (duplicateFilter.offer(accept.item().content())) {
+      onDuplicateChecked(new DuplicateChecked(accept, false, false));
       return;
     }
-    work.context()
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(mail -> mail.isKnown(item)),
+            queueContext.read(reader -> reader.isKnown(item)),
             (isKnown, failure) ->
                 new DuplicateChecked(accept, failure == null && isKnown, failure != null));
   }
 
-  /** Not before, since nothing may change while it is surveyed. */
-  private void onOperate(ApplyOperation operate) {
-    if (isSurveyed) {
-      administration.onOperate(operate);
+  /**
+   * Postpones an operation until the initial scan is done, since nothing may change during the
+   * scan.
+   */
+  private void onOperate(ApplyOperation operation) {
+    if (isInitialScanDone) {
+      adminHandler.onOperate(operation);
     } else {
-      beforeSurvey.add(operate);
+      requestsAwaitingScan.add(operation);
     }
   }
 
-  private void onChecked(DuplicateChecked checked) {
+  private void onDuplicateChecked(DuplicateChecked checked) {
     QueueItem item = checked.accept().item();
     if (checked.isFailed()) {
-      accepting.remove(item.id()).forEach(this::refuseAccepting);
+      pendingAcceptsByItem.remove(item.id()).forEach(this::refuseAccepting);
       return;
     }
     if (checked.isKnown()) {
-      writing.write(List.of(), () -> accepted(item.id()), () -> {});
+      writer.write(List.of(), () -> confirmAccepted(item.id()), () -> {});
       return;
     }
-    writing.write(
+    writer.write(
         List.of(QueueChange.accepted(item, checked.accept().small())),
         () -> {
-          accepted(item.id());
-          work.meters().accepted();
+          confirmAccepted(item.id());
+          queueContext.meters().accepted();
           log.info(
               "{}: queued for {} as {}, from <{}>",
               item.content(),
@@ -349,37 +380,39 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
               item.mail().reversePath().map(Object::toString).orElse(""));
           destinations.accepted(item, checked.accept().small());
         },
-        () -> accepting.remove(item.id()).forEach(this::refuseAccepting));
+        () -> pendingAcceptsByItem.remove(item.id()).forEach(this::refuseAccepting));
   }
 
   private void refuseAccepting(Accept accept) {
-    room.release(accept);
+    acceptBacklog.release(accept);
     refuse(accept);
   }
 
-  private void accepted(ContentId item) {
-    for (Accept accept : accepting.remove(item)) {
-      room.release(accept);
+  private void confirmAccepted(ContentId item) {
+    for (Accept accept : pendingAcceptsByItem.remove(item)) {
+      acceptBacklog.release(accept);
       accept.replyTo().tell(EntityReply.done(Done.getInstance()));
     }
   }
 
-  // What was finished long ago is forgotten.
+  // Deletes the trace records of items that finished long ago.
 
   private void sweep() {
     Instant before =
-        work.now()
-            .minus(work.means().clockLead().get())
-            .minus(Duration.ofDays(work.means().schedule().traceDays()));
-    work.context()
+        queueContext
+            .now()
+            .minus(queueContext.means().clockLead().get())
+            .minus(Duration.ofDays(queueContext.means().schedule().traceDays()));
+    queueContext
+        .context()
         .pipeToSelf(
-            work.read(mail -> mail.finishedBefore(before, SWEEP_BATCH_SIZE)),
-            (old, failure) -> new ExpiredItemsLoaded(failure == null ? old : List.of()));
+            queueContext.read(reader -> reader.finishedBefore(before, SWEEP_BATCH_SIZE)),
+            (expired, failure) -> new ExpiredItemsLoaded(failure == null ? expired : List.of()));
   }
 
-  private void onOld(ExpiredItemsLoaded old) {
-    if (!old.items().isEmpty()) {
-      writing.write(QueueChange.forgotten(old.items()), this::sweep);
+  private void onExpiredItemsLoaded(ExpiredItemsLoaded expired) {
+    if (!expired.items().isEmpty()) {
+      writer.write(QueueChange.forgotten(expired.items()), this::sweep);
     }
   }
 }

@@ -25,9 +25,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** The commands and queries of a relay queue. Each can safely be sent again. */
 sealed interface RelayQueueCommand extends EntityMessage {
   /**
-   * Takes a message over.
+   * Accepts a message into the queue.
    *
-   * @param small its content, unless it is stored already
+   * @param small its content, unless that is already stored
    */
   record Accept(QueueItem item, Optional<SmallContent> small, ActorRef<EntityReply<Done>> replyTo)
       implements RelayQueueCommand, EntityRequest<Done> {
@@ -37,39 +37,40 @@ sealed interface RelayQueueCommand extends EntityMessage {
     }
   }
 
-  /** Be awake, and look what is due. */
+  /** Starts the queue if necessary, and makes it check for due items. */
   record Wake() implements RelayQueueCommand {}
 
   /**
-   * Items, ascending by id.
+   * Lists items in ascending id order.
    *
-   * @param domain only those for it; empty text: all
-   * @param after only those whose id is greater, 32 hexadecimal digits; empty text: from the first
+   * @param domain only items for this destination; an empty string for all
+   * @param after only items with a greater id, as 32 hexadecimal digits; an empty string to start
+   *     at the first
    */
   record ListItems(String domain, String after, int limit, ActorRef<EntityReply<Items>> replyTo)
       implements RelayQueueCommand, EntityRequest<Items> {}
 
-  /** All that is known of a message by its Message-ID, content id or item id. */
+  /** Finds all items of a message by its Message-ID, content id or item id. */
   record Trace(String name, ActorRef<EntityReply<Items>> replyTo)
       implements RelayQueueCommand, EntityRequest<Items> {}
 
   /**
-   * How much waits.
+   * Asks how much mail is waiting.
    *
-   * @param limit how many destinations to name, those with most
+   * @param limit how many of the largest destinations to name
    */
   record GetSizes(int limit, ActorRef<EntityReply<Sizes>> replyTo)
       implements RelayQueueCommand, EntityRequest<Sizes> {}
 
   /**
-   * Does something with items that are not being sent right now, some at once: who wants more goes
-   * on behind the last.
+   * Applies an operation to one batch of items that are not being sent; the caller continues after
+   * the last.
    *
    * @param operation RETRY, HOLD, RELEASE, CANCEL or BOUNCE
-   * @param item 32 hexadecimal digits; empty text: all
-   * @param domain of which; empty text: of all domains
-   * @param submitter the account that submitted them; empty text: whoever did
-   * @param after only those whose id is greater; empty text: from the first
+   * @param item an id of 32 hexadecimal digits; an empty string for all
+   * @param domain the destination; an empty string for all
+   * @param submitter the account that submitted the items; an empty string for any
+   * @param after only items with a greater id; an empty string to start at the first
    */
   @JsonTypeName("RelayQueueCommand.Operate")
   record ApplyOperation(
@@ -80,10 +81,10 @@ sealed interface RelayQueueCommand extends EntityMessage {
       String after,
       ActorRef<EntityReply<OperationResult>> replyTo)
       implements RelayQueueCommand, EntityRequest<OperationResult> {
-    /** Whether it is for one of the items that it is given. */
-    boolean isFor(QueueItem given) {
+    /** Whether the item matches the submitter filter. */
+    boolean isFor(QueueItem candidate) {
       return submitter.isEmpty()
-          || given
+          || candidate
               .mail()
               .options()
               .submitter()
@@ -93,47 +94,47 @@ sealed interface RelayQueueCommand extends EntityMessage {
   }
 
   /**
-   * What has been done.
+   * The result of an operation.
    *
-   * @param busy items that were left alone, since they are being sent
-   * @param held items that were not made due, since they are held
-   * @param last id of the last item that was looked at; empty text: there are no more
+   * @param busy items skipped because they are being sent
+   * @param held items not retried because they are held
+   * @param last the id of the last item examined; an empty string if there are no more
    */
   @JsonTypeName("RelayQueueCommand.Operated")
   record OperationResult(long changed, long busy, long held, String last)
       implements EntityMessage {}
 
-  /** Some items. */
+  /** A list of queue items. */
   record Items(List<QueueItem> items) implements EntityMessage {}
 
   /**
-   * How much waits.
+   * The amount of waiting mail.
    *
-   * @param all for no destination in particular
-   * @param destinations how many there are
-   * @param sizes of those destinations that have most, the largest first
+   * @param all the totals over all destinations
+   * @param destinations the number of destinations
+   * @param sizes the largest destinations, the largest first
    */
   record Sizes(DestinationSize all, long destinations, List<DestinationSize> sizes)
       implements EntityMessage {}
 
   /**
-   * How much waits for one destination.
+   * The amount of mail waiting for one destination.
    *
-   * @param oldestMillis when the oldest of it was accepted, since 1970; with nothing that waits the
-   *     largest there is
+   * @param oldestMillis when the oldest message was accepted, since 1970; {@code Long.MAX_VALUE} if
+   *     none is waiting
    */
   @JsonTypeName("RelayQueueCommand.Size")
   record DestinationSize(
       String destination, long waiting, long recipients, long held, long oldestMillis)
       implements EntityMessage {}
 
-  // To itself, and from its connections, which are on its node.
+  // The result of checking whether an item is already in the store.
 
   record DuplicateChecked(Accept accept, boolean isKnown, boolean isFailed)
       implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * What a queue has to know of its keys to begin.
+   * The result of the scan with which a queue starts.
    *
    * @param firstDue when the first item of each destination is due, in milliseconds
    */
@@ -141,10 +142,10 @@ sealed interface RelayQueueCommand extends EntityMessage {
       implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * Some items of a destination that are due.
+   * A page of a destination's due items.
    *
-   * @param nextDueMillis of those that were passed over
-   * @param last key that was looked at; empty: there are no more
+   * @param nextDueMillis the earliest due time of the skipped items
+   * @param last the last key examined; empty if there are no more
    */
   record DueItemsLoaded(
       String destination,
@@ -158,11 +159,11 @@ sealed interface RelayQueueCommand extends EntityMessage {
       implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * Writes something, see {@link QueueWriter}.
+   * Writes changes; see {@link QueueWriter}.
    *
-   * @param answer for who asked, if anybody did
-   * @param then is run when it is durable
-   * @param refused is run when there is no room for it
+   * @param answer the reply to the requester, if any
+   * @param then runs when the changes are durable
+   * @param refused runs if there is no space for them
    */
   record Write<R>(
       List<QueueChange> changes,
@@ -171,7 +172,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
       Runnable then,
       Runnable refused)
       implements RelayQueueCommand, LocalOnly, EntityCommand<QueueState, QueueChange, Instant, R> {
-    /** More than nearly all take beside their contents. */
+    /** A generous estimate of a change's size, excluding contents. */
     private static final int BYTES_PER_CHANGE = 8192;
 
     @Override
@@ -188,7 +189,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
     }
   }
 
-  /** What was read for somebody who asked; he is told once it is sure that it is still so. */
+  /** The result of a read for a request, which is sent once it is confirmed to be current. */
   record ReadCompleted<R>(EntityRequest<R> question, R answer)
       implements RelayQueueCommand, LocalOnly, StateQuery<QueueState, Instant, R> {
     @Override
@@ -202,7 +203,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The parcel of items is one of the items that are the answer.
+    @SuppressWarnings("unchecked") // Safe, because R is Items whenever the answer is an Items.
     public Optional<ChunkedReply<R>> chunked(R found, QueueState state) {
       return found instanceof Items items
           ? Optional.of((ChunkedReply<R>) new QueueItemsChunkedReply(items.items()))
@@ -210,29 +211,32 @@ sealed interface RelayQueueCommand extends EntityMessage {
     }
   }
 
-  /** It could not be read. */
+  /** Signals that the read for a request failed. */
   record ReadFailed(EntityRequest<?> question) implements RelayQueueCommand, LocalOnly {}
 
-  /** What the store has of this queue, see {@link StoredEntity.StoreCheckResult}. */
+  /**
+   * The result of checking the queue's sequence number in the store; see {@link
+   * StoredEntity.StoreCheckResult}.
+   */
   record StoreChecked(OptionalLong sequenceNumber)
       implements RelayQueueCommand, StoredEntity.StoreCheckResult {}
 
   record ExpiredItemsLoaded(List<QueueChange.ExpiredItem> items)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** A report could not be sent before. */
+  /** Retries the DSNs of an item that could not be sent earlier. */
   record RetryDsn(QueueItem item) implements RelayQueueCommand, LocalOnly {}
 
   record DsnCompleted(QueueItem item, boolean isDone) implements RelayQueueCommand, LocalOnly {}
 
-  /** A connection is open, or has finished with a message, and takes the next one. */
+  /** A connection is open, or has finished a message, and is ready for the next. */
   record ConnectionReady(String destination, ActorRef<DeliveryConnection.Command> connection)
       implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * What became of a message.
+   * The result of a delivery attempt.
    *
-   * @param isLast the connection takes no other
+   * @param isLast whether the connection accepts no further message
    */
   record AttemptCompleted(
       String destination,
@@ -242,24 +246,24 @@ sealed interface RelayQueueCommand extends EntityMessage {
       implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * The queue is about to move, or its node to stop: it begins nothing for a while.
+   * Stops new deliveries for a while, because the queue is about to move or its node to stop.
    *
-   * @param isLast the node stops: it begins nothing any more
-   * @param settled to be completed when what it sends has an answer, and that is written
+   * @param isLast whether the node is stopping, so that deliveries do not resume
+   * @param settled completed when the outcomes of all deliveries in flight are persisted
    */
   record Drain(boolean isLast, CompletableFuture<Void> settled)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** A connection that had worked was closed already when it was given an item. */
+  /** A previously working connection turned out to be closed when it was given an item. */
   record NotAttempted(
       String destination, ActorRef<DeliveryConnection.Command> connection, QueueItem item)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** A connection has had nothing to do for a while, or its place is wanted. */
+  /** A connection has been idle for a while, or its slot is needed. */
   record ConnectionIdle(String destination, ActorRef<DeliveryConnection.Command> connection)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** No connection came about. */
+  /** No connection could be established. */
   record ConnectFailed(
       String destination,
       ActorRef<DeliveryConnection.Command> connection,
@@ -268,14 +272,14 @@ sealed interface RelayQueueCommand extends EntityMessage {
       String host)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** There is no room for another connection to these hosts now. */
+  /** The connection limit for the destination's hosts is reached. */
   record ConnectionLimitReached(String destination, ActorRef<DeliveryConnection.Command> connection)
       implements RelayQueueCommand, LocalOnly {}
 
   record ConnectionEnded(String destination, ActorRef<DeliveryConnection.Command> connection)
       implements RelayQueueCommand, LocalOnly {}
 
-  /** To itself. */
+  /** Messages that the queue sends to itself. */
   enum Signal implements RelayQueueCommand, LocalOnly {
     FLUSH,
     PUMP,
@@ -286,7 +290,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
     STOP
   }
 
-  /** An item's id again; empty: it is none. */
+  /** Parses an id of 32 hexadecimal digits; empty if it is invalid. */
   static Optional<ContentId> id(String hex) {
     return hex.matches("[0-9a-f]{32}")
         ? Optional.of(

@@ -10,15 +10,15 @@ import java.util.concurrent.CompletionStage;
 /** Accepts outbound mail for other domains. */
 public interface RelayQueues {
   /**
-   * Accepts a message for one destination; completes when it is durable on a majority. A repeat
-   * with the same content id and destination does nothing.
+   * Accepts a message for one destination; completes when it is durable on a quorum. A repeat with
+   * the same content id and destination does nothing.
    *
-   * @param sender the account or alias whose share of the node it uses; empty: it is not limited
+   * @param sender the account or alias whose admission share it uses; empty for no limit
    */
   CompletionStage<Void> accept(
       OutboundEnvelope mail, SpooledMessage message, Optional<AccountId> sender);
 
-  /** Those of these accepted messages that are known to have left their queues. Never fails. */
+  /** Returns the accepted messages that are known to have left their queues. Never fails. */
   CompletionStage<List<Entry>> finished(List<Entry> accepted);
 
   /** A message for one destination. */

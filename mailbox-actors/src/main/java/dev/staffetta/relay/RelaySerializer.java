@@ -7,7 +7,7 @@ import dev.staffetta.sharding.VersionedSerializer;
 public final class RelaySerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9040;
 
-  /** Made by Pekko. */
+  /** Instantiated by Pekko. */
   public RelaySerializer() {
     super(IDENTIFIER);
     registerCodec(

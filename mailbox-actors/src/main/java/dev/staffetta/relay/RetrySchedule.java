@@ -13,46 +13,51 @@ import java.util.stream.IntStream;
  * arguments.
  */
 record RetrySchedule(RelayScheduleSettings settings) {
-  /** A tenth up or down, so that what failed together is not tried together. */
+  /**
+   * Delays vary by up to 10% either way, so that items that failed together are not retried
+   * together.
+   */
   static final double JITTER = 0.2;
 
   private static final int MAX_DOUBLINGS = 30;
 
   /**
-   * Of a message.
+   * The delay before a message is retried.
    *
-   * @param failures so far, at least one
+   * @param failures the failures so far, at least one
    */
   Duration retryDelay(String destination, int failures, DoubleSupplier random) {
-    RetryDelays pauses = settings.of(destination);
-    return grown(pauses.firstRetry(), pauses.lastRetry(), failures, random);
+    RetryDelays delays = settings.of(destination);
+    return exponentialBackoff(delays.firstRetry(), delays.lastRetry(), failures, random);
   }
 
   /**
-   * Of a destination: shorter at first than a message's, since one connection tells for all.
+   * The backoff of a destination: initially shorter than a message's delay, since one connection
+   * tests it for all messages.
    *
-   * @param failures so far, at least one
+   * @param failures the failures so far, at least one
    */
   Duration destinationBackoff(String destination, int failures, DoubleSupplier random) {
-    RetryDelays pauses = settings.of(destination);
-    boolean isShorter = settings.probeAfter().compareTo(pauses.firstRetry()) < 0;
-    Duration first = isShorter ? settings.probeAfter() : pauses.firstRetry();
-    return grown(first, pauses.lastRetry(), failures, random);
+    RetryDelays delays = settings.of(destination);
+    boolean isShorter = settings.probeAfter().compareTo(delays.firstRetry()) < 0;
+    Duration first = isShorter ? settings.probeAfter() : delays.firstRetry();
+    return exponentialBackoff(first, delays.lastRetry(), failures, random);
   }
 
-  /** Until a destination is tried of which it is not known whether it failed. */
+  /** The delay before probing a destination whose health is unknown. */
   Duration probeDelay(String destination, DoubleSupplier random) {
     Duration first = destinationBackoff(destination, 1, () -> 0.5);
     return Duration.ofMillis((long) (first.toMillis() * random.getAsDouble()));
   }
 
-  private static Duration grown(
-      Duration firstPause, Duration lastPause, int failures, DoubleSupplier random) {
-    long first = firstPause.toMillis();
-    long last = lastPause.toMillis();
+  private static Duration exponentialBackoff(
+      Duration firstDelay, Duration maxDelay, int failures, DoubleSupplier random) {
+    long first = firstDelay.toMillis();
+    long last = maxDelay.toMillis();
     int doublings = Math.min(MAX_DOUBLINGS, failures - 1);
-    long grown = first > last >> doublings ? last : first << doublings;
-    return Duration.ofMillis((long) (grown * (1 - JITTER / 2 + JITTER * random.getAsDouble())));
+    long delayMillis = first > last >> doublings ? last : first << doublings;
+    return Duration.ofMillis(
+        (long) (delayMillis * (1 - JITTER / 2 + JITTER * random.getAsDouble())));
   }
 
   /** No retry is scheduled later than this; a later time comes from a clock that was ahead. */
@@ -61,19 +66,19 @@ record RetrySchedule(RelayScheduleSettings settings) {
         .plus(ClockGuard.TOLERANCE);
   }
 
-  /** The least time that so many failed attempts have taken, for when the clock cannot tell. */
+  /** The minimum time that this many failed attempts take, for when the clock is unreliable. */
   Duration minimumAge(String destination, int failures) {
     return IntStream.range(1, failures)
         .mapToObj(count -> retryDelay(destination, count, () -> 0))
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** When a message is given up. */
+  /** When a message expires. */
   Instant expiry(String destination, Instant accepted) {
     return accepted.plus(settings.of(destination).giveUpAfter());
   }
 
-  /** The next attempt: after the pause, but once more at the end. */
+  /** The time of the next attempt: after the retry delay, but with a final attempt at expiry. */
   Instant next(
       String destination, int failures, Instant accepted, Instant now, DoubleSupplier random) {
     Instant next = now.plus(retryDelay(destination, failures, random));
@@ -85,7 +90,7 @@ record RetrySchedule(RelayScheduleSettings settings) {
     return !now.isBefore(expiry(destination, accepted));
   }
 
-  /** Whether the sender is to hear that it takes long. */
+  /** Whether the sender should get a delay notification. */
   boolean isDelayWarningDue(String destination, Instant accepted, Instant now) {
     return !now.isBefore(accepted.plus(settings.of(destination).warnAfter()));
   }

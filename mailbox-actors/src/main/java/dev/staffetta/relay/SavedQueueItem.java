@@ -16,14 +16,17 @@ public final class SavedQueueItem {
     this.item = item;
   }
 
-  /** The item in a pair of the queue; empty for an index entry or a finished item. */
+  /**
+   * The item stored in one of a queue's key-value pairs; empty for an index entry or a finished
+   * item.
+   */
   public static Optional<SavedQueueItem> of(byte[] key, byte[] value) {
     return QueueKeys.items().contains(key)
         ? Optional.of(new SavedQueueItem(QueueItemCodec.read(value)))
         : Optional.empty();
   }
 
-  /** The name that decides its partition. */
+  /** The destination, which determines the item's partition. */
   public String destination() {
     return item.mail().destination();
   }
@@ -32,17 +35,19 @@ public final class SavedQueueItem {
     return item.content();
   }
 
-  /** Adds it to a partition's queue, which must not be running. The caller writes the content. */
+  /**
+   * Adds the item to a partition's queue, which must not be running. The caller writes the content.
+   */
   public void writeTo(WriteBatch.Builder batch, int partition) {
     QueueChange accepted = QueueChange.accepted(item, Optional.empty());
     accepted.keys().forEach(change -> change.writeTo(batch));
     accepted
         .starts()
         .forEach(
-            start ->
+            reference ->
                 batch.put(
                     StoreKeys.reference(
-                        start.content(), "RelayQueue|#" + partition, start.number()),
+                        reference.content(), "RelayQueue|#" + partition, reference.number()),
                     new byte[0]));
   }
 }

@@ -37,21 +37,21 @@ import org.apache.pekko.actor.typed.ActorRef;
  * queue.
  */
 final class ShardedQueueAdmin implements QueueAdmin {
-  /** Questions to queues that one call asks at most: little of what they look at may be wanted. */
+  /** The maximum number of queue requests per call, since few of the items scanned may match. */
   private static final int MAX_QUERIES_PER_CALL = 100;
 
-  private final EntitySharding shards;
+  private final EntitySharding sharding;
   private final Store store;
 
-  ShardedQueueAdmin(EntitySharding shards, Store store) {
-    this.shards = shards;
+  ShardedQueueAdmin(EntitySharding sharding, Store store) {
+    this.sharding = sharding;
     this.store = store;
   }
 
   /**
    * Where a page ended.
    *
-   * @param id of its last item; empty text: the queue's first is next
+   * @param id the id of its last item; an empty string to start at the queue's first
    */
   private record PageCursor(int queue, String id) {
     static PageCursor parse(String written) {
@@ -72,19 +72,19 @@ final class ShardedQueueAdmin implements QueueAdmin {
   }
 
   /**
-   * Which queues are gone through.
+   * The queues to visit.
    *
-   * @param domain empty text: all
+   * @param domain an empty string for all destinations
    * @param queues their numbers, ascending
    */
   private record QueueRange(String domain, Optional<PageCursor> resumeAt, List<Integer> queues) {
     PageCursor from() {
       return resumeAt
-          .filter(at -> queues.contains(at.queue()) || at.queue() >= end())
+          .filter(position -> queues.contains(position.queue()) || position.queue() >= end())
           .orElseGet(() -> startAfter(-1));
     }
 
-    /** The number behind the last. */
+    /** One more than the last queue number. */
     int end() {
       return queues.get(queues.size() - 1) + 1;
     }
@@ -94,7 +94,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
           queues.stream().filter(next -> next > queue).findFirst().orElse(end()), "");
     }
 
-    /** Where it goes on behind a queue; empty: nowhere. */
+    /** The cursor that continues after a queue; empty if it is the last. */
     Optional<String> cursorAfter(int queue) {
       return Optional.of(startAfter(queue))
           .filter(next -> next.queue() < end())
@@ -102,48 +102,51 @@ final class ShardedQueueAdmin implements QueueAdmin {
     }
   }
 
-  private QueueRange walk(Optional<String> domain, Optional<String> after) {
-    Optional<PageCursor> place = after.map(PageCursor::parse);
+  private QueueRange rangeFor(Optional<String> domain, Optional<String> after) {
+    Optional<PageCursor> cursor = after.map(PageCursor::parse);
     if (domain.isEmpty()) {
-      return new QueueRange("", place, IntStream.range(0, store.partitions()).boxed().toList());
+      return new QueueRange("", cursor, IntStream.range(0, store.partitions()).boxed().toList());
     }
     String name = domain.get().toLowerCase(Locale.ROOT);
     // A split leaves waiting mail in the queue where it is.
-    return new QueueRange(name, place, store.layout().historyOf(name));
+    return new QueueRange(name, cursor, store.layout().historyOf(name));
   }
 
   @Override
   public CompletionStage<Page> list(Optional<String> domain, Optional<String> after, int limit) {
-    QueueRange walk = walk(domain, after);
-    int most = Math.max(1, Math.min(limit, MAX_PAGE_SIZE));
-    return list(walk, walk.from(), most, List.of());
+    QueueRange range = rangeFor(domain, after);
+    int pageSize = Math.max(1, Math.min(limit, MAX_PAGE_SIZE));
+    return list(range, range.from(), pageSize, List.of());
   }
 
   private CompletionStage<Page> list(
-      QueueRange walk, PageCursor at, int limit, List<QueuedMessage> found) {
-    if (at.queue() >= walk.end()) {
+      QueueRange range, PageCursor position, int limit, List<QueuedMessage> found) {
+    if (position.queue() >= range.end()) {
       return CompletableFuture.completedStage(new Page(found, Optional.empty(), 0));
     }
-    int wanted = limit - found.size();
-    if (wanted == 0) {
-      return CompletableFuture.completedStage(new Page(found, Optional.of(at.toString()), 0));
+    int remaining = limit - found.size();
+    if (remaining == 0) {
+      return CompletableFuture.completedStage(new Page(found, Optional.of(position.toString()), 0));
     }
-    return this.<Items>askOnWalk(
-            walk, at.queue(), replyTo -> new ListItems(walk.domain(), at.id(), wanted, replyTo))
+    return this.<Items>askInRange(
+            range,
+            position.queue(),
+            replyTo -> new ListItems(range.domain(), position.id(), remaining, replyTo))
         .thenCompose(
             answer -> {
               if (answer.isEmpty()) {
                 return CompletableFuture.completedStage(
-                    new Page(found, walk.cursorAfter(at.queue()), 1));
+                    new Page(found, range.cursorAfter(position.queue()), 1));
               }
               List<QueueItem> items = answer.get().items();
               List<QueuedMessage> more = new ArrayList<>(found);
-              items.forEach(item -> more.add(mail(at.queue(), item)));
+              items.forEach(item -> more.add(mail(position.queue(), item)));
               PageCursor next =
-                  items.size() < wanted
-                      ? walk.startAfter(at.queue())
-                      : new PageCursor(at.queue(), items.get(items.size() - 1).id().toString());
-              return list(walk, next, limit, more);
+                  items.size() < remaining
+                      ? range.startAfter(position.queue())
+                      : new PageCursor(
+                          position.queue(), items.get(items.size() - 1).id().toString());
+              return list(range, next, limit, more);
             });
   }
 
@@ -155,22 +158,22 @@ final class ShardedQueueAdmin implements QueueAdmin {
 
   @Override
   public CompletionStage<QueuedMessage> show(ContentId id) {
-    return named(id.toString())
+    return traceByName(id.toString())
         .thenApply(
             found ->
                 found.messages().stream()
                     .filter(mail -> mail.id().equals(id))
                     .findFirst()
                     .orElseThrow(
-                        () -> missing("nothing is known of a message " + id, found.silent())));
+                        () -> notFound("nothing is known of a message " + id, found.silent())));
   }
 
-  /** A message that no queue has, unless one of those has it that did not answer. */
-  private static Refusal missing(String sentence, int silent) {
-    return silent == 0
-        ? new Refusal(Refusal.Code.NONEXISTENT, sentence)
+  /** The refusal for a message that was not found: temporary if any queue did not reply. */
+  private static Refusal notFound(String description, int unresponsive) {
+    return unresponsive == 0
+        ? new Refusal(Refusal.Code.NONEXISTENT, description)
         : new Refusal(
-            Refusal.Code.UNAVAILABLE, sentence + ", but queues did not answer: " + silent);
+            Refusal.Code.UNAVAILABLE, description + ", but queues did not answer: " + unresponsive);
   }
 
   @Override
@@ -178,20 +181,24 @@ final class ShardedQueueAdmin implements QueueAdmin {
     String trimmed = name.strip();
     Optional<ContentId> id = RelayQueueCommand.id(trimmed.toLowerCase(Locale.ROOT));
     if (id.isPresent()) {
-      return either(id.get().toString(), OutboundEnvelope.contentOf(id.get()).toString());
+      return traceEither(id.get().toString(), OutboundEnvelope.contentOf(id.get()).toString());
     }
     boolean isBracketed = trimmed.startsWith("<") && trimmed.endsWith(">");
-    return either(isBracketed ? trimmed : "<" + trimmed + ">", trimmed);
+    return traceEither(isBracketed ? trimmed : "<" + trimmed + ">", trimmed);
   }
 
-  /** What has the first name, else what has the second. At once: silent queues take their time. */
-  private CompletionStage<Page> either(String name, String other) {
-    return named(name)
-        .thenCombine(named(other), (first, second) -> first.messages().isEmpty() ? second : first);
+  /**
+   * The results for the first name, or else for the second. Both are queried concurrently, since
+   * unresponsive queues are slow to time out.
+   */
+  private CompletionStage<Page> traceEither(String name, String other) {
+    return traceByName(name)
+        .thenCombine(
+            traceByName(other), (first, second) -> first.messages().isEmpty() ? second : first);
   }
 
-  private CompletionStage<Page> named(String name) {
-    return fromAll(
+  private CompletionStage<Page> traceByName(String name) {
+    return askAll(
             queue ->
                 this.<Items>ask(queue, replyTo -> new Trace(name, replyTo))
                     .thenApply(answer -> answer.items().stream().map(i -> mail(queue, i)).toList()))
@@ -205,34 +212,37 @@ final class ShardedQueueAdmin implements QueueAdmin {
                                 .thenComparing(QueuedMessage::destination))
                         .toList(),
                     Optional.empty(),
-                    all.silent()));
+                    all.unresponsive()));
   }
 
   @Override
-  public CompletionStage<Changed> change(Change change, Selection which, Optional<String> after) {
-    if (which instanceof Selection.Single single) {
+  public CompletionStage<Changed> change(
+      Change change, Selection selection, Optional<String> after) {
+    if (selection instanceof Selection.Single single) {
       return changeOne(change, single.id());
     }
-    if (which instanceof Selection.Listed listed) {
+    if (selection instanceof Selection.Listed listed) {
       return changeEach(change, listed.messages());
     }
-    QueueRange walk =
-        walk(
-            which instanceof Selection.OfDomain one ? Optional.of(one.domain()) : Optional.empty(),
+    QueueRange range =
+        rangeFor(
+            selection instanceof Selection.OfDomain one
+                ? Optional.of(one.domain())
+                : Optional.empty(),
             after);
-    String submitter = which instanceof Selection.OfSubmitter one ? one.account().key() : "";
+    String submitter = selection instanceof Selection.OfSubmitter one ? one.account().key() : "";
     return change(
         new RequestedOperation(change, submitter),
-        walk,
-        walk.from(),
+        range,
+        range.from(),
         0,
         new Changed(0, 0, Optional.empty(), 0));
   }
 
   /**
-   * What is done.
+   * An operation and its filter.
    *
-   * @param submitter of the messages; empty text: whoever
+   * @param submitter the account that submitted the messages; an empty string for any
    */
   private record RequestedOperation(Change change, String submitter) {}
 
@@ -260,7 +270,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
   }
 
   private CompletionStage<Changed> changeOne(Change change, ContentId id) {
-    return fromAll(
+    return askAll(
             queue ->
                 this.<OperationResult>ask(
                     queue,
@@ -275,45 +285,50 @@ final class ShardedQueueAdmin implements QueueAdmin {
                 throw new Refusal(Refusal.Code.CANNOT, "message " + id + " is held; release it");
               }
               if (changed + busy == 0) {
-                throw missing("no message " + id + " waits", all.silent());
+                throw notFound("no message " + id + " waits", all.unresponsive());
               }
               return new Changed(changed, busy, Optional.empty(), 0);
             });
   }
 
   private CompletionStage<Changed> change(
-      RequestedOperation wanted, QueueRange walk, PageCursor at, int steps, Changed soFar) {
-    if (at.queue() >= walk.end()) {
+      RequestedOperation operation,
+      QueueRange range,
+      PageCursor position,
+      int steps,
+      Changed soFar) {
+    if (position.queue() >= range.end()) {
       return CompletableFuture.completedStage(soFar);
     }
     if (soFar.changed() + soFar.busy() >= MAX_PAGE_SIZE || steps >= MAX_QUERIES_PER_CALL) {
       return CompletableFuture.completedStage(
-          new Changed(soFar.changed(), soFar.busy(), Optional.of(at.toString()), 0));
+          new Changed(soFar.changed(), soFar.busy(), Optional.of(position.toString()), 0));
     }
-    return this.<OperationResult>askOnWalk(
-            walk,
-            at.queue(),
+    return this.<OperationResult>askInRange(
+            range,
+            position.queue(),
             replyTo ->
                 new ApplyOperation(
-                    wanted.change().name(),
+                    operation.change().name(),
                     "",
-                    walk.domain(),
-                    wanted.submitter(),
-                    at.id(),
+                    range.domain(),
+                    operation.submitter(),
+                    position.id(),
                     replyTo))
         .thenCompose(
             answer -> {
               if (answer.isEmpty()) {
                 return CompletableFuture.completedStage(
-                    new Changed(soFar.changed(), soFar.busy(), walk.cursorAfter(at.queue()), 1));
+                    new Changed(
+                        soFar.changed(), soFar.busy(), range.cursorAfter(position.queue()), 1));
               }
               OperationResult done = answer.get();
               return change(
-                  wanted,
-                  walk,
+                  operation,
+                  range,
                   done.last().isEmpty()
-                      ? walk.startAfter(at.queue())
-                      : new PageCursor(at.queue(), done.last()),
+                      ? range.startAfter(position.queue())
+                      : new PageCursor(position.queue(), done.last()),
                   steps + 1,
                   new Changed(
                       soFar.changed() + done.changed(),
@@ -325,7 +340,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
 
   @Override
   public CompletionStage<Sizes> sizes(int top) {
-    return fromAll(queue -> sizes(queue, top))
+    return askAll(queue -> sizes(queue, top))
         .thenApply(
             all -> {
               List<RelayQueueCommand.Sizes> answered = all.answers();
@@ -347,14 +362,14 @@ final class ShardedQueueAdmin implements QueueAdmin {
                               .reversed())
                       .limit(top)
                       .toList(),
-                  all.silent());
+                  all.unresponsive());
             });
   }
 
   private CompletionStage<RelayQueueCommand.Sizes> sizes(int queue, int top) {
-    return shards
+    return sharding
         .<RelayQueueCommand, RelayQueueCommand.Sizes>askOnce(
-            ShardedRelayQueues.queue(shards, queue), replyTo -> new GetSizes(top, replyTo))
+            ShardedRelayQueues.queue(sharding, queue), replyTo -> new GetSizes(top, replyTo))
         .thenApply(EntityReply::orElseThrow);
   }
 
@@ -371,25 +386,31 @@ final class ShardedQueueAdmin implements QueueAdmin {
 
   private <R> CompletionStage<R> ask(
       int queue, Function<ActorRef<EntityReply<R>>, RelayQueueCommand> command) {
-    return shards.ask(ShardedRelayQueues.queue(shards, queue), command);
+    return sharding.ask(ShardedRelayQueues.queue(sharding, queue), command);
   }
 
-  /** Empty: it is silent, and there are others to go on with. */
-  private <R> CompletionStage<Optional<R>> askOnWalk(
-      QueueRange walk, int queue, Function<ActorRef<EntityReply<R>>, RelayQueueCommand> command) {
+  /**
+   * Asks one queue of a range; empty if it does not reply and the range covers all destinations.
+   */
+  private <R> CompletionStage<Optional<R>> askInRange(
+      QueueRange range, int queue, Function<ActorRef<EntityReply<R>>, RelayQueueCommand> command) {
     CompletionStage<Optional<R>> answer = this.<R>ask(queue, command).thenApply(Optional::of);
-    return walk.domain().isEmpty() ? answer.exceptionally(silent -> Optional.empty()) : answer;
+    return range.domain().isEmpty()
+        ? answer.exceptionally(unresponsive -> Optional.empty())
+        : answer;
   }
 
-  /** What queues said, in their order. */
-  private record QueueReplies<R>(List<R> answers, int silent) {}
+  /** The replies of the queues in order, and the number that did not reply. */
+  private record QueueReplies<R>(List<R> answers, int unresponsive) {}
 
-  /** All queues at once. */
-  private <R> CompletionStage<QueueReplies<R>> fromAll(IntFunction<CompletionStage<R>> question) {
+  /** Asks all queues concurrently. */
+  private <R> CompletionStage<QueueReplies<R>> askAll(IntFunction<CompletionStage<R>> request) {
     List<CompletableFuture<Optional<R>>> all =
         IntStream.range(0, store.partitions())
-            .mapToObj(question)
-            .map(answer -> answer.thenApply(Optional::of).exceptionally(silent -> Optional.empty()))
+            .mapToObj(request)
+            .map(
+                answer ->
+                    answer.thenApply(Optional::of).exceptionally(unresponsive -> Optional.empty()))
             .map(CompletionStage::toCompletableFuture)
             .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))

@@ -20,96 +20,105 @@ import java.util.concurrent.ConcurrentHashMap;
  * others, so no counter ever decreases. One that is no longer busy loses its series.
  */
 final class TopDestinationMetrics {
-  /** The label of those that have none of their own; no domain has parentheses. */
+  /** The label shared by destinations without their own; no domain has parentheses. */
   static final String OTHERS = "(other)";
 
-  /** So many are looked at; what is beyond them in a few minutes is hardly busy. */
+  /** The maximum number of destinations tracked; one beyond it is unlikely to be busy. */
   private static final int MAX_TRACKED = 10_000;
 
-  /** A review a minute: half is forgotten after seven. */
+  /** Applied at each review, once a minute, which gives a half-life of about seven minutes. */
   private static final double DECAY_FACTOR = 0.9;
 
-  /** So much busier a destination is than the one whose place it takes, lest they take turns. */
+  /** How much busier a destination must be than the one it replaces, to avoid flapping. */
   private static final double REPLACEMENT_RATIO = 2;
 
-  /** One attempt is forgotten after three quarters of an hour. */
-  private static final double FORGOTTEN_BELOW = 0.01;
+  /**
+   * The score below which a destination is evicted; a single attempt decays to it in about 45
+   * minutes.
+   */
+  private static final double EVICTION_SCORE = 0.01;
 
   private final MeterRegistry registry;
-  private final int most;
-  private final Map<String, DestinationStats> tallies = new ConcurrentHashMap<>();
+  private final int maxNamedDestinations;
+  private final Map<String, DestinationStats> statsByDestination = new ConcurrentHashMap<>();
 
-  /** Those with counters of their own; guarded by this. */
-  private final Set<DestinationStats> shown = new HashSet<>();
+  /** The destinations with their own counters; guarded by this. */
+  private final Set<DestinationStats> namedDestinations = new HashSet<>();
 
-  private final DestinationStats others;
+  private final DestinationStats otherDestinations;
 
   /**
-   * None is known yet.
+   * Creates the metrics.
    *
-   * @param most destinations with counters of their own
+   * @param maxNamedDestinations the number of destinations with their own counters
    */
-  TopDestinationMetrics(MeterRegistry registry, int most) {
+  TopDestinationMetrics(MeterRegistry registry, int maxNamedDestinations) {
     this.registry = registry;
-    this.most = most;
-    this.others = new DestinationStats(OTHERS, Counters.of(registry, OTHERS)).markStale();
+    this.maxNamedDestinations = maxNamedDestinations;
+    this.otherDestinations =
+        new DestinationStats(OTHERS, Counters.of(registry, OTHERS)).markStale();
   }
 
-  /** What counts a destination, to be kept until it is stale. */
+  /** The stats of a destination, which the caller may cache until they are stale. */
   DestinationStats of(String destination) {
-    DestinationStats known = tallies.get(destination);
+    DestinationStats known = statsByDestination.get(destination);
     if (known != null) {
       return known;
     }
-    return tallies.size() < MAX_TRACKED ? fresh(destination) : others;
+    return statsByDestination.size() < MAX_TRACKED ? track(destination) : otherDestinations;
   }
 
-  private synchronized DestinationStats fresh(String destination) {
-    DestinationStats tally =
-        tallies.computeIfAbsent(destination, name -> new DestinationStats(name, others.counters()));
-    if (shown.size() < most) {
-      show(tally);
+  private synchronized DestinationStats track(String destination) {
+    DestinationStats stats =
+        statsByDestination.computeIfAbsent(
+            destination, name -> new DestinationStats(name, otherDestinations.counters()));
+    if (namedDestinations.size() < maxNamedDestinations) {
+      addOwnCounters(stats);
     }
-    return tally;
+    return stats;
   }
 
-  private void show(DestinationStats tally) {
-    if (shown.add(tally)) {
-      tally.countBy(Counters.of(registry, tally.destination));
+  private void addOwnCounters(DestinationStats stats) {
+    if (namedDestinations.add(stats)) {
+      stats.countBy(Counters.of(registry, stats.destination));
     }
   }
 
-  /** An increment that is under way is lost with its counter. */
-  private void hide(DestinationStats tally) {
-    shown.remove(tally);
-    Counters own = tally.counters();
-    tally.countBy(others.counters());
-    own.remove(registry);
+  /** Removes a destination's own counters; a concurrent increment may be lost. */
+  private void removeOwnCounters(DestinationStats stats) {
+    namedDestinations.remove(stats);
+    Counters ownCounters = stats.counters();
+    stats.countBy(otherDestinations.counters());
+    ownCounters.remove(registry);
   }
 
-  /** Once a minute: gives the busiest their own counters, and forgets who is silent. */
+  /**
+   * Gives the busiest destinations their own counters, and evicts inactive ones. Called once a
+   * minute.
+   */
   synchronized void review() {
-    tallies.values().forEach(tally -> tally.decay(DECAY_FACTOR));
+    statsByDestination.values().forEach(stats -> stats.decay(DECAY_FACTOR));
     Comparator<DestinationStats> byScore = Comparator.comparingDouble(DestinationStats::score);
-    Deque<DestinationStats> idlest = new ArrayDeque<>(shown.stream().sorted(byScore).toList());
+    Deque<DestinationStats> idlest =
+        new ArrayDeque<>(namedDestinations.stream().sorted(byScore).toList());
     List<DestinationStats> busiest =
-        tallies.values().stream()
-            .filter(tally -> !shown.contains(tally))
+        statsByDestination.values().stream()
+            .filter(stats -> !namedDestinations.contains(stats))
             .sorted(byScore.reversed())
-            .limit(most)
+            .limit(maxNamedDestinations)
             .toList();
     for (DestinationStats busy : busiest) {
       if (idlest.isEmpty() || busy.score() <= idlest.peek().score() * REPLACEMENT_RATIO) {
         break;
       }
-      hide(idlest.remove());
-      show(busy);
+      removeOwnCounters(idlest.remove());
+      addOwnCounters(busy);
     }
-    for (Iterator<DestinationStats> all = tallies.values().iterator(); all.hasNext(); ) {
-      DestinationStats tally = all.next();
-      if (tally.score() < FORGOTTEN_BELOW && !shown.contains(tally)) {
+    for (Iterator<DestinationStats> all = statsByDestination.values().iterator(); all.hasNext(); ) {
+      DestinationStats stats = all.next();
+      if (stats.score() < EVICTION_SCORE && !namedDestinations.contains(stats)) {
         all.remove();
-        tally.markStale();
+        stats.markStale();
       }
     }
   }

@@ -10,48 +10,48 @@ import java.util.Optional;
  * owners choose what these publish. Thread-safe.
  */
 final class BoundedCache<K, V> {
-  private final int most;
-  private final long mostBytes;
-  private final Map<K, WeightedValue<V>> kept = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private final int maxEntries;
+  private final long maxBytes;
+  private final Map<K, WeightedValue<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private long totalBytes;
 
   private record WeightedValue<V>(V value, int bytes) {}
 
-  BoundedCache(int most, long mostBytes) {
-    this.most = most;
-    this.mostBytes = mostBytes;
+  BoundedCache(int maxEntries, long maxBytes) {
+    this.maxEntries = maxEntries;
+    this.maxBytes = maxBytes;
   }
 
   synchronized Optional<V> find(K key) {
-    return Optional.ofNullable(kept.get(key)).map(WeightedValue::value);
+    return Optional.ofNullable(entries.get(key)).map(WeightedValue::value);
   }
 
   /**
-   * Keeps a value in place of the one before.
+   * Stores a value, replacing any earlier one.
    *
-   * @param weight about what it takes of the memory, with its key, in bytes
+   * @param weight the approximate memory size of the value and its key, in bytes
    */
   synchronized void put(K key, V value, int weight) {
     remove(key);
-    kept.put(key, new WeightedValue<>(value, weight));
-    bytes += weight;
-    Iterator<WeightedValue<V>> eldest = kept.values().iterator();
-    while (kept.size() > most || bytes > mostBytes) {
-      bytes -= eldest.next().bytes();
+    entries.put(key, new WeightedValue<>(value, weight));
+    totalBytes += weight;
+    Iterator<WeightedValue<V>> eldest = entries.values().iterator();
+    while (entries.size() > maxEntries || totalBytes > maxBytes) {
+      totalBytes -= eldest.next().bytes();
       eldest.remove();
     }
   }
 
   synchronized void remove(K key) {
-    WeightedValue<V> before = kept.remove(key);
-    bytes -= before == null ? 0 : before.bytes();
+    WeightedValue<V> removed = entries.remove(key);
+    totalBytes -= removed == null ? 0 : removed.bytes();
   }
 
   synchronized int size() {
-    return kept.size();
+    return entries.size();
   }
 
   synchronized long bytes() {
-    return bytes;
+    return totalBytes;
   }
 }

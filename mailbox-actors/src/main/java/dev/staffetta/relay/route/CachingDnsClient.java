@@ -30,116 +30,122 @@ import org.xbill.DNS.Type;
  * Thread-safe and non-blocking.
  */
 final class CachingDnsClient {
-  /** Names that may lead to one another. */
+  /** The maximum length of a CNAME chain. */
   private static final int MAX_ALIASES = 8;
 
-  /** Of a name that does not exist: it may have been registered a moment ago. */
+  /**
+   * The longest time that a negative answer is cached, since the name may have just been
+   * registered.
+   */
   private static final Duration MAX_NEGATIVE_TTL = Duration.ofMinutes(15);
 
-  private final NameServerClient servers;
+  private final NameServerClient nameServers;
   private final DnsCache cache;
   private final Duration minTtl;
   private final Duration maxTtl;
-  private final boolean knowsSecure;
-  private final Map<Question, CompletableFuture<DnsAnswer>> underWay = new ConcurrentHashMap<>();
+  private final boolean isDnssecEnabled;
+  private final Map<Question, CompletableFuture<DnsAnswer>> queriesInFlight =
+      new ConcurrentHashMap<>();
 
-  CachingDnsClient(RelayDnsSettings settings, NameServerClient servers, LongSupplier nanoTime) {
-    this.servers = servers;
+  CachingDnsClient(RelayDnsSettings settings, NameServerClient nameServers, LongSupplier nanoTime) {
+    this.nameServers = nameServers;
     this.cache = new DnsCache(settings.cacheSize(), nanoTime);
     this.minTtl = settings.cacheMinTtl();
     this.maxTtl = settings.cacheMaxTtl();
-    this.knowsSecure = settings.dnssec() != RelayDnsSettings.Dnssec.OFF;
+    this.isDnssecEnabled = settings.dnssec() != RelayDnsSettings.Dnssec.OFF;
   }
 
-  /** Never fails. */
+  /** Looks up the records of a name; the stage never fails. */
   CompletionStage<DnsAnswer> query(Name name, int type) {
     return query(new Question(name.canonicalize(), type), 0);
   }
 
-  private CompletionStage<DnsAnswer> query(Question question, int aliases) {
-    Optional<DnsAnswer> known = cache.find(question);
-    if (known.isPresent()) {
-      return CompletableFuture.completedStage(known.get());
+  private CompletionStage<DnsAnswer> query(Question question, int aliasDepth) {
+    Optional<DnsAnswer> cached = cache.find(question);
+    if (cached.isPresent()) {
+      return CompletableFuture.completedStage(cached.get());
     }
-    if (aliases > 0) {
-      // Not shared: two names that lead to one another would wait for each other for ever.
-      return lookUp(question, aliases);
+    if (aliasDepth > 0) {
+      // Not coalesced, since two names in a CNAME loop would wait for each other forever.
+      return lookUp(question, aliasDepth);
     }
-    CompletableFuture<DnsAnswer> mine = new CompletableFuture<>();
-    CompletableFuture<DnsAnswer> others = underWay.putIfAbsent(question, mine);
-    if (others != null) {
-      return others;
+    CompletableFuture<DnsAnswer> result = new CompletableFuture<>();
+    CompletableFuture<DnsAnswer> existing = queriesInFlight.putIfAbsent(question, result);
+    if (existing != null) {
+      return existing;
     }
     lookUp(question, 0)
         .whenComplete(
             (answer, failure) -> {
-              underWay.remove(question, mine);
-              mine.complete(failure == null ? answer : new DnsAnswer.Failed(why(failure)));
+              queriesInFlight.remove(question, result);
+              result.complete(failure == null ? answer : new DnsAnswer.Failed(describe(failure)));
             });
-    return mine;
+    return result;
   }
 
-  private CompletionStage<DnsAnswer> lookUp(Question question, int aliases) {
-    return servers
+  private CompletionStage<DnsAnswer> lookUp(Question question, int aliasDepth) {
+    return nameServers
         .query(question.name(), question.type())
         .handle(
             (message, failure) ->
                 failure == null
-                    ? read(question, message)
+                    ? parseResponse(question, message)
                     : new ParsedResponse(
-                        new DnsAnswer.Failed(why(failure)), question.name(), minTtl))
-        .thenCompose(reading -> follow(question, reading, aliases));
+                        new DnsAnswer.Failed(describe(failure)), question.name(), minTtl))
+        .thenCompose(parsed -> follow(question, parsed, aliasDepth));
   }
 
   /**
-   * @param last the name that the chain of CNAME records ends at
-   * @param answer none yet where the chain ends nowhere: to be asked for
+   * An interpreted DNS response.
+   *
+   * @param answer empty if the CNAME chain is incomplete, so that its last name must be queried
+   * @param lastName the name at which the CNAME chain ends
    */
   private record ParsedResponse(
-      Optional<DnsAnswer> answer, Name last, boolean isSecure, Duration ttl) {
-    ParsedResponse(DnsAnswer answer, Name last, Duration ttl) {
-      this(Optional.of(answer), last, answer.isSecure(), ttl);
+      Optional<DnsAnswer> answer, Name lastName, boolean isSecure, Duration ttl) {
+    ParsedResponse(DnsAnswer answer, Name lastName, Duration ttl) {
+      this(Optional.of(answer), lastName, answer.isSecure(), ttl);
     }
   }
 
   private CompletionStage<DnsAnswer> follow(
-      Question question, ParsedResponse reading, int aliases) {
-    if (reading.answer().isPresent()) {
-      cache.put(question, reading.answer().get(), reading.ttl());
-      return CompletableFuture.completedStage(reading.answer().get());
+      Question question, ParsedResponse parsed, int aliasDepth) {
+    if (parsed.answer().isPresent()) {
+      cache.put(question, parsed.answer().get(), parsed.ttl());
+      return CompletableFuture.completedStage(parsed.answer().get());
     }
-    if (aliases >= MAX_ALIASES) {
+    if (aliasDepth >= MAX_ALIASES) {
       return CompletableFuture.completedStage(tooManyAliases(question.name()));
     }
-    return query(new Question(reading.last(), question.type()), aliases + 1)
-        .thenApply(end -> reading.isSecure() ? end : insecure(end));
+    return query(new Question(parsed.lastName(), question.type()), aliasDepth + 1)
+        .thenApply(end -> parsed.isSecure() ? end : insecure(end));
   }
 
   private static DnsAnswer insecure(DnsAnswer answer) {
     if (answer instanceof DnsAnswer.Found found) {
       return new DnsAnswer.Found(found.canonical(), found.records(), false);
     }
-    return answer instanceof DnsAnswer.NoRecords nothing
-        ? new DnsAnswer.NoRecords(nothing.isNoSuchName(), false)
+    return answer instanceof DnsAnswer.NoRecords noRecords
+        ? new DnsAnswer.NoRecords(noRecords.isNoSuchName(), false)
         : answer;
   }
 
-  private ParsedResponse read(Question question, Message message) {
-    boolean isSecure = knowsSecure && message.getHeader().getFlag(Flags.AD);
+  private ParsedResponse parseResponse(Question question, Message message) {
+    boolean isSecure = isDnssecEnabled && message.getHeader().getFlag(Flags.AD);
     List<Record> answers = message.getSection(Section.ANSWER);
     Set<Name> seen = new HashSet<>();
     Name name = question.name();
     long ttl = Long.MAX_VALUE;
     while (seen.add(name)) {
-      List<Record> records = of(answers, name, question.type());
+      List<Record> records = matching(answers, name, question.type());
       if (!records.isEmpty()) {
         ttl = Math.min(ttl, records.stream().mapToLong(Record::getTTL).min().orElseThrow());
         return new ParsedResponse(
-            DnsRecordLimiter.found(name, question.type(), records, isSecure), name, bounded(ttl));
+            DnsRecordLimiter.found(name, question.type(), records, isSecure), name, clampTtl(ttl));
       }
-      List<Record> alias = of(answers, name, Type.CNAME);
+      List<Record> alias = matching(answers, name, Type.CNAME);
       if (alias.isEmpty()) {
-        return none(message, question.name(), name, isSecure, ttl);
+        return negativeResponse(message, question.name(), name, isSecure, ttl);
       }
       ttl = Math.min(ttl, alias.get(0).getTTL());
       name = ((CNAMERecord) alias.get(0)).getTarget().canonicalize();
@@ -147,38 +153,39 @@ final class CachingDnsClient {
     return new ParsedResponse(tooManyAliases(question.name()), name, minTtl);
   }
 
-  private static List<Record> of(List<Record> records, Name name, int type) {
+  private static List<Record> matching(List<Record> records, Name name, int type) {
     return records.stream()
         .filter(record -> record.getType() == type && record.getName().equals(name))
         .toList();
   }
 
   /**
-   * RFC 2308 2, 5: how long nothing holds, its SOA record says. Behind CNAME records it has to be
-   * one of the last name's zone; else that name is asked for by itself, since a server may know the
-   * first zone only.
+   * Interprets a negative response, whose TTL comes from its SOA record (RFC 2308 2, 5). After a
+   * CNAME, the SOA must be for the last name's zone; otherwise that name is queried separately,
+   * since a server may know only the first zone.
    */
-  private ParsedResponse none(Message message, Name asked, Name last, boolean isSecure, long ttl) {
+  private ParsedResponse negativeResponse(
+      Message message, Name queriedName, Name lastName, boolean isSecure, long ttl) {
     boolean isNoSuchName = message.getRcode() == Rcode.NXDOMAIN;
-    boolean isAlias = !last.equals(asked);
+    boolean isAlias = !lastName.equals(queriedName);
     Optional<SOARecord> zone =
         message.getSection(Section.AUTHORITY).stream()
             .filter(SOARecord.class::isInstance)
             .map(SOARecord.class::cast)
-            .filter(soa -> !isAlias || last.subdomain(soa.getName()))
+            .filter(soa -> !isAlias || lastName.subdomain(soa.getName()))
             .findFirst();
     if (isAlias && zone.isEmpty()) {
-      return new ParsedResponse(Optional.empty(), last, isSecure, minTtl);
+      return new ParsedResponse(Optional.empty(), lastName, isSecure, minTtl);
     }
     long negative = zone.map(soa -> Math.min(soa.getTTL(), soa.getMinimum())).orElse(0L);
-    Duration time = bounded(Math.min(ttl, negative));
+    Duration time = clampTtl(Math.min(ttl, negative));
     return new ParsedResponse(
         new DnsAnswer.NoRecords(isNoSuchName, isSecure),
-        last,
+        lastName,
         time.compareTo(MAX_NEGATIVE_TTL) > 0 ? MAX_NEGATIVE_TTL : time);
   }
 
-  private Duration bounded(long ttlInSeconds) {
+  private Duration clampTtl(long ttlInSeconds) {
     if (ttlInSeconds >= maxTtl.toSeconds()) {
       return maxTtl;
     }
@@ -191,7 +198,7 @@ final class CachingDnsClient {
         "the CNAME records of " + name.toString(true) + " form a loop or too long a chain");
   }
 
-  private static String why(Throwable failure) {
+  private static String describe(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null && cause instanceof CompletionException) {
       cause = cause.getCause();

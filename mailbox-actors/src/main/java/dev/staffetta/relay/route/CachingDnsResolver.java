@@ -30,58 +30,58 @@ final class CachingDnsResolver implements DnsResolver {
 
   @Override
   public CompletionStage<Answer<String>> txtRecords(String name) {
-    return ask(name, Type.TXT, TXTRecord.class, CachingDnsResolver::text);
+    return lookUp(name, Type.TXT, TXTRecord.class, CachingDnsResolver::text);
   }
 
   private static String text(TXTRecord record) {
     StringBuilder text = new StringBuilder();
-    for (byte[] piece : record.getStringsAsByteArrays()) {
-      text.append(new String(piece, StandardCharsets.ISO_8859_1));
+    for (byte[] segment : record.getStringsAsByteArrays()) {
+      text.append(new String(segment, StandardCharsets.ISO_8859_1));
     }
     return text.toString();
   }
 
   @Override
   public CompletionStage<Answer<InetAddress>> ipv4(String name) {
-    return ask(name, Type.A, ARecord.class, ARecord::getAddress);
+    return lookUp(name, Type.A, ARecord.class, ARecord::getAddress);
   }
 
   @Override
   public CompletionStage<Answer<InetAddress>> ipv6(String name) {
-    return ask(name, Type.AAAA, AAAARecord.class, AAAARecord::getAddress);
+    return lookUp(name, Type.AAAA, AAAARecord.class, AAAARecord::getAddress);
   }
 
   @Override
   public CompletionStage<Answer<String>> mxHosts(String domain) {
-    return ask(domain, Type.MX, MXRecord.class, record -> DnsNames.text(record.getTarget()));
+    return lookUp(domain, Type.MX, MXRecord.class, record -> DnsNames.text(record.getTarget()));
   }
 
   @Override
   public CompletionStage<Answer<String>> ptrNames(InetAddress address) {
-    return ask(
+    return lookUp(
         ReverseMap.fromAddress(address),
         Type.PTR,
         PTRRecord.class,
         record -> DnsNames.text(record.getTarget()));
   }
 
-  private <R extends Record, T> CompletionStage<Answer<T>> ask(
-      String text, int type, Class<R> kind, Function<R, T> content) {
+  private <R extends Record, T> CompletionStage<Answer<T>> lookUp(
+      String text, int type, Class<R> recordClass, Function<R, T> extractor) {
     return name(text)
-        .map(name -> ask(name, type, kind, content))
+        .map(name -> lookUp(name, type, recordClass, extractor))
         .orElseGet(() -> CompletableFuture.completedStage(new Answer.NoRecords<>(true)));
   }
 
-  private <R extends Record, T> CompletionStage<Answer<T>> ask(
-      Name name, int type, Class<R> kind, Function<R, T> content) {
-    return dns.query(name, type).thenApply(answer -> answer(answer, kind, content));
+  private <R extends Record, T> CompletionStage<Answer<T>> lookUp(
+      Name name, int type, Class<R> recordClass, Function<R, T> extractor) {
+    return dns.query(name, type).thenApply(answer -> answer(answer, recordClass, extractor));
   }
 
   private static <R extends Record, T> Answer<T> answer(
-      DnsAnswer answer, Class<R> kind, Function<R, T> content) {
+      DnsAnswer answer, Class<R> recordClass, Function<R, T> extractor) {
     if (answer instanceof DnsAnswer.Found found) {
       List<T> records = new ArrayList<>();
-      found.as(kind).forEach(record -> records.add(content.apply(record)));
+      found.as(recordClass).forEach(record -> records.add(extractor.apply(record)));
       return records.isEmpty() ? new Answer.NoRecords<>(false) : new Answer.Found<>(records);
     }
     return answer instanceof DnsAnswer.Failed failed
@@ -89,7 +89,10 @@ final class CachingDnsResolver implements DnsResolver {
         : new Answer.NoRecords<>(((DnsAnswer.NoRecords) answer).isNoSuchName());
   }
 
-  /** Of labels that may have any character; empty: none can be so long (RFC 1035 2.3.4). */
+  /**
+   * Builds a DNS name from labels that may contain any character; empty if it is too long (RFC 1035
+   * 2.3.4).
+   */
   private static Optional<Name> name(String text) {
     StringBuilder escaped = new StringBuilder();
     text.chars()

@@ -25,15 +25,15 @@ final class ConfiguredRoutes {
     return byDomain.find(domain);
   }
 
-  /** The same, without the route for all other domains. */
+  /** Finds a domain's route, ignoring the default route for all other domains. */
   Optional<ConfiguredRoute> findByName(String domain) {
     return byDomain.findByName(domain);
   }
 
   /**
-   * The way over a configured host.
+   * Builds the route through a configured host.
    *
-   * @param source the address to connect from, to an address, if none is configured for the route
+   * @param source gives the local address for a remote one, if the route configures none
    */
   static Route route(
       ConfiguredRoute configured,
@@ -59,7 +59,9 @@ final class ConfiguredRoutes {
                         security,
                         configured
                             .source()
-                            .filter(own -> own.getClass() == address.getClass())
+                            .filter(
+                                configuredSource ->
+                                    configuredSource.getClass() == address.getClass())
                             .or(() -> source.apply(address)),
                         configured
                             .login()

@@ -21,27 +21,28 @@ import org.xbill.DNS.Type;
 final class DaneResolver {
   private final CachingDnsClient dns;
   private final int port;
-  private final TlsResultCollector results;
+  private final TlsResultCollector tlsResults;
 
-  DaneResolver(CachingDnsClient dns, int port, TlsResultCollector results) {
+  DaneResolver(CachingDnsClient dns, int port, TlsResultCollector tlsResults) {
     this.dns = dns;
     this.port = port;
-    this.results = results;
+    this.tlsResults = tlsResults;
   }
 
   /**
-   * What a host's records ask for. Fails with {@link MxHosts.NoUsableHostException} where it has
-   * some that cannot be read now: it must not be used then (RFC 7672 2.1.2).
+   * The TLS requirements from a host's TLSA records. Fails with {@link
+   * MxHosts.NoUsableHostException} if their lookup fails, since the host must then not be used (RFC
+   * 7672 2.1.2).
    *
-   * @param domain that its MX record belongs to
-   * @return empty: no secure record, DANE does not apply
+   * @param domain the domain whose MX record names the host
+   * @return empty if there is no secure record, so that DANE does not apply
    */
   CompletionStage<Optional<HopSecurity>> find(
       MxHosts.Domain domain, Name host, HostAddresses addresses) {
     if (!addresses.isSecure()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    // RFC 7672 2.2.3: first behind the CNAME records, then before them.
+    // RFC 7672 2.2.3: try the CNAME-expanded name first, then the original.
     return find(domain, host, addresses.canonical())
         .thenCompose(
             found ->
@@ -59,7 +60,7 @@ final class DaneResolver {
         .thenApply(
             answer -> {
               if (answer instanceof DnsAnswer.Failed failed) {
-                results.failed(
+                tlsResults.failed(
                     policy(domain.name(), List.of()),
                     new TlsSessionFailure(
                         TlsResultType.DNSSEC_INVALID, DnsNames.text(host), failed.why()));
@@ -75,28 +76,29 @@ final class DaneResolver {
 
   private HopSecurity security(
       MxHosts.Domain domain, Name host, Name base, List<TLSARecord> records) {
-    TlsPolicy under = policy(domain.name(), records);
+    TlsPolicy tlsPolicy = policy(domain.name(), records);
     List<Tlsa> usable =
         records.stream().filter(DaneResolver::isUsable).map(DaneResolver::tlsa).toList();
     if (usable.isEmpty()) {
-      results.failed(
-          under,
+      tlsResults.failed(
+          tlsPolicy,
           new TlsSessionFailure(
               TlsResultType.TLSA_INVALID, DnsNames.text(host), "no TLSA record usable for SMTP"));
-      // They show that there is TLS, though not with what certificate (RFC 7672 2.2).
+      // Unusable records still require TLS, but with any certificate (RFC 7672 2.2).
       return new HopSecurity(
           Mode.REQUIRED,
           Check.NONE,
           base.equals(host) ? List.of() : List.of(DnsNames.text(base)),
           List.of());
     }
-    // RFC 7672 3.2.2: the TLSA base domain, and the mail's domain, before its CNAME and behind it.
+    // RFC 7672 3.2.2: the TLSA base domain, and the recipient domain before and after CNAME
+    // expansion.
     LinkedHashSet<String> names = new LinkedHashSet<>();
     for (Name name : List.of(base, domain.name(), domain.canonical())) {
       names.add(DnsNames.text(name));
     }
     return new HopSecurity(Mode.REQUIRED, Check.DANE, List.copyOf(names), usable)
-        .reportedUnder(under);
+        .reportedUnder(tlsPolicy);
   }
 
   private static TlsPolicy policy(Name domain, List<TLSARecord> records) {
@@ -107,17 +109,20 @@ final class DaneResolver {
         List.of());
   }
 
-  /** DANE-TA and DANE-EE, of the whole certificate or its key, exact or by SHA-2 (RFC 7672 3.1). */
+  /**
+   * Whether the record is DANE-TA or DANE-EE, for the full certificate or its key, matched exactly
+   * or by SHA-2 (RFC 7672 3.1).
+   */
   private static boolean isUsable(TLSARecord record) {
     int length = record.getCertificateAssociationData().length;
-    boolean isWhole =
+    boolean hasValidLength =
         switch (record.getMatchingType()) {
           case 0 -> length > 0;
           case 1 -> length == 32;
           case 2 -> length == 64;
           default -> false;
         };
-    return isWhole
+    return hasValidLength
         && (record.getCertificateUsage() == 2 || record.getCertificateUsage() == 3)
         && record.getSelector() <= 1;
   }

@@ -6,19 +6,19 @@ import org.xbill.DNS.Record;
 
 /** The result of a DNS query for a name and a record type. */
 sealed interface DnsAnswer {
-  /** What an answer takes besides its records. */
+  /** The approximate memory size of an answer without its records. */
   int OBJECT_OVERHEAD_BYTES = 200;
 
-  /** Whether it was validated, by a server that is trusted or here (DNSSEC). */
+  /** Whether the answer was validated by DNSSEC, locally or by a trusted resolver. */
   boolean isSecure();
 
-  /** About what it takes of the memory. */
+  /** The approximate memory size in bytes. */
   int bytes();
 
   /**
-   * There are some.
+   * An answer with records.
    *
-   * @param canonical the name that has them, behind all CNAME records
+   * @param canonical the owner name after following all CNAME records
    * @param records at least one
    */
   record Found(Name canonical, List<Record> records, boolean isSecure) implements DnsAnswer {
@@ -33,16 +33,16 @@ sealed interface DnsAnswer {
           + records.stream().mapToInt(DnsRecordLimiter::bytes).sum();
     }
 
-    /** The records as what they are. */
+    /** The records of the given class. */
     <R extends Record> List<R> as(Class<R> type) {
       return records.stream().filter(type::isInstance).map(type::cast).toList();
     }
   }
 
   /**
-   * There are none.
+   * A negative answer.
    *
-   * @param isNoSuchName of no type either (NXDOMAIN)
+   * @param isNoSuchName whether the name has no records of any type (NXDOMAIN)
    */
   record NoRecords(boolean isNoSuchName, boolean isSecure) implements DnsAnswer {
     @Override
@@ -51,7 +51,7 @@ sealed interface DnsAnswer {
     }
   }
 
-  /** Nobody can say now. */
+  /** A temporary lookup failure. */
   record Failed(String why) implements DnsAnswer {
     private static final int MAX_REASON_LENGTH = 400;
 

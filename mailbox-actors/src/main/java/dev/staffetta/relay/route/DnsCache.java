@@ -7,47 +7,48 @@ import org.xbill.DNS.Name;
 
 /** Caches DNS answers until they expire; the least recently used is evicted first. */
 final class DnsCache {
-  /** Of one answer, so that no domain takes the room of many; a longer one is asked for again. */
+  /** The largest answer that is cached, so that no domain displaces many others. */
   static final int MAX_ANSWER_BYTES = 6 * 1024;
 
-  /** Of all answers, for each that there may be. */
-  private static final int BYTES_EACH = 512;
+  /** The memory budget per allowed entry, which sets the total size limit. */
+  private static final int BYTES_PER_ENTRY = 512;
 
-  private final BoundedCache<Question, CachedAnswer> kept;
+  private final BoundedCache<Question, CachedAnswer> answers;
   private final LongSupplier nanoTime;
 
-  /** A name and a type. */
+  /** The cache key: a name and a record type. */
   record Question(Name name, int type) {}
 
-  private record CachedAnswer(DnsAnswer answer, long untilNanos) {}
+  private record CachedAnswer(DnsAnswer answer, long expiresAtNanos) {}
 
   DnsCache(int size, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.kept = new BoundedCache<>(size, Math.max(MAX_ANSWER_BYTES, (long) size * BYTES_EACH));
+    this.answers =
+        new BoundedCache<>(size, Math.max(MAX_ANSWER_BYTES, (long) size * BYTES_PER_ENTRY));
   }
 
   Optional<DnsAnswer> find(Question question) {
-    Optional<CachedAnswer> answer = kept.find(question);
-    if (answer.isPresent() && answer.get().untilNanos() - nanoTime.getAsLong() <= 0) {
-      kept.remove(question);
+    Optional<CachedAnswer> answer = answers.find(question);
+    if (answer.isPresent() && answer.get().expiresAtNanos() - nanoTime.getAsLong() <= 0) {
+      answers.remove(question);
       return Optional.empty();
     }
     return answer.map(CachedAnswer::answer);
   }
 
-  void put(Question question, DnsAnswer answer, Duration time) {
+  void put(Question question, DnsAnswer answer, Duration ttl) {
     int bytes = question.name().length() + answer.bytes();
     if (bytes <= MAX_ANSWER_BYTES) {
-      kept.put(question, new CachedAnswer(answer, nanoTime.getAsLong() + time.toNanos()), bytes);
+      answers.put(question, new CachedAnswer(answer, nanoTime.getAsLong() + ttl.toNanos()), bytes);
     }
   }
 
   int size() {
-    return kept.size();
+    return answers.size();
   }
 
-  /** About what all of it takes. */
+  /** The approximate memory size of the cache. */
   long bytes() {
-    return kept.bytes();
+    return answers.bytes();
   }
 }

@@ -10,7 +10,7 @@ import org.xbill.DNS.TextParseException;
 final class DnsNames {
   private DnsNames() {}
 
-  /** The absolute name, of A-labels (RFC 5890 2.3.2.1); empty: it is none. */
+  /** The absolute name in A-labels (RFC 5890 2.3.2.1); empty if the domain is invalid. */
   static Optional<Name> of(String domain) {
     try {
       String ascii = DomainName.normalize(domain);
@@ -22,12 +22,12 @@ final class DnsNames {
     }
   }
 
-  /** Lower-case, without the dot at its end. */
+  /** The name in lower case, without the trailing dot. */
   static String text(Name name) {
     return name.toString(true).toLowerCase(Locale.ROOT);
   }
 
-  /** A name below another; empty: it would be too long. */
+  /** Prepends labels to a name; empty if the result would be too long. */
   static Optional<Name> below(String labels, Name name) {
     try {
       return Optional.of(Name.fromString(labels, name));

@@ -15,39 +15,42 @@ import org.xbill.DNS.Type;
  * owner chooses its content, but only a few hosts, and a few addresses of each, are ever tried.
  */
 final class DnsRecordLimiter {
-  /** Of one name and type. */
+  /** The maximum number of records kept per name and type. */
   static final int MAX_RECORDS = 16;
 
   private static final int MAX_BYTES = 4 * 1024;
 
-  /** Any of them may be the one that a domain's mail comes from. */
+  /** The higher limit for address records, any of which may be the source of a domain's mail. */
   private static final int MAX_ADDRESSES = 32;
 
   private static final int MAX_ADDRESS_BYTES = 5 * 1024 + 512;
 
-  /** Those of TLSA count together: without one of them a certificate may not be known. */
+  /**
+   * The size limit for TLSA records, which are never truncated: a certificate might match only a
+   * dropped one.
+   */
   private static final int MAX_TLSA_BYTES = 16 * 1024;
 
-  private static final List<String> VERSIONS =
+  private static final List<String> POLICY_PREFIXES =
       List.of("v=spf1", "v=dmarc1", "v=dkim1", "v=sts", "v=tlsrpt");
 
-  /** What a record takes besides its name and data. */
+  /** The approximate memory size of a record without its name and data. */
   private static final int OBJECT_OVERHEAD_BYTES = 128;
 
   private DnsRecordLimiter() {}
 
-  /** The answer with them. */
+  /** Builds an answer from the records that fit the limits. */
   static DnsAnswer found(Name canonical, int type, List<Record> records, boolean isSecure) {
-    boolean isWhole = type == Type.TLSA;
+    boolean mustKeepAll = type == Type.TLSA;
     boolean isAddress = type == Type.A || type == Type.AAAA;
-    int most = isAddress ? MAX_ADDRESSES : MAX_RECORDS;
-    int mostBytes = isWhole ? MAX_TLSA_BYTES : isAddress ? MAX_ADDRESS_BYTES : MAX_BYTES;
+    int maxRecords = isAddress ? MAX_ADDRESSES : MAX_RECORDS;
+    int maxBytes = mustKeepAll ? MAX_TLSA_BYTES : isAddress ? MAX_ADDRESS_BYTES : MAX_BYTES;
     List<Record> used = new ArrayList<>();
     int bytes = 0;
     for (Record record : inOrder(type, records)) {
       bytes += bytes(record);
-      boolean hasRoom = used.size() < most && (bytes <= mostBytes || used.isEmpty());
-      if (!hasRoom && isWhole) {
+      boolean hasRoom = used.size() < maxRecords && (bytes <= maxBytes || used.isEmpty());
+      if (!hasRoom && mustKeepAll) {
         return new DnsAnswer.Failed(
             "too many %s records for %s".formatted(Type.string(type), DnsNames.text(canonical)));
       }
@@ -61,14 +64,17 @@ final class DnsRecordLimiter {
 
   private static List<Record> inOrder(int type, List<Record> records) {
     return switch (type) {
-      case Type.MX -> preferred(records);
-      case Type.TXT -> meantForMachines(records);
+      case Type.MX -> byPreference(records);
+      case Type.TXT -> policyRecordsFirst(records);
       default -> records;
     };
   }
 
-  /** Large firms have dozens of texts beside the one that says who sends their mail. */
-  private static List<Record> meantForMachines(List<Record> records) {
+  /**
+   * Sorts versioned policy records first, since large domains have dozens of other TXT records
+   * beside SPF.
+   */
+  private static List<Record> policyRecordsFirst(List<Record> records) {
     return records.stream()
         .sorted(Comparator.comparing(record -> !isVersioned((TXTRecord) record)))
         .toList();
@@ -76,11 +82,14 @@ final class DnsRecordLimiter {
 
   private static boolean isVersioned(TXTRecord record) {
     String text = String.join("", record.getStrings()).toLowerCase(Locale.ROOT);
-    return VERSIONS.stream().anyMatch(text::startsWith);
+    return POLICY_PREFIXES.stream().anyMatch(text::startsWith);
   }
 
-  /** One that names no host comes last: beside others it is a mistake (RFC 7505 3). */
-  private static List<Record> preferred(List<Record> records) {
+  /**
+   * Sorts MX records by preference, with a null MX last: alongside others it is a mistake (RFC 7505
+   * 3).
+   */
+  private static List<Record> byPreference(List<Record> records) {
     return records.stream()
         .map(MXRecord.class::cast)
         .sorted(
@@ -90,7 +99,7 @@ final class DnsRecordLimiter {
         .toList();
   }
 
-  /** About what a record takes of the memory. */
+  /** The approximate memory size of a record. */
   static int bytes(Record record) {
     return OBJECT_OVERHEAD_BYTES + record.getName().length() + record.rdataToWireCanonical().length;
   }

@@ -23,17 +23,17 @@ final class DnsTlsReportNetwork implements TlsReportNetwork {
   private static final int HTTPS_PORT = 443;
 
   private final CachingDnsClient dns;
-  private final RestrictedHttpsClient web;
+  private final RestrictedHttpsClient httpsClient;
   private final MxRouteResolver routes;
   private final ActorSystem<?> system;
 
   DnsTlsReportNetwork(
       CachingDnsClient dns,
-      RestrictedHttpsClient web,
+      RestrictedHttpsClient httpsClient,
       MxRouteResolver routes,
       ActorSystem<?> system) {
     this.dns = dns;
-    this.web = web;
+    this.httpsClient = httpsClient;
     this.routes = routes;
     this.system = system;
   }
@@ -63,8 +63,8 @@ final class DnsTlsReportNetwork implements TlsReportNetwork {
         .find(domain, TlsRequirement.NONE)
         .thenCompose(
             route ->
-                route instanceof Route.Hops way
-                    ? CompletableFuture.completedStage(way.hops())
+                route instanceof Route.Hops found
+                    ? CompletableFuture.completedStage(found.hops())
                     : CompletableFuture.failedStage(
                         new IOException(((Route.None) route).reply().toString())));
   }
@@ -80,7 +80,7 @@ final class DnsTlsReportNetwork implements TlsReportNetwork {
         HttpRequest.POST(path + query)
             .withEntity(
                 ContentTypes.create(MediaTypes.applicationBinary("tlsrpt+gzip", false)), report);
-    return web.send(
+    return httpsClient.send(
         host,
         address.getPort() < 0 ? HTTPS_PORT : address.getPort(),
         request,

@@ -17,18 +17,18 @@ public record DomainRelayRoutes(RouteResolver routes, DomainSettingsStore settin
   private static final int SMTP_PORT = 25;
 
   @Override
-  public CompletionStage<Route> find(String name, TlsRequirement demand) {
+  public CompletionStage<Route> find(String name, TlsRequirement tlsRequirement) {
     RouteName route = RouteName.parse(name);
     if (route.relayDomain().isEmpty()) {
-      return routes.find(name, demand);
+      return routes.find(name, tlsRequirement);
     }
     return settings
         .cached(route.relayDomain().get())
         .thenCompose(
             found ->
                 relayHost(found)
-                    .map(host -> routes.findVia(host, route.destination(), demand))
-                    .orElseGet(() -> routes.find(route.destination(), demand)))
+                    .map(host -> routes.findVia(host, route.destination(), tlsRequirement))
+                    .orElseGet(() -> routes.find(route.destination(), tlsRequirement)))
         .exceptionally(
             failure ->
                 new Route.None(

@@ -6,28 +6,29 @@ import java.util.Optional;
 /**
  * A lookup table of settings by domain.
  *
- * @param entries by a domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
+ * @param entries by lower-case domain; a leading dot matches all subdomains, and {@code *} all
+ *     other domains
  */
 record DomainTable<T>(Map<String, T> entries) {
   DomainTable {
     entries = Map.copyOf(entries);
   }
 
-  /** The entry that names the domain most exactly. */
+  /** The most specific entry for the domain. */
   Optional<T> find(String domain) {
     return findByName(domain).or(() -> Optional.ofNullable(entries.get("*")));
   }
 
-  /** The same, without the entry {@code *}. */
+  /** The most specific entry for the domain, ignoring the default entry {@code *}. */
   Optional<T> findByName(String domain) {
-    T own = entries.get(domain);
-    if (own != null) {
-      return Optional.of(own);
+    T exact = entries.get(domain);
+    if (exact != null) {
+      return Optional.of(exact);
     }
     for (int dot = domain.indexOf('.'); dot >= 0; dot = domain.indexOf('.', dot + 1)) {
-      T above = entries.get(domain.substring(dot));
-      if (above != null) {
-        return Optional.of(above);
+      T inherited = entries.get(domain.substring(dot));
+      if (inherited != null) {
+        return Optional.of(inherited);
       }
     }
     return Optional.empty();

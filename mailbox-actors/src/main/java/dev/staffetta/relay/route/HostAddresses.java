@@ -19,31 +19,33 @@ import org.xbill.DNS.Type;
 /**
  * The addresses of a host.
  *
- * @param canonical its name behind all CNAME records
- * @param addresses in the order in which they are tried: families in turn (as RFC 8305 4)
- * @param isSecure all that could be looked up were validated: whoever makes the lookup of one
- *     family fail does not turn DANE off for the other
- * @param failure why some could not be looked up
+ * @param canonical its name after following all CNAME records
+ * @param addresses in the order in which they are tried, alternating between families (as in RFC
+ *     8305 4)
+ * @param isSecure whether all successful lookups were validated; making one family's lookup fail
+ *     does not disable DANE for the other
+ * @param failure why a lookup failed, if one did
  */
 record HostAddresses(
     Name canonical, List<InetAddress> addresses, boolean isSecure, Optional<String> failure) {
-  /** Of each family: more than anybody tries. */
+  /** The maximum number of addresses per family, more than are ever tried. */
   private static final int MAX_ADDRESSES_PER_FAMILY = 16;
 
   HostAddresses {
     addresses = List.copyOf(addresses);
   }
 
-  /** Looks them up. */
+  /** Looks up a host's addresses in the given families. */
   static CompletionStage<HostAddresses> of(
       CachingDnsClient dns, List<AddressFamily> families, Name host, Random random) {
-    List<CompletableFuture<DnsAnswer>> asked =
+    List<CompletableFuture<DnsAnswer>> lookups =
         families.stream()
             .map(family -> family == AddressFamily.IPV6 ? Type.AAAA : Type.A)
             .map(type -> dns.query(host, type).toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(done -> of(host, asked.stream().map(CompletableFuture::join).toList(), random));
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done -> of(host, lookups.stream().map(CompletableFuture::join).toList(), random));
   }
 
   private static HostAddresses of(Name host, List<DnsAnswer> answers, Random random) {
@@ -66,7 +68,7 @@ record HostAddresses(
       }
       isSecure &= answer.isSecure();
     }
-    List<InetAddress> addresses = inTurn(byFamily);
+    List<InetAddress> addresses = interleave(byFamily);
     return new HostAddresses(canonical, addresses, isSecure && !addresses.isEmpty(), failure);
   }
 
@@ -80,7 +82,7 @@ record HostAddresses(
     return shuffled;
   }
 
-  private static List<InetAddress> inTurn(List<List<InetAddress>> byFamily) {
+  private static List<InetAddress> interleave(List<List<InetAddress>> byFamily) {
     List<InetAddress> all = new ArrayList<>();
     int longest = byFamily.stream().mapToInt(List::size).max().orElse(0);
     for (int i = 0; i < longest; i++) {

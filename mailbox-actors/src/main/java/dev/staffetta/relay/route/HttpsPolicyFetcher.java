@@ -13,28 +13,30 @@ import org.xbill.DNS.Name;
 
 /** Fetches policies over HTTPS (RFC 8461 3.3). */
 final class HttpsPolicyFetcher implements MtaStsPolicyFetcher {
-  /** What RFC 8461 3.2 suggests as a limit. */
+  /** The size limit that RFC 8461 3.2 suggests. */
   private static final long MAX_POLICY_IN_BYTES = 64 * 1024;
 
-  private static final String PATH = "/.well-known/mta-sts.txt";
+  private static final String POLICY_PATH = "/.well-known/mta-sts.txt";
 
   private final ActorSystem<?> system;
-  private final RestrictedHttpsClient web;
+  private final RestrictedHttpsClient httpsClient;
   private final Duration timeout;
   private final int port;
 
   /**
-   * @param authorities that certificates are checked by
-   * @param port 443, but in tests
+   * Creates a fetcher.
+   *
+   * @param sslContext the TLS context with the trusted CAs
+   * @param port 443, except in tests
    */
   HttpsPolicyFetcher(
       ActorSystem<?> system,
       RelaySettings settings,
       CachingDnsClient dns,
-      SSLContext authorities,
+      SSLContext sslContext,
       int port) {
     this.system = system;
-    this.web = new RestrictedHttpsClient(system, settings, dns, authorities);
+    this.httpsClient = new RestrictedHttpsClient(system, settings, dns, sslContext);
     this.timeout = settings.tls().mtaSts().timeout();
     this.port = port;
   }
@@ -44,10 +46,10 @@ final class HttpsPolicyFetcher implements MtaStsPolicyFetcher {
     Name host =
         DnsNames.below("mta-sts", domain)
             .orElseThrow(() -> new IllegalArgumentException("name too long: " + domain));
-    return web.send(
+    return httpsClient.send(
         host,
         port,
-        HttpRequest.GET(PATH),
+        HttpRequest.GET(POLICY_PATH),
         timeout,
         response -> text(DnsNames.text(host), response));
   }
@@ -59,12 +61,12 @@ final class HttpsPolicyFetcher implements MtaStsPolicyFetcher {
       return CompletableFuture.failedStage(
           new IOException(
               "https://%s%s answers %s with %s, not 200 with text/plain"
-                  .formatted(host, PATH, response.status().intValue(), type)));
+                  .formatted(host, POLICY_PATH, response.status().intValue(), type)));
     }
     return response
         .entity()
         .withSizeLimit(MAX_POLICY_IN_BYTES)
         .toStrict(timeout.toMillis(), system)
-        .thenApply(whole -> whole.getData().utf8String());
+        .thenApply(entity -> entity.getData().utf8String());
   }
 }

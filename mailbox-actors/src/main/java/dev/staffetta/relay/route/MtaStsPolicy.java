@@ -13,20 +13,21 @@ import org.xbill.DNS.Name;
 /**
  * A domain's MTA-STS policy: what it requires of sending servers (RFC 8461 3.2).
  *
- * @param patterns of MX hosts, lower-case; {@code *.example.net}: one label and the rest
+ * @param patterns the lower-case MX host patterns; in {@code *.example.net} the wildcard matches
+ *     one label
  */
 public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
   private static final long MAX_AGE_IN_SECONDS = 31_557_600;
 
   /**
-   * Of one policy in the memory. The text may be 64 KB long (RFC 8461 3.2), but one that names so
-   * many hosts is no policy of a domain that means it well.
+   * The maximum memory size of a policy. The text may be 64 KB long (RFC 8461 3.2), but no
+   * legitimate policy names that many hosts.
    */
   static final int MAX_BYTES = 8 * 1024;
 
   private static final int OBJECT_OVERHEAD_BYTES = 64;
 
-  /** How much it is meant. */
+  /** How strictly the policy applies. */
   public enum Mode {
     ENFORCE,
     TESTING,
@@ -37,7 +38,7 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
     patterns = List.copyOf(patterns);
   }
 
-  /** What its text says; empty: it is not one. */
+  /** Parses a policy; empty if it is invalid. */
   public static Optional<MtaStsPolicy> parse(String text) {
     Map<String, String> fields = new HashMap<>();
     List<String> patterns = new ArrayList<>();
@@ -55,12 +56,12 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
     }
     Optional<Mode> mode = mode(fields.getOrDefault("mode", ""));
     String maxAge = fields.getOrDefault("max_age", "");
-    boolean isSound =
+    boolean isValid =
         fields.getOrDefault("version", "").equals("STSv1")
             && mode.isPresent()
             && maxAge.matches("[0-9]{1,10}")
             && (mode.get() == Mode.NONE || !patterns.isEmpty());
-    return isSound
+    return isValid
         ? Optional.of(
                 new MtaStsPolicy(
                     mode.get(),
@@ -70,7 +71,7 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
         : Optional.empty();
   }
 
-  /** About what it takes of the memory. */
+  /** The approximate memory size in bytes. */
   int bytes() {
     return patterns.stream().mapToInt(pattern -> OBJECT_OVERHEAD_BYTES + pattern.length()).sum();
   }
@@ -84,7 +85,7 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
     };
   }
 
-  /** As what sessions are counted under (RFC 8460 4.4). */
+  /** The policy under which sessions are counted in TLS reports (RFC 8460 4.4). */
   TlsPolicy toTlsPolicy(Name domain) {
     List<String> lines = new ArrayList<>();
     lines.add("version: STSv1");
@@ -94,10 +95,10 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
     return new TlsPolicy(DnsNames.text(domain), TlsPolicy.Type.STS, lines, patterns);
   }
 
-  /** Whether it names a host (RFC 8461 4.1). */
+  /** Whether an MX host matches one of the patterns (RFC 8461 4.1). */
   public boolean matchesHost(String host) {
     int dot = host.indexOf('.');
-    String above = dot < 0 ? "" : "*" + host.substring(dot);
-    return patterns.contains(host) || patterns.contains(above);
+    String wildcard = dot < 0 ? "" : "*" + host.substring(dot);
+    return patterns.contains(host) || patterns.contains(wildcard);
   }
 }

@@ -31,39 +31,39 @@ import org.xbill.DNS.Type;
 final class MtaStsPolicyCache {
   private static final Logger LOG = LoggerFactory.getLogger(MtaStsPolicyCache.class);
 
-  /** RFC 8461 3.1. */
-  private static final Pattern RECORD =
+  /** Matches the MTA-STS TXT record and captures its id (RFC 8461 3.1). */
+  private static final Pattern TXT_RECORD =
       Pattern.compile("v=STSv1\\s*;(?:.*;)?\\s*id\\s*=\\s*([A-Za-z0-9]{1,32})\\s*(?:;.*)?");
 
-  /** A policy in use is fetched again so often, so that it does not end while it is needed. */
-  private static final Duration RENEWED_AFTER = Duration.ofDays(1);
+  /** How often a policy in use is fetched again, so that it does not expire while needed. */
+  private static final Duration REFRESH_INTERVAL = Duration.ofDays(1);
 
-  /** Of all policies, for each that there may be. */
-  private static final int BYTES_EACH = 1024;
+  /** The memory budget per allowed entry, which sets the total size limit. */
+  private static final int BYTES_PER_ENTRY = 1024;
 
-  /** What is kept of a domain besides its name and policy. */
+  /** The approximate memory size of an entry without its name and policy. */
   private static final int OBJECT_OVERHEAD_BYTES = 300;
 
   private final RelayTlsSettings.MtaSts settings;
   private final CachingDnsClient dns;
   private final MtaStsPolicyFetcher fetcher;
   private final LongSupplier nanoTime;
-  private final TlsResultCollector results;
-  private final BoundedCache<Name, CachedPolicy> kept;
-  private final Map<Name, CompletableFuture<Optional<MtaStsPolicy>>> underWay =
+  private final TlsResultCollector tlsResults;
+  private final BoundedCache<Name, CachedPolicy> policies;
+  private final Map<Name, CompletableFuture<Optional<MtaStsPolicy>>> fetchesInFlight =
       new ConcurrentHashMap<>();
 
   /**
-   * What is known of a domain.
+   * The cache entry of a domain.
    *
-   * @param policy until {@code untilNanos}; empty: none could be fetched yet
-   * @param id of the policy, or of the one that could not be fetched
-   * @param nextNanos not fetched again before, unless there is another id
+   * @param policy valid until {@code expiresAtNanos}; empty if none could be fetched yet
+   * @param id the id of the policy, or of the one that could not be fetched
+   * @param refetchAtNanos the earliest time to fetch again, unless the id changes
    */
   private record CachedPolicy(
-      Optional<MtaStsPolicy> policy, long untilNanos, String id, long nextNanos) {}
+      Optional<MtaStsPolicy> policy, long expiresAtNanos, String id, long refetchAtNanos) {}
 
-  /** Which counts nothing. */
+  /** Creates a cache that records no results for TLS reports. */
   MtaStsPolicyCache(
       RelayTlsSettings.MtaSts settings,
       CachingDnsClient dns,
@@ -73,26 +73,28 @@ final class MtaStsPolicyCache {
   }
 
   /**
-   * @param results of policies that cannot be had: each attempt to fetch one counts once
+   * Creates a cache.
+   *
+   * @param tlsResults counts each failed attempt to fetch a policy, for TLS reports
    */
   MtaStsPolicyCache(
       RelayTlsSettings.MtaSts settings,
       CachingDnsClient dns,
       MtaStsPolicyFetcher fetcher,
       LongSupplier nanoTime,
-      TlsResultCollector results) {
-    this.results = results;
+      TlsResultCollector tlsResults) {
+    this.tlsResults = tlsResults;
     this.settings = settings;
     this.dns = dns;
     this.fetcher = fetcher;
     this.nanoTime = nanoTime;
-    this.kept =
+    this.policies =
         new BoundedCache<>(
             settings.cacheSize(),
-            Math.max(MtaStsPolicy.MAX_BYTES, (long) settings.cacheSize() * BYTES_EACH));
+            Math.max(MtaStsPolicy.MAX_BYTES, (long) settings.cacheSize() * BYTES_PER_ENTRY));
   }
 
-  /** The policy of a domain; empty: none, as far as can be known. Never fails. */
+  /** The policy of a domain; empty if none is known. Never fails. */
   CompletionStage<Optional<MtaStsPolicy>> find(Name domain) {
     Optional<Name> owner = DnsNames.below("_mta-sts", domain);
     if (!settings.enabled() || owner.isEmpty()) {
@@ -102,24 +104,24 @@ final class MtaStsPolicyCache {
   }
 
   private CompletionStage<Optional<MtaStsPolicy>> find(Name domain, Optional<String> id) {
-    Optional<CachedPolicy> known = kept.find(domain);
-    Optional<MtaStsPolicy> policy = known.flatMap(this::valid);
+    Optional<CachedPolicy> cached = policies.find(domain);
+    Optional<MtaStsPolicy> policy = cached.flatMap(this::valid);
     if (id.isEmpty()) {
       return CompletableFuture.completedStage(policy);
     }
-    boolean isSame = known.isPresent() && known.get().id().equals(id.get());
-    if (isSame && known.get().nextNanos() - nanoTime.getAsLong() > 0) {
+    boolean isSame = cached.isPresent() && cached.get().id().equals(id.get());
+    if (isSame && cached.get().refetchAtNanos() - nanoTime.getAsLong() > 0) {
       return CompletableFuture.completedStage(policy);
     }
     CompletionStage<Optional<MtaStsPolicy>> fetched = fetch(domain, id.get());
     return isSame && policy.isPresent() ? CompletableFuture.completedStage(policy) : fetched;
   }
 
-  private Optional<MtaStsPolicy> valid(CachedPolicy known) {
-    return known.policy().filter(policy -> known.untilNanos() - nanoTime.getAsLong() > 0);
+  private Optional<MtaStsPolicy> valid(CachedPolicy cached) {
+    return cached.policy().filter(policy -> cached.expiresAtNanos() - nanoTime.getAsLong() > 0);
   }
 
-  /** The id in the one record there may be. */
+  /** The policy id, if there is exactly one valid MTA-STS record. */
   private static Optional<String> id(DnsAnswer answer) {
     if (!(answer instanceof DnsAnswer.Found found)) {
       return Optional.empty();
@@ -132,7 +134,7 @@ final class MtaStsPolicyCache {
     if (records.size() != 1) {
       return Optional.empty();
     }
-    Matcher matcher = RECORD.matcher(records.get(0));
+    Matcher matcher = TXT_RECORD.matcher(records.get(0));
     return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
   }
 
@@ -145,10 +147,11 @@ final class MtaStsPolicyCache {
   }
 
   private CompletionStage<Optional<MtaStsPolicy>> fetch(Name domain, String id) {
-    CompletableFuture<Optional<MtaStsPolicy>> mine = new CompletableFuture<>();
-    CompletableFuture<Optional<MtaStsPolicy>> others = underWay.putIfAbsent(domain, mine);
-    if (others != null) {
-      return others;
+    CompletableFuture<Optional<MtaStsPolicy>> pending = new CompletableFuture<>();
+    CompletableFuture<Optional<MtaStsPolicy>> existing =
+        fetchesInFlight.putIfAbsent(domain, pending);
+    if (existing != null) {
+      return existing;
     }
     CompletableFuture.completedStage(domain)
         .thenCompose(fetcher::fetch)
@@ -158,24 +161,25 @@ final class MtaStsPolicyCache {
                   failure == null ? MtaStsPolicy.parse(text) : Optional.empty();
               Optional<MtaStsPolicy> result =
                   policy.isPresent()
-                      ? keep(domain, id, policy.get())
-                      : keepFailure(domain, id, failure == null ? "invalid policy" : why(failure));
+                      ? cachePolicy(domain, id, policy.get())
+                      : cacheFailure(
+                          domain, id, failure == null ? "invalid policy" : describe(failure));
               if (policy.isEmpty()) {
-                count(domain, Optional.ofNullable(failure));
+                countFailure(domain, Optional.ofNullable(failure));
               }
-              underWay.remove(domain, mine);
-              mine.complete(result);
+              fetchesInFlight.remove(domain, pending);
+              pending.complete(result);
             });
-    return mine;
+    return pending;
   }
 
-  /** RFC 8460 4.3.2.2. */
-  private void count(Name domain, Optional<Throwable> failure) {
+  /** Counts a policy failure for TLS reports (RFC 8460 4.3.2.2). */
+  private void countFailure(Name domain, Optional<Throwable> failure) {
     TlsResultType type =
         failure.map(MtaStsPolicyCache::type).orElse(TlsResultType.STS_POLICY_INVALID);
-    results.failed(
+    tlsResults.failed(
         new TlsPolicy(DnsNames.text(domain), TlsPolicy.Type.STS, List.of(), List.of()),
-        new TlsSessionFailure(type, "", failure.map(MtaStsPolicyCache::why).orElse("")));
+        new TlsSessionFailure(type, "", failure.map(MtaStsPolicyCache::describe).orElse("")));
   }
 
   private static TlsResultType type(Throwable failure) {
@@ -187,42 +191,45 @@ final class MtaStsPolicyCache {
     return TlsResultType.STS_POLICY_FETCH_ERROR;
   }
 
-  private Optional<MtaStsPolicy> keep(Name domain, String id, MtaStsPolicy policy) {
+  private Optional<MtaStsPolicy> cachePolicy(Name domain, String id, MtaStsPolicy policy) {
     long now = nanoTime.getAsLong();
-    long renewed = Math.min(RENEWED_AFTER.toNanos(), policy.maxAge().toNanos() / 2);
+    long refreshAfterNanos = Math.min(REFRESH_INTERVAL.toNanos(), policy.maxAge().toNanos() / 2);
     put(
         domain,
-        new CachedPolicy(Optional.of(policy), now + policy.maxAge().toNanos(), id, now + renewed));
+        new CachedPolicy(
+            Optional.of(policy), now + policy.maxAge().toNanos(), id, now + refreshAfterNanos));
     return Optional.of(policy);
   }
 
-  private Optional<MtaStsPolicy> keepFailure(Name domain, String id, String why) {
+  private Optional<MtaStsPolicy> cacheFailure(Name domain, String id, String reason) {
     long now = nanoTime.getAsLong();
-    Optional<CachedPolicy> before = kept.find(domain);
+    Optional<CachedPolicy> before = policies.find(domain);
     Optional<MtaStsPolicy> policy = before.flatMap(this::valid);
     LOG.warn(
         "the MTA-STS policy of {} cannot be fetched: {}; {}",
         DnsNames.text(domain),
-        why,
+        reason,
         policy.isPresent() ? "using the cached policy" : "delivering without a policy");
     put(
         domain,
         new CachedPolicy(
             policy,
-            before.map(CachedPolicy::untilNanos).orElse(now),
+            before.map(CachedPolicy::expiresAtNanos).orElse(now),
             id,
             now + settings.retryAfter().toNanos()));
     return policy;
   }
 
-  private void put(Name domain, CachedPolicy what) {
-    kept.put(
+  private void put(Name domain, CachedPolicy entry) {
+    policies.put(
         domain,
-        what,
-        OBJECT_OVERHEAD_BYTES + domain.length() + what.policy().map(MtaStsPolicy::bytes).orElse(0));
+        entry,
+        OBJECT_OVERHEAD_BYTES
+            + domain.length()
+            + entry.policy().map(MtaStsPolicy::bytes).orElse(0));
   }
 
-  private static String why(Throwable failure) {
+  private static String describe(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

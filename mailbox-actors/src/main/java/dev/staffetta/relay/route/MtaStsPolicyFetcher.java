@@ -5,6 +5,6 @@ import org.xbill.DNS.Name;
 
 /** Fetches the text of a domain's MTA-STS policy (RFC 8461 3.3). */
 interface MtaStsPolicyFetcher {
-  /** Fails, with a message that says why, where there is none to be had. */
+  /** Fetches the policy; fails with a descriptive message if it is unavailable. */
   CompletionStage<String> fetch(Name domain);
 }

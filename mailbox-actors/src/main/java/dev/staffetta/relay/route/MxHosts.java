@@ -12,12 +12,11 @@ import org.xbill.DNS.Name;
 /**
  * The hosts that accept mail for a domain, most preferred first.
  *
- * @param domain whose they are
  * @param hosts at least one
- * @param isSecure that they are was validated
+ * @param isSecure whether the MX lookup was validated by DNSSEC
  */
 record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
-  /** More are not tried; no domain that means it well has so many. */
+  /** The maximum number of hosts tried; no legitimate domain has more. */
   private static final int MAX_HOSTS = 16;
 
   MxHosts {
@@ -25,16 +24,16 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
   }
 
   /**
-   * A domain that mail is for.
+   * A recipient domain.
    *
-   * @param canonical its name behind all CNAME records
+   * @param canonical its name after following all CNAME records
    */
   record Domain(Name name, Name canonical) {}
 
   /** A host; a lower preference is preferred. */
   record Mx(int preference, Name host) {}
 
-  /** There are none, and why. */
+  /** Signals that there is no usable host, with the reply that says why. */
   static final class NoUsableHostException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient RemoteReply reply;
@@ -53,14 +52,14 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
     }
   }
 
-  /** What the answer to a question for MX records means (RFC 5321 5.1). */
+  /** Interprets the answer to an MX query (RFC 5321 5.1). */
   static MxHosts of(Name domain, DnsAnswer answer, Random random) {
     String name = DnsNames.text(domain);
     if (answer instanceof DnsAnswer.Failed failed) {
       throw new NoUsableHostException("4.4.3", "the MX records of " + name + ": " + failed.why());
     }
-    if (answer instanceof DnsAnswer.NoRecords nothing) {
-      if (nothing.isNoSuchName()) {
+    if (answer instanceof DnsAnswer.NoRecords noRecords) {
+      if (noRecords.isNoSuchName()) {
         throw new NoUsableHostException("5.1.2", "the domain " + name + " does not exist");
       }
       return new MxHosts(new Domain(domain, domain), List.of(new Mx(0, domain)), answer.isSecure());
@@ -69,7 +68,7 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
     List<MXRecord> records = found.as(MXRecord.class);
     List<Mx> hosts = new ArrayList<>();
     for (MXRecord record : records) {
-      // Beside others, one that names no host is a mistake (RFC 7505 3).
+      // Ignore a null MX that appears alongside other records (RFC 7505 3).
       if (!record.getTarget().equals(Name.root)) {
         hosts.add(new Mx(record.getPriority(), record.getTarget().canonicalize()));
       }
@@ -77,7 +76,7 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
     if (hosts.isEmpty()) {
       throw new NoUsableHostException("5.1.10", "the domain " + name + " takes no mail (null MX)");
     }
-    // Sorting keeps the random order among equals.
+    // The sort is stable, so hosts of equal preference keep their random order.
     Collections.shuffle(hosts, random);
     hosts.sort(Comparator.comparingInt(Mx::preference));
     return new MxHosts(

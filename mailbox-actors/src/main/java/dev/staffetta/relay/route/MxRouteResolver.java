@@ -38,28 +38,28 @@ import org.xbill.DNS.Type;
 public final class MxRouteResolver implements RouteResolver {
   private static final Logger LOG = LoggerFactory.getLogger(MxRouteResolver.class);
 
-  /** All steps have limits of their own; this one is there in case one forgets it. */
+  /** An overall deadline, as a backstop for the timeouts of the individual steps. */
   private static final long DEADLINE_IN_SECONDS = 120;
 
-  /** Hops of one route: more than anybody waits for. */
+  /** The maximum number of hops in a route, more than are ever tried. */
   private static final int MAX_HOPS = 24;
 
-  private static final int MAX_KEY = 255;
+  private static final int MAX_KEY_LENGTH = 255;
 
   private static final int HTTPS_PORT = 443;
 
   private static final String IPV6_TAG = "[ipv6:";
 
   private final RelaySettings settings;
-  private final ConfiguredRoutes configured;
+  private final ConfiguredRoutes configuredRoutes;
   private final CachingDnsClient dns;
-  private final OwnHosts own;
-  private final OutboundAddressFilter reachable;
-  private final MxTlsPolicyResolver security;
-  private final List<InetAddress> sources;
+  private final OwnHosts ownHosts;
+  private final OutboundAddressFilter addressFilter;
+  private final MxTlsPolicyResolver tlsPolicyResolver;
+  private final List<InetAddress> sourceAddresses;
   private final Random random = new Random();
 
-  /** Which counts nothing. */
+  /** Creates a resolver that records no results for TLS reports. */
   MxRouteResolver(
       RelaySettings settings,
       String hostName,
@@ -73,53 +73,56 @@ public final class MxRouteResolver implements RouteResolver {
       String hostName,
       CachingDnsClient dns,
       Function<Name, CompletionStage<Optional<MtaStsPolicy>>> mtaSts,
-      TlsResultCollector results) {
+      TlsResultCollector tlsResults) {
     this.settings = settings;
-    this.configured = new ConfiguredRoutes(settings.routes());
+    this.configuredRoutes = new ConfiguredRoutes(settings.routes());
     this.dns = dns;
-    this.own = OwnHosts.of(hostName, settings.ownNames(), settings.port());
-    this.reachable = new OutboundAddressFilter(settings.dns().allowedNetworks());
-    this.security =
+    this.ownHosts = OwnHosts.of(hostName, settings.ownNames(), settings.port());
+    this.addressFilter = new OutboundAddressFilter(settings.dns().allowedNetworks());
+    this.tlsPolicyResolver =
         new MxTlsPolicyResolver(
-            settings.tls(), new DaneResolver(dns, settings.port(), results), mtaSts, results);
-    this.sources = settings.sourceAddresses().stream().map(IpAddresses::parse).toList();
+            settings.tls(), new DaneResolver(dns, settings.port(), tlsResults), mtaSts, tlsResults);
+    this.sourceAddresses = settings.sourceAddresses().stream().map(IpAddresses::parse).toList();
   }
 
   /**
-   * What a node finds its way by.
+   * A node's resolvers.
    *
-   * @param reports the way of reports on TLS
-   * @param names what checks of incoming mail ask of DNS
+   * @param reports the network access for sending TLS reports
+   * @param names the DNS resolver for the checks on inbound mail
    */
   public record NodeResolvers(RouteResolver routes, TlsReportNetwork reports, DnsResolver names) {}
 
   /**
-   * Routes of a node.
+   * Creates a node's resolvers.
    *
-   * @param hostName by which it is known to other servers
-   * @param results where it is counted what stands in the way of TLS
+   * @param hostName the name by which other servers know the node
+   * @param tlsResults counts TLS policy failures for TLS reports
    */
   public static NodeResolvers start(
-      ActorSystem<?> system, RelaySettings settings, String hostName, TlsResultCollector results) {
+      ActorSystem<?> system,
+      RelaySettings settings,
+      String hostName,
+      TlsResultCollector tlsResults) {
     CachingDnsClient dns =
         new CachingDnsClient(
             settings.dns(),
             new NameServerClient(settings.dns(), system.executionContext()::execute),
             System::nanoTime);
-    SSLContext authorities = defaultTrustContext();
+    SSLContext sslContext = defaultTrustContext();
     MtaStsPolicyFetcher fetcher =
-        new HttpsPolicyFetcher(system, settings, dns, authorities, HTTPS_PORT);
+        new HttpsPolicyFetcher(system, settings, dns, sslContext, HTTPS_PORT);
     MtaStsPolicyCache mtaSts =
-        new MtaStsPolicyCache(settings.tls().mtaSts(), dns, fetcher, System::nanoTime, results);
-    MxRouteResolver routes = new MxRouteResolver(settings, hostName, dns, mtaSts::find, results);
+        new MtaStsPolicyCache(settings.tls().mtaSts(), dns, fetcher, System::nanoTime, tlsResults);
+    MxRouteResolver routes = new MxRouteResolver(settings, hostName, dns, mtaSts::find, tlsResults);
     return new NodeResolvers(
         routes,
         new DnsTlsReportNetwork(
-            dns, new RestrictedHttpsClient(system, settings, dns, authorities), routes, system),
+            dns, new RestrictedHttpsClient(system, settings, dns, sslContext), routes, system),
         new CachingDnsResolver(dns));
   }
 
-  /** Those that this Java trusts. */
+  /** The TLS context with the JDK's default CAs. */
   static SSLContext defaultTrustContext() {
     try {
       return SSLContext.getDefault();
@@ -129,21 +132,21 @@ public final class MxRouteResolver implements RouteResolver {
   }
 
   @Override
-  public CompletionStage<Route> find(String domain, TlsRequirement demand) {
-    return find(domain, name -> route(name, demand));
+  public CompletionStage<Route> find(String domain, TlsRequirement tlsRequirement) {
+    return find(domain, name -> route(name, tlsRequirement));
   }
 
   @Override
   public CompletionStage<Route> findVia(
-      ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
+      ConfiguredRoute relayHost, String domain, TlsRequirement tlsRequirement) {
     return find(
         domain,
         name ->
-            configured(
-                configured
+            configuredRoute(
+                configuredRoutes
                     .findByName(DnsNames.of(name).map(DnsNames::text).orElse(name))
                     .orElse(relayHost),
-                demand == TlsRequirement.VERIFIED));
+                tlsRequirement == TlsRequirement.VERIFIED));
   }
 
   private CompletionStage<Route> find(
@@ -152,15 +155,16 @@ public final class MxRouteResolver implements RouteResolver {
         .thenCompose(lookUp)
         .toCompletableFuture()
         .orTimeout(DEADLINE_IN_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(failure -> none(domain, failure));
+        .exceptionally(failure -> noRoute(domain, failure));
   }
 
-  private CompletionStage<Route> route(String domain, TlsRequirement demand) {
-    boolean requiresTls = demand == TlsRequirement.VERIFIED;
+  private CompletionStage<Route> route(String domain, TlsRequirement tlsRequirement) {
+    boolean requiresTls = tlsRequirement == TlsRequirement.VERIFIED;
     Optional<Name> name = DnsNames.of(domain);
-    Optional<ConfiguredRoute> route = configured.find(name.map(DnsNames::text).orElse(domain));
+    Optional<ConfiguredRoute> route =
+        configuredRoutes.find(name.map(DnsNames::text).orElse(domain));
     if (route.isPresent()) {
-      return configured(route.get(), requiresTls);
+      return configuredRoute(route.get(), requiresTls);
     }
     if (domain.startsWith("[")) {
       return CompletableFuture.completedStage(literal(domain, requiresTls));
@@ -170,10 +174,10 @@ public final class MxRouteResolver implements RouteResolver {
     }
     return dns.query(name.get(), Type.MX)
         .thenApply(answer -> MxHosts.of(name.get(), answer, random))
-        .thenCompose(hosts -> route(name.get(), hosts, demand));
+        .thenCompose(hosts -> route(name.get(), hosts, tlsRequirement));
   }
 
-  private CompletionStage<Route> configured(ConfiguredRoute route, boolean requiresTls) {
+  private CompletionStage<Route> configuredRoute(ConfiguredRoute route, boolean requiresTls) {
     if (IpAddresses.isAddress(route.host())) {
       List<InetAddress> address = List.of(IpAddresses.parse(route.host()));
       return CompletableFuture.completedStage(
@@ -189,7 +193,7 @@ public final class MxRouteResolver implements RouteResolver {
         .thenApply(
             found -> {
               if (found.addresses().isEmpty()) {
-                // An operator will see to it; nobody's mail comes back for it.
+                // A temporary failure: an operator can fix the route, so no mail should bounce.
                 throw new NoUsableHostException(
                     "4.4.4",
                     "the route's host %s has no address: %s"
@@ -199,7 +203,7 @@ public final class MxRouteResolver implements RouteResolver {
             });
   }
 
-  /** RFC 5321 4.1.3. */
+  /** The route to an address literal (RFC 5321 4.1.3). */
   private Route literal(String domain, boolean requiresTls) {
     boolean isIpv6 = domain.startsWith(IPV6_TAG);
     String inside = domain.substring(isIpv6 ? IPV6_TAG.length() : 1).replaceFirst("\\]$", "");
@@ -217,11 +221,11 @@ public final class MxRouteResolver implements RouteResolver {
           "5.7.10",
           "the message may be sent over verified TLS only, and " + domain + " has no name");
     }
-    if (own.includes(inside, List.of(address))) {
+    if (ownHosts.includes(inside, List.of(address))) {
       throw new NoUsableHostException(
           "5.4.6", domain + " is this server, which has no such domain");
     }
-    if (!reachable.allows(address)) {
+    if (!addressFilter.allows(address)) {
       throw new NoUsableHostException("5.4.4", "mail is not sent to the special address " + domain);
     }
     return new Route.Hops(inside, List.of(hop(inside, address, HopSecurity.OPPORTUNISTIC)));
@@ -233,22 +237,25 @@ public final class MxRouteResolver implements RouteResolver {
     }
   }
 
-  private CompletionStage<Route> route(Name domain, MxHosts mxHosts, TlsRequirement demand) {
+  private CompletionStage<Route> route(
+      Name domain, MxHosts mxHosts, TlsRequirement tlsRequirement) {
     return all(mxHosts.hosts(), mx -> addresses(mx.host()).thenApply(found -> new Host(mx, found)))
-        .thenApply(hosts -> withoutOwn(domain, hosts))
+        .thenApply(hosts -> withoutOwnHosts(domain, hosts))
         .thenCompose(
             hosts ->
-                security
-                    .ofDomain(mxHosts.domain(), mxHosts.isSecure(), demand)
-                    .thenCompose(rules -> all(hosts, host -> hops(rules, host)))
+                tlsPolicyResolver
+                    .ofDomain(mxHosts.domain(), mxHosts.isSecure(), tlsRequirement)
+                    .thenCompose(domainPolicy -> all(hosts, host -> hops(domainPolicy, host)))
                     .thenApply(hops -> route(hosts, hops)));
   }
 
-  /** RFC 5321 5.1: of those no better than this server, none gets anything from it. */
-  private List<Host> withoutOwn(Name domain, List<Host> hosts) {
+  /**
+   * Removes this server and all hosts of equal or lower priority, to prevent loops (RFC 5321 5.1).
+   */
+  private List<Host> withoutOwnHosts(Name domain, List<Host> hosts) {
     int ownPreference =
         hosts.stream()
-            .filter(host -> own.includes(host.name(), host.addresses().addresses()))
+            .filter(host -> ownHosts.includes(host.name(), host.addresses().addresses()))
             .mapToInt(host -> host.mx().preference())
             .min()
             .orElse(Integer.MAX_VALUE);
@@ -263,33 +270,39 @@ public final class MxRouteResolver implements RouteResolver {
     return others;
   }
 
-  /** Either hops, or why there are none. */
+  /** The hops of one host, or the reason why it has none. */
   private record HostHops(List<NextHop> hops, Optional<RemoteReply> refusal) {
-    static HostHops none(String status, String text) {
+    static HostHops noRoute(String status, String text) {
       return new HostHops(List.of(), Optional.of(new RemoteReply(0, status, text)));
     }
   }
 
-  private CompletionStage<HostHops> hops(MxTlsPolicyResolver.DomainPolicy rules, Host host) {
+  private CompletionStage<HostHops> hops(MxTlsPolicyResolver.DomainPolicy domainPolicy, Host host) {
     if (host.addresses().addresses().isEmpty()) {
       return CompletableFuture.completedStage(
           host.addresses()
               .failure()
-              .map(why -> HostHops.none("4.4.3", "the addresses of " + host.name() + ": " + why))
-              .orElseGet(() -> HostHops.none("5.4.4", host.name() + " has no address")));
+              .map(
+                  reason ->
+                      HostHops.noRoute("4.4.3", "the addresses of " + host.name() + ": " + reason))
+              .orElseGet(() -> HostHops.noRoute("5.4.4", host.name() + " has no address")));
     }
     List<InetAddress> addresses =
-        host.addresses().addresses().stream().filter(reachable::allows).toList();
+        host.addresses().addresses().stream().filter(addressFilter::allows).toList();
     if (addresses.isEmpty()) {
       return CompletableFuture.completedStage(
-          HostHops.none("5.4.4", host.name() + " has only special addresses, as of loopback"));
+          HostHops.noRoute("5.4.4", host.name() + " has only special addresses, as of loopback"));
     }
     return CompletableFuture.completedStage(host)
-        .thenCompose(one -> security.ofHost(rules, one.mx().host(), one.addresses()))
+        .thenCompose(
+            mxHost ->
+                tlsPolicyResolver.ofHost(domainPolicy, mxHost.mx().host(), mxHost.addresses()))
         .thenApply(
-            how ->
+            hopSecurity ->
                 new HostHops(
-                    addresses.stream().map(address -> hop(host.name(), address, how)).toList(),
+                    addresses.stream()
+                        .map(address -> hop(host.name(), address, hopSecurity))
+                        .toList(),
                     Optional.empty()))
         .exceptionally(
             failure -> new HostHops(List.of(), Optional.of(reply(host.name(), failure))));
@@ -312,23 +325,28 @@ public final class MxRouteResolver implements RouteResolver {
     return new Route.Hops(key(String.join(",", names)), hops);
   }
 
-  /** What is known of hosts is kept by it for a while, so it has to be short. */
+  /**
+   * The key of a host group, hashed if it is long, since the connection limiter retains it for a
+   * while.
+   */
   private static String key(String names) {
-    return names.length() <= MAX_KEY ? names : DigestUtils.sha256Hex(names);
+    return names.length() <= MAX_KEY_LENGTH ? names : DigestUtils.sha256Hex(names);
   }
 
-  private NextHop hop(String host, InetAddress address, HopSecurity how) {
+  private NextHop hop(String host, InetAddress address, HopSecurity hopSecurity) {
     return new NextHop(
         host,
         new InetSocketAddress(address, settings.port()),
         NextHop.TransferProtocol.SMTP,
-        how,
+        hopSecurity,
         source(address),
         Optional.empty());
   }
 
   private Optional<InetAddress> source(InetAddress target) {
-    return sources.stream().filter(own -> own.getClass() == target.getClass()).findFirst();
+    return sourceAddresses.stream()
+        .filter(local -> local.getClass() == target.getClass())
+        .findFirst();
   }
 
   private CompletionStage<HostAddresses> addresses(Name host) {
@@ -336,18 +354,18 @@ public final class MxRouteResolver implements RouteResolver {
   }
 
   private static <T, R> CompletionStage<List<R>> all(
-      List<T> items, Function<T, CompletionStage<R>> question) {
-    List<CompletableFuture<R>> asked = new ArrayList<>();
-    items.forEach(item -> asked.add(question.apply(item).toCompletableFuture()));
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
+      List<T> items, Function<T, CompletionStage<R>> lookup) {
+    List<CompletableFuture<R>> lookups = new ArrayList<>();
+    items.forEach(item -> lookups.add(lookup.apply(item).toCompletableFuture()));
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
+        .thenApply(done -> lookups.stream().map(CompletableFuture::join).toList());
   }
 
-  private static Route none(String domain, Throwable failure) {
+  private static Route noRoute(String domain, Throwable failure) {
     return new Route.None(reply(domain, failure));
   }
 
-  private static RemoteReply reply(String what, Throwable failure) {
+  private static RemoteReply reply(String subject, Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
@@ -356,8 +374,8 @@ public final class MxRouteResolver implements RouteResolver {
       return none.reply();
     }
     if (!(cause instanceof TimeoutException)) {
-      LOG.error("route lookup for {} failed", what, cause);
+      LOG.error("route lookup for {} failed", subject, cause);
     }
-    return new RemoteReply(0, "4.4.3", "route lookup for " + what + " timed out");
+    return new RemoteReply(0, "4.4.3", "route lookup for " + subject + " timed out");
   }
 }

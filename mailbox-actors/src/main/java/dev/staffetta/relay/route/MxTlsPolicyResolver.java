@@ -28,23 +28,23 @@ import org.xbill.DNS.Name;
 final class MxTlsPolicyResolver {
   private static final Logger LOG = LoggerFactory.getLogger(MxTlsPolicyResolver.class);
 
-  private final DomainTable<Policy> configured;
-  private final DaneResolver dane;
+  private final DomainTable<Policy> configuredPolicies;
+  private final DaneResolver daneResolver;
   private final Function<Name, CompletionStage<Optional<MtaStsPolicy>>> mtaSts;
-  private final TlsResultCollector results;
+  private final TlsResultCollector tlsResults;
 
   MxTlsPolicyResolver(
       RelayTlsSettings settings,
-      DaneResolver dane,
+      DaneResolver daneResolver,
       Function<Name, CompletionStage<Optional<MtaStsPolicy>>> mtaSts,
-      TlsResultCollector results) {
-    this.configured = new DomainTable<>(settings.policies());
-    this.dane = dane;
+      TlsResultCollector tlsResults) {
+    this.configuredPolicies = new DomainTable<>(settings.policies());
+    this.daneResolver = daneResolver;
     this.mtaSts = mtaSts;
-    this.results = results;
+    this.tlsResults = tlsResults;
   }
 
-  /** What holds for all hosts of a domain. */
+  /** The TLS policy that applies to all hosts of a domain. */
   record DomainPolicy(
       MxHosts.Domain domain,
       boolean isSecureMx,
@@ -58,29 +58,35 @@ final class MxTlsPolicyResolver {
 
   CompletionStage<DomainPolicy> ofDomain(
       MxHosts.Domain domain, boolean isSecureMx, TlsRequirement demand) {
-    Optional<Policy> own =
-        configured
+    Optional<Policy> configuredPolicy =
+        configuredPolicies
             .find(DnsNames.text(domain.name()))
             .filter(policy -> policy.mode() != RelayTlsSettings.Mode.AUTOMATIC)
-            // A message that must not be sent in plain text stands above what is less than that.
+            // REQUIRETLS overrides a weaker configured policy.
             .filter(
                 policy ->
                     demand != TlsRequirement.VERIFIED
                         || policy.mode() == RelayTlsSettings.Mode.VERIFIED);
-    return own.isPresent() || !demand.satisfies(TlsRequirement.AS_PUBLISHED)
+    return configuredPolicy.isPresent() || !demand.satisfies(TlsRequirement.AS_PUBLISHED)
         ? CompletableFuture.completedStage(
-            new DomainPolicy(domain, isSecureMx, demand, own, Optional.empty()))
+            new DomainPolicy(domain, isSecureMx, demand, configuredPolicy, Optional.empty()))
         : mtaSts
             .apply(domain.name())
             .thenApply(
                 policy -> new DomainPolicy(domain, isSecureMx, demand, Optional.empty(), policy));
   }
 
-  /** Of a host; fails with {@link NoUsableHostException} where nothing may be sent to it. */
+  /**
+   * The TLS requirements for a host; fails with {@link NoUsableHostException} if nothing may be
+   * sent to it.
+   */
   CompletionStage<HopSecurity> ofHost(DomainPolicy domain, Name host, HostAddresses addresses) {
     if (domain.demand() == TlsRequirement.NONE) {
       return CompletableFuture.completedStage(
-          domain.configured().filter(own -> own.mode() == RelayTlsSettings.Mode.NONE).isPresent()
+          domain
+                  .configured()
+                  .filter(configuredPolicy -> configuredPolicy.mode() == RelayTlsSettings.Mode.NONE)
+                  .isPresent()
               ? HopSecurity.PLAIN
               : OPPORTUNISTIC);
     }
@@ -92,8 +98,9 @@ final class MxTlsPolicyResolver {
     }
     CompletionStage<Optional<HopSecurity>> byDane =
         domain.isSecureMx()
-            ? dane.find(domain.domain(), host, addresses)
-                .thenApply(found -> found.map(this::counted))
+            ? daneResolver
+                .find(domain.domain(), host, addresses)
+                .thenApply(found -> found.map(this::withReporting))
             : CompletableFuture.completedStage(Optional.empty());
     return byDane.thenApply(found -> found.orElseGet(() -> withoutDane(domain, host)));
   }
@@ -110,40 +117,42 @@ final class MxTlsPolicyResolver {
     };
   }
 
-  /** Nobody who gets no report need be counted for. */
-  private HopSecurity counted(HopSecurity security) {
-    return results.isCollecting()
+  /** Drops the reporting policy if TLS reports are disabled. */
+  private HopSecurity withReporting(HopSecurity security) {
+    return tlsResults.isCollecting()
         ? security
         : new HopSecurity(security.mode(), security.check(), security.names(), security.tlsa());
   }
 
-  private HopSecurity counted(HopSecurity security, TlsPolicy under) {
-    return results.isCollecting() ? security.reportedUnder(under) : security;
+  private HopSecurity withReporting(HopSecurity security, TlsPolicy tlsPolicy) {
+    return tlsResults.isCollecting() ? security.reportedUnder(tlsPolicy) : security;
   }
 
   private HopSecurity withoutDane(DomainPolicy domain, Name host) {
     String name = DnsNames.text(host);
     Optional<MtaStsPolicy> policy =
         domain.mtaSts().filter(found -> found.mode() != MtaStsPolicy.Mode.NONE);
-    boolean isNamed = policy.isPresent() && policy.get().matchesHost(name);
-    if (policy.isPresent() && policy.get().mode() == MtaStsPolicy.Mode.ENFORCE && !isNamed) {
-      countUnnamed(domain, policy.get(), name);
-      // Temporary until the policy ends or changes (RFC 8461 5).
+    boolean isListedInPolicy = policy.isPresent() && policy.get().matchesHost(name);
+    if (policy.isPresent()
+        && policy.get().mode() == MtaStsPolicy.Mode.ENFORCE
+        && !isListedInPolicy) {
+      countUnlistedHost(domain, policy.get(), name);
+      // A temporary failure, until the policy expires or changes (RFC 8461 5).
       throw new NoUsableHostException(
           "4.7.5",
           "the MTA-STS policy of %s does not name its MX host %s".formatted(domain.text(), name));
     }
-    TlsPolicy under =
+    TlsPolicy tlsPolicy =
         policy
             .map(found -> found.toTlsPolicy(domain.domain().name()))
             .orElseGet(() -> TlsPolicy.none(domain.text()));
     if (policy.isPresent() && policy.get().mode() == MtaStsPolicy.Mode.ENFORCE) {
-      return counted(verified(host), under);
+      return withReporting(verified(host), tlsPolicy);
     }
     if (domain.demand() == TlsRequirement.VERIFIED) {
-      // RFC 8689 4.2.1: that the host is the domain's has to be known for sure.
-      if (domain.isSecureMx() || isNamed) {
-        return counted(verified(host), under);
+      // RFC 8689 4.2.1: the MX host must be authenticated by DNSSEC or MTA-STS.
+      if (domain.isSecureMx() || isListedInPolicy) {
+        return withReporting(verified(host), tlsPolicy);
       }
       throw new NoUsableHostException(
           "5.7.10",
@@ -151,28 +160,31 @@ final class MxTlsPolicyResolver {
               + " MTA-STS authenticates the MX hosts of "
               + domain.text());
     }
-    if (policy.isPresent() && !isNamed) {
+    if (policy.isPresent() && !isListedInPolicy) {
       LOG.info(
           "the MTA-STS policy of {}, which is being tested, does not name its MX host {}",
           domain.text(),
           name);
-      countUnnamed(domain, policy.get(), name);
+      countUnlistedHost(domain, policy.get(), name);
       return OPPORTUNISTIC;
     }
-    return results.isCollecting()
-        ? opportunistic(policy, name).reportedUnder(under)
+    return tlsResults.isCollecting()
+        ? opportunistic(policy, name).reportedUnder(tlsPolicy)
         : OPPORTUNISTIC;
   }
 
-  /** Where a policy is being tested, its domain wants to hear of certificates (RFC 8461 5). */
-  private static HopSecurity opportunistic(Optional<MtaStsPolicy> tested, String host) {
-    return tested.isEmpty()
+  /**
+   * Opportunistic TLS; under a policy in testing mode, certificate problems are also recorded for
+   * reports (RFC 8461 5).
+   */
+  private static HopSecurity opportunistic(Optional<MtaStsPolicy> testingPolicy, String host) {
+    return testingPolicy.isEmpty()
         ? OPPORTUNISTIC
         : new HopSecurity(Mode.OPPORTUNISTIC, Check.NAMES_NOTED, List.of(host), List.of());
   }
 
-  private void countUnnamed(DomainPolicy domain, MtaStsPolicy policy, String host) {
-    results.failed(
+  private void countUnlistedHost(DomainPolicy domain, MtaStsPolicy policy, String host) {
+    tlsResults.failed(
         policy.toTlsPolicy(domain.domain().name()),
         new TlsSessionFailure(
             TlsResultType.VALIDATION_FAILURE, host, "the policy does not name this MX host"));

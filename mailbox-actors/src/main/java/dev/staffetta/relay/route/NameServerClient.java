@@ -36,36 +36,39 @@ import org.xbill.DNS.dnssec.ValidatingResolver;
  * configured; a bogus answer counts as no answer. Non-blocking.
  */
 final class NameServerClient {
-  /** Fits in one packet on every way (RFC 9715 3.1). */
+  /** A payload size that fits one packet on any path (RFC 9715 3.1). */
   private static final int UDP_PAYLOAD_IN_BYTES = 1232;
 
   private final List<Resolver> servers;
 
-  /** Of a chain of zones whose keys are not known yet, each asked for one after the other. */
-  private static final int QUESTIONS_TO_VALIDATE = 6;
+  /**
+   * The number of sequential queries allowed for in the timeout, to validate a chain of zones whose
+   * keys are not cached.
+   */
+  private static final int MAX_VALIDATION_QUERIES = 6;
 
-  /** Whose keys are kept: each may have as many as an answer holds, which is 64 KB. */
-  private static final int ZONES = 250;
+  /** The number of zones whose keys are cached; each zone's keys may take up to 64 KB. */
+  private static final int KEY_CACHE_ZONES = 250;
 
-  private final Duration timeout;
-  private final Duration limit;
+  private final Duration queryTimeout;
+  private final Duration attemptTimeout;
   private final int rounds;
   private final RelayDnsSettings.Dnssec dnssec;
   private final Executor executor;
 
   NameServerClient(RelayDnsSettings settings, Executor executor) {
-    this.timeout = settings.timeout();
+    this.queryTimeout = settings.timeout();
     this.rounds = settings.rounds();
     this.dnssec = settings.dnssec();
-    // Over UDP and, if the answer is too long, over TCP; each has its own limit already.
-    Duration ofOne = timeout.multipliedBy(2).plusSeconds(1);
-    this.limit =
+    // Allow for UDP and then, if the answer is too long, TCP; each has its own timeout.
+    Duration perQuery = queryTimeout.multipliedBy(2).plusSeconds(1);
+    this.attemptTimeout =
         dnssec == RelayDnsSettings.Dnssec.VALIDATE
-            ? ofOne.multipliedBy(QUESTIONS_TO_VALIDATE)
-            : ofOne;
+            ? perQuery.multipliedBy(MAX_VALIDATION_QUERIES)
+            : perQuery;
     this.executor = executor;
     List<InetSocketAddress> addresses =
-        settings.servers().isEmpty() ? ofTheSystem() : settings.servers();
+        settings.servers().isEmpty() ? systemServers() : settings.servers();
     this.servers =
         addresses.stream()
             .map(this::resolver)
@@ -77,7 +80,7 @@ final class NameServerClient {
             .toList();
   }
 
-  private static List<InetSocketAddress> ofTheSystem() {
+  private static List<InetSocketAddress> systemServers() {
     List<InetSocketAddress> servers = ResolverConfig.getCurrentConfig().servers();
     return servers.isEmpty()
         ? List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53))
@@ -87,7 +90,7 @@ final class NameServerClient {
   private static Resolver validating(Resolver server, List<String> anchors) {
     ValidatingResolver resolver = new ValidatingResolver(server);
     Properties keys = new Properties();
-    keys.setProperty("dnsjava.dnssec.keycache.max_size", String.valueOf(ZONES));
+    keys.setProperty("dnsjava.dnssec.keycache.max_size", String.valueOf(KEY_CACHE_ZONES));
     resolver.setEDNS(0, UDP_PAYLOAD_IN_BYTES, ExtendedFlags.DO, List.of());
     String records =
         anchors.stream()
@@ -105,12 +108,15 @@ final class NameServerClient {
 
   private Resolver resolver(InetSocketAddress address) {
     SimpleResolver resolver = new SimpleResolver(address);
-    resolver.setTimeout(timeout);
+    resolver.setTimeout(queryTimeout);
     resolver.setEDNS(0, UDP_PAYLOAD_IN_BYTES, 0, List.of());
     return resolver;
   }
 
-  /** What a server answered: NOERROR or NXDOMAIN; fails with what the last one did. */
+  /**
+   * Returns the first usable response, NOERROR or NXDOMAIN; otherwise fails with the last server's
+   * error.
+   */
   CompletionStage<Message> query(Name name, int type) {
     List<Resolver> attempts = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
@@ -122,7 +128,7 @@ final class NameServerClient {
   private Message question(Name name, int type) {
     Message question = Message.newQuery(Record.newRecord(name, type, DClass.IN));
     if (dnssec == RelayDnsSettings.Dnssec.TRUST_AD) {
-      // Asks whether the answer was validated, without the records that prove it (RFC 6840 5.7).
+      // Ask whether the answer was validated, without the DNSSEC records (RFC 6840 5.7).
       question.getHeader().setFlag(Flags.AD);
     }
     return question;
@@ -134,50 +140,52 @@ final class NameServerClient {
             .get(0)
             .sendAsync(question.clone(), executor)
             .toCompletableFuture()
-            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .thenCompose(said -> usable(question.getQuestion(), said));
-    List<Resolver> others = attempts.subList(1, attempts.size());
-    return others.isEmpty()
+            .orTimeout(attemptTimeout.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose(response -> usable(question.getQuestion(), response));
+    List<Resolver> remaining = attempts.subList(1, attempts.size());
+    return remaining.isEmpty()
         ? answer
-        : answer.exceptionallyComposeAsync(failure -> query(question, others), executor);
+        : answer.exceptionallyComposeAsync(failure -> query(question, remaining), executor);
   }
 
   private static CompletionStage<Message> usable(Record question, Message answer) {
-    return obstacle(question, answer)
-        .<CompletionStage<Message>>map(why -> CompletableFuture.failedStage(new IOException(why)))
+    return unusableReason(question, answer)
+        .<CompletionStage<Message>>map(
+            reason -> CompletableFuture.failedStage(new IOException(reason)))
         .orElseGet(() -> CompletableFuture.completedStage(answer));
   }
 
-  /** Why an answer says nothing of the question, so that another server has to; empty: it does. */
-  private static Optional<String> obstacle(Record question, Message answer) {
+  /** Why a response is unusable, so that another server must be asked; empty if it is usable. */
+  private static Optional<String> unusableReason(Record question, Message answer) {
     int code = answer.getRcode();
     if (code != Rcode.NOERROR && code != Rcode.NXDOMAIN) {
-      return Optional.of("the name server returned " + Rcode.string(code) + bogus(answer));
+      return Optional.of(
+          "the name server returned " + Rcode.string(code) + validationFailure(answer));
     }
     if (answer.getHeader().getFlag(Flags.TC)) {
       return Optional.of("the name server's response is truncated");
     }
     List<Record> answers = answer.getSection(Section.ANSWER);
-    boolean isOfName =
+    boolean matchesQuestion =
         answers.stream()
             .anyMatch(
                 record ->
                     record.getName().equals(question.getName())
                         && (record.getType() == question.getType()
                             || record.getType() == Type.CNAME));
-    if (isOfName || has(answer, Type.SOA)) {
+    if (matchesQuestion || has(answer, Type.SOA)) {
       return Optional.empty();
     }
     if (!answers.isEmpty()) {
       return Optional.of("the name server's response does not match the query");
     }
-    // RFC 2308 2.2: NS records without one of SOA name those who may know.
+    // RFC 2308 2.2: NS records without an SOA record are a referral.
     if (code == Rcode.NOERROR && has(answer, Type.NS)) {
       return Optional.of("the name server returned a referral instead of an answer");
     }
-    boolean isCompetent =
+    boolean isRecursiveOrAuthoritative =
         answer.getHeader().getFlag(Flags.RA) || answer.getHeader().getFlag(Flags.AA);
-    return isCompetent
+    return isRecursiveOrAuthoritative
         ? Optional.empty()
         : Optional.of("the name server is neither authoritative for the name nor recursive");
   }
@@ -187,8 +195,8 @@ final class NameServerClient {
         .anyMatch(record -> record.getType() == type);
   }
 
-  /** Why validation failed, if it did. */
-  private static String bogus(Message answer) {
+  /** Why DNSSEC validation failed, if it did. */
+  private static String validationFailure(Message answer) {
     return answer.getSection(Section.ADDITIONAL).stream()
         .filter(record -> record.getDClass() == ValidatingResolver.VALIDATION_REASON_QCLASS)
         .map(record -> ": DNSSEC: " + String.join("", ((TXTRecord) record).getStrings()))

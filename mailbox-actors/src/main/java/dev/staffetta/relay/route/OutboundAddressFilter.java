@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The addresses from DNS that may be connected to. Senders choose the name that is looked up, and
- * must not be able to use it to reach what only this machine can reach.
+ * Decides which addresses from DNS may be connected to. Senders choose the name that is looked up,
+ * and must not be able to use it to reach what only this machine can reach.
  *
- * @param allowed although special
+ * @param allowed special networks that are allowed nevertheless
  */
 public record OutboundAddressFilter(List<IpNetwork> allowed) {
-  /** Loopback, private, link-local, multicast and others that are not of the public network. */
-  private static final List<IpNetwork> SPECIAL =
+  /** Loopback, private, link-local, multicast and other non-public networks. */
+  private static final List<IpNetwork> SPECIAL_NETWORKS =
       Stream.of(
               "0.0.0.0/8",
               "10.0.0.0/8",
@@ -31,9 +31,9 @@ public record OutboundAddressFilter(List<IpNetwork> allowed) {
           .map(IpNetwork::parse)
           .toList();
 
-  /** Whether it may be spoken with. */
+  /** Whether the address may be connected to. */
   public boolean allows(InetAddress address) {
-    return SPECIAL.stream().noneMatch(network -> network.contains(address))
+    return SPECIAL_NETWORKS.stream().noneMatch(network -> network.contains(address))
         || allowed.stream().anyMatch(network -> network.contains(address));
   }
 }

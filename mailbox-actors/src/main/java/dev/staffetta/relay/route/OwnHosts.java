@@ -26,9 +26,10 @@ record OwnHosts(Set<String> names, Set<InetAddress> addresses) {
   }
 
   /**
-   * What is configured, and what this machine has.
+   * The configured names and addresses, plus this machine's own.
    *
-   * @param port that mail is sent to: on another than SMTP's there may well be somebody else
+   * @param port the port that mail is sent to; local addresses count only for port 25, since
+   *     another server may listen on other ports
    */
   static OwnHosts of(String hostName, List<String> configured, int port) {
     Set<String> names =
@@ -42,12 +43,12 @@ record OwnHosts(Set<String> names, Set<InetAddress> addresses) {
             .map(IpAddresses::parse)
             .collect(Collectors.toCollection(HashSet::new));
     if (port == SMTP_PORT) {
-      addresses.addAll(ofThisMachine());
+      addresses.addAll(localAddresses());
     }
     return new OwnHosts(names, addresses);
   }
 
-  private static Collection<InetAddress> ofThisMachine() {
+  private static Collection<InetAddress> localAddresses() {
     try {
       return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
           .flatMap(NetworkInterface::inetAddresses)
@@ -57,7 +58,7 @@ record OwnHosts(Set<String> names, Set<InetAddress> addresses) {
     }
   }
 
-  boolean includes(String host, Collection<InetAddress> itsAddresses) {
-    return names.contains(host) || itsAddresses.stream().anyMatch(addresses::contains);
+  boolean includes(String host, Collection<InetAddress> hostAddresses) {
+    return names.contains(host) || hostAddresses.stream().anyMatch(addresses::contains);
   }
 }

@@ -30,8 +30,8 @@ import scala.jdk.javaapi.DurationConverters;
  * looked up again, so its name server cannot substitute an internal address (DNS rebinding).
  * Redirects are not followed.
  *
- * @param tls verifies the server's certificate; empty: plain HTTP
- * @param timeout of the whole exchange
+ * @param tls verifies the server's certificate; empty for plain HTTP
+ * @param timeout the time limit for the whole exchange
  * @param proxy an HTTP proxy to tunnel through, which is given the address, or the name of an
  *     unresolved one
  */
@@ -40,7 +40,7 @@ public record PinnedHttpClient(
     Optional<SSLContext> tls,
     Duration timeout,
     Optional<InetSocketAddress> proxy) {
-  /** Connects directly. */
+  /** Creates a client without a proxy. */
   public PinnedHttpClient(ActorSystem<?> system, Optional<SSLContext> tls, Duration timeout) {
     this(system, tls, timeout, Optional.empty());
   }
@@ -69,7 +69,8 @@ public record PinnedHttpClient(
                     .withParserSettings(
                         defaults.getParserSettings().withIllegalHeaderWarnings(false))
                     .withTransport(transportTo(address)));
-    // The end of the requests would close the connection before the response is complete.
+    // Keep the request stream open: completing it would close the connection before the response is
+    // complete.
     return Source.single(request)
         .concat(Source.maybe())
         .via(

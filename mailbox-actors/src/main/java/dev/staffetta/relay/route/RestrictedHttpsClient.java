@@ -30,40 +30,45 @@ final class RestrictedHttpsClient {
   private final ActorSystem<?> system;
   private final RelaySettings settings;
   private final CachingDnsClient dns;
-  private final OutboundAddressFilter reachable;
-  private final SSLContext authorities;
+  private final OutboundAddressFilter addressFilter;
+  private final SSLContext sslContext;
   private final Random random = new Random();
 
   /**
-   * @param authorities that certificates are checked by
+   * Creates a client.
+   *
+   * @param sslContext the TLS context with the trusted CAs
    */
   RestrictedHttpsClient(
-      ActorSystem<?> system, RelaySettings settings, CachingDnsClient dns, SSLContext authorities) {
+      ActorSystem<?> system, RelaySettings settings, CachingDnsClient dns, SSLContext sslContext) {
     this.system = system;
     this.settings = settings;
     this.dns = dns;
-    this.reachable = new OutboundAddressFilter(settings.dns().allowedNetworks());
-    this.authorities = authorities;
+    this.addressFilter = new OutboundAddressFilter(settings.dns().allowedNetworks());
+    this.sslContext = sslContext;
   }
 
   /**
-   * What a server's answer comes to; one address is tried after the other.
+   * Sends a request, trying the host's addresses in turn.
    *
-   * @param timeout of all of it
-   * @param reading of the answer, whose body it takes
+   * @param timeout the time limit for all attempts
+   * @param responseReader reads the response, and must consume its body
    */
   <T> CompletionStage<T> send(
       Name host,
       int port,
       HttpRequest request,
       Duration timeout,
-      Function<HttpResponse, CompletionStage<T>> reading) {
+      Function<HttpResponse, CompletionStage<T>> responseReader) {
     String name = DnsNames.text(host);
     return HostAddresses.of(dns, settings.dns().families(), host, random)
         .thenApply(
             found ->
-                found.addresses().stream().filter(reachable::allows).limit(MAX_ADDRESSES).toList())
-        .thenCompose(addresses -> send(name, port, addresses, request, timeout, reading))
+                found.addresses().stream()
+                    .filter(addressFilter::allows)
+                    .limit(MAX_ADDRESSES)
+                    .toList())
+        .thenCompose(addresses -> send(name, port, addresses, request, timeout, responseReader))
         .toCompletableFuture()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -74,21 +79,21 @@ final class RestrictedHttpsClient {
       List<InetAddress> addresses,
       HttpRequest request,
       Duration timeout,
-      Function<HttpResponse, CompletionStage<T>> reading) {
+      Function<HttpResponse, CompletionStage<T>> responseReader) {
     if (addresses.isEmpty()) {
       return CompletableFuture.failedStage(new IOException(host + " has no address to connect to"));
     }
     CompletionStage<T> first =
-        new PinnedHttpClient(system, Optional.of(authorities), timeout)
+        new PinnedHttpClient(system, Optional.of(sslContext), timeout)
             .send(
                 host,
                 new InetSocketAddress(addresses.get(0), port),
                 request.addHeader(Host.create(host)),
-                reading);
-    List<InetAddress> others = addresses.subList(1, addresses.size());
-    return others.isEmpty()
+                responseReader);
+    List<InetAddress> remaining = addresses.subList(1, addresses.size());
+    return remaining.isEmpty()
         ? first
         : first.exceptionallyCompose(
-            failure -> send(host, port, others, request, timeout, reading));
+            failure -> send(host, port, remaining, request, timeout, responseReader));
   }
 }

@@ -7,10 +7,11 @@ import java.util.List;
 /** The route to a domain. */
 public sealed interface Route {
   /**
-   * Hops to try one after the other.
+   * Hops to try in order.
    *
-   * @param key the same for all domains that are served by the same hosts: what is limited together
-   * @param hops at least one; preferences and order of addresses are applied
+   * @param key identifies the host group for connection limits; equal for all domains served by the
+   *     same hosts
+   * @param hops at least one, sorted by MX preference and address order
    */
   record Hops(String key, List<NextHop> hops) implements Route {
     public Hops {
@@ -19,9 +20,10 @@ public sealed interface Route {
   }
 
   /**
-   * There is none.
+   * There is no route.
    *
-   * @param reply code 0, with the status code and words for a report; temporary: ask again later
+   * @param reply code 0, with a status code and text for a DSN; if it is temporary, the lookup is
+   *     retried later
    */
   record None(RemoteReply reply) implements Route {}
 }

@@ -3,13 +3,15 @@ package dev.staffetta.relay.route;
 import java.util.Optional;
 
 /**
- * Names the mail that shares a route, and so connections and backoff: that for one destination, or
- * that for one destination through the relay host of one sending domain.
+ * Names the mail that shares a route, and so connections and backoff: mail for one destination,
+ * either direct or through the relay host of one sending domain.
  *
- * @param relayDomain the local domain whose relay host it takes
+ * @param relayDomain the local domain whose relay host is used, if any
  */
 public record RouteName(String destination, Optional<String> relayDomain) {
-  /** Neither a domain nor an address literal has a space. */
+  /**
+   * The separator, unambiguous because neither a domain nor an address literal contains a space.
+   */
   private static final String VIA = " via ";
 
   /** Reads what {@link #toString} wrote. */

@@ -8,17 +8,20 @@ import java.util.concurrent.CompletionStage;
 /** Resolves the route to a domain. */
 public interface RouteResolver {
   /**
-   * The hops of a domain now; answers from a cache while the records' time to live lasts.
+   * Resolves the current route to a domain, from the cache while the records' TTL lasts.
    *
    * @param domain lower-case; A-labels or U-labels, or an address literal with its brackets
-   * @param demand of the messages that are to go this way (RFC 8689)
-   * @return never fails: what goes wrong is a {@link Route.None}
+   * @param tlsRequirement the TLS requirement of the messages to be sent (RFC 8689)
+   * @return never fails: an error is a {@link Route.None}
    */
-  CompletionStage<Route> find(String domain, TlsRequirement demand);
+  CompletionStage<Route> find(String domain, TlsRequirement tlsRequirement);
 
-  /** The same, but through a relay host, unless a route is configured for this very domain. */
+  /**
+   * Resolves the route through a relay host, unless a route is configured specifically for this
+   * domain.
+   */
   default CompletionStage<Route> findVia(
-      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
+      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement tlsRequirement) {
     return CompletableFuture.completedStage(
         new Route.None(new RemoteReply(0, "4.3.5", "relay hosts are not supported here")));
   }

@@ -2,20 +2,20 @@ package dev.staffetta.relay.route;
 
 /** The TLS that a message requires in transit, in order of increasing strictness. */
 public enum TlsRequirement {
-  /** It is a report that has to arrive, whatever anybody asks for (RFC 8460 3). */
+  /** For TLS reports, which must be delivered regardless of any TLS policy (RFC 8460 3). */
   NONE,
   /**
-   * It is to arrive whatever the domain publishes, over TLS if that can be had (RFC 8689 4.2.2,
-   * TLS-Required: No). What the settings here say holds: they are not the domain's.
+   * Ignore the domain's published policy, and use TLS if available (RFC 8689 4.2.2, TLS-Required:
+   * No). Locally configured policies still apply.
    */
   OPTIONAL,
-  /** Nothing: it is as the domain publishes and the settings say. */
+  /** No requirement of its own: the domain's published policy and the local settings apply. */
   AS_PUBLISHED,
-  /** It may not be sent without, nor to an unknown server (REQUIRETLS, RFC 8689 4.2.1). */
+  /** Requires TLS to an authenticated server (REQUIRETLS, RFC 8689 4.2.1). */
   VERIFIED;
 
   /**
-   * Whether a connection that was made for this is good enough for a message that asks for that.
+   * Whether a connection made for this requirement is good enough for a message with the given one.
    */
   public boolean satisfies(TlsRequirement message) {
     return compareTo(message) >= 0;

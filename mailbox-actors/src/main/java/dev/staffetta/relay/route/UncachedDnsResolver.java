@@ -24,48 +24,48 @@ public final class UncachedDnsResolver {
 
   private final ActorSystem<?> system;
   private final RelaySettings settings;
-  private final NameServerClient servers;
-  private final OutboundAddressFilter reachable;
-  private final SSLContext authorities;
+  private final NameServerClient nameServers;
+  private final OutboundAddressFilter addressFilter;
+  private final SSLContext sslContext;
 
   public UncachedDnsResolver(ActorSystem<?> system, RelaySettings settings) {
     this.system = system;
     this.settings = settings;
-    this.servers = new NameServerClient(settings.dns(), system.executionContext()::execute);
-    this.reachable = new OutboundAddressFilter(settings.dns().allowedNetworks());
-    this.authorities = MxRouteResolver.defaultTrustContext();
+    this.nameServers = new NameServerClient(settings.dns(), system.executionContext()::execute);
+    this.addressFilter = new OutboundAddressFilter(settings.dns().allowedNetworks());
+    this.sslContext = MxRouteResolver.defaultTrustContext();
   }
 
-  /** Begins to look, with nothing remembered. */
+  /** Starts a session with an empty cache. */
   public LookupSession newSession() {
-    return new LookupSession(new CachingDnsClient(settings.dns(), servers, System::nanoTime));
+    return new LookupSession(new CachingDnsClient(settings.dns(), nameServers, System::nanoTime));
   }
 
-  /** Whether a connection may be made to an address that DNS has named. */
+  /** Whether a connection may be made to an address from DNS. */
   public boolean mayReach(InetAddress address) {
-    return reachable.allows(address);
+    return addressFilter.allows(address);
   }
 
-  /** One look at some names. */
+  /** A series of lookups that share one cache. */
   public final class LookupSession {
     private final CachingDnsClient dns;
-    private final DnsResolver names;
+    private final DnsResolver resolver;
 
     private LookupSession(CachingDnsClient dns) {
       this.dns = dns;
-      this.names = new CachingDnsResolver(dns);
+      this.resolver = new CachingDnsResolver(dns);
     }
 
-    /** As checks of mail ask. */
+    /** The resolver interface that the mail checks use. */
     public DnsResolver names() {
-      return names;
+      return resolver;
     }
 
     /**
-     * The data of a name's records, each as a zone file has it; of TXT records the text alone.
-     * CNAME records are followed. The stage never fails.
+     * The data of a name's records in zone file format; for TXT records, only the text. CNAME
+     * records are followed. The stage never fails.
      *
-     * @param type as a zone file names it: {@code SRV}
+     * @param type the record type's name, such as {@code SRV}
      */
     public CompletionStage<Answer<String>> records(String name, String type) {
       return DnsNames.of(name)
@@ -88,12 +88,15 @@ public final class UncachedDnsResolver {
           : record.rdataToString();
     }
 
-    /** The MTA-STS policy as senders get it (RFC 8461 3.3); fails with why they get none. */
+    /**
+     * Fetches the MTA-STS policy as a sender would (RFC 8461 3.3); fails with the reason if it is
+     * unavailable.
+     */
     public CompletionStage<String> policy(String domain) {
       Name name =
           DnsNames.of(domain)
               .orElseThrow(() -> new IllegalArgumentException("not a domain: " + domain));
-      return new HttpsPolicyFetcher(system, settings, dns, authorities, HTTPS_PORT)
+      return new HttpsPolicyFetcher(system, settings, dns, sslContext, HTTPS_PORT)
           .fetch(name)
           .exceptionallyCompose(
               failure ->

@@ -30,53 +30,56 @@ import org.slf4j.LoggerFactory;
  * for a day.
  */
 final class DailyTlsReportSender {
-  private static final ByteString NONE = ByteString.emptyByteString();
+  private static final ByteString NO_SIGNATURE = ByteString.emptyByteString();
   private static final Logger LOG = LoggerFactory.getLogger(DailyTlsReportSender.class);
 
-  /** RFC 8460 5.4: then it is given up. */
+  /** How long a report is retried before it is dropped (RFC 8460 5.4). */
   private static final Duration RETRY_PERIOD = Duration.ofDays(1);
 
   private final RelayTlsSettings.Report settings;
   private final TlsResultCollector results;
-  private final TlsReportNetwork ways;
+  private final TlsReportNetwork network;
   private final DeliveryService deliveries;
-  private final DkimSigningService signatures;
-  private final DirectReportMailer direct;
+  private final DkimSigningService dkimSigner;
+  private final DirectReportMailer directMailer;
   private final Clock clock;
-  private final Duration delay;
+  private final Duration delayAfterMidnight;
 
   /**
-   * @param delay after midnight, so that not all servers report at once (RFC 8460 4.1)
+   * Creates a sender.
+   *
+   * @param delayAfterMidnight the wait after midnight, so that not all servers report at once (RFC
+   *     8460 4.1)
    */
   DailyTlsReportSender(
       RelayTlsSettings.Report settings,
       TlsResultCollector results,
-      TlsReportNetwork ways,
+      TlsReportNetwork network,
       DeliveryService deliveries,
-      DkimSigningService signatures,
-      DirectReportMailer direct,
+      DkimSigningService dkimSigner,
+      DirectReportMailer directMailer,
       Clock clock,
-      Duration delay) {
+      Duration delayAfterMidnight) {
     this.settings = settings;
     this.results = results;
-    this.ways = ways;
+    this.network = network;
     this.deliveries = deliveries;
-    this.signatures = signatures;
-    this.direct = direct;
+    this.dkimSigner = dkimSigner;
+    this.directMailer = directMailer;
     this.clock = clock;
-    this.delay = delay;
+    this.delayAfterMidnight = delayAfterMidnight;
   }
 
-  /** Sends all that is due, one domain after the other. Never fails. */
+  /** Sends all due reports, one domain at a time. Never fails. */
   CompletionStage<Void> sendDue() {
     Instant now = clock.instant();
     List<TlsReport> due = new ArrayList<>();
     results
         .all()
         .forEach(
-            (day, ofDay) -> {
-              if (!now.isBefore(end(day).plus(delay))) {
-                due.addAll(reports(day, ofDay));
+            (day, dayResults) -> {
+              if (!now.isBefore(end(day).plus(delayAfterMidnight))) {
+                due.addAll(reports(day, dayResults));
               }
             });
     CompletionStage<Void> sent = CompletableFuture.completedStage(null);
@@ -90,9 +93,9 @@ final class DailyTlsReportSender {
     return day.plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant();
   }
 
-  private List<TlsReport> reports(LocalDate day, List<TlsPolicyResults> ofDay) {
+  private List<TlsReport> reports(LocalDate day, List<TlsPolicyResults> dayResults) {
     Map<String, List<TlsPolicyResults>> byDomain = new LinkedHashMap<>();
-    ofDay.forEach(
+    dayResults.forEach(
         result ->
             byDomain
                 .computeIfAbsent(result.policy().domain(), domain -> new ArrayList<>())
@@ -113,11 +116,12 @@ final class DailyTlsReportSender {
 
   private CompletionStage<Void> send(TlsReport report, Instant now) {
     return CompletableFuture.completedStage("_smtp._tls." + report.domain())
-        .thenCompose(ways::txtRecords)
+        .thenCompose(network::txtRecords)
         .thenCompose(records -> sendAll(report, TlsReportAddresses.of(records), now))
         .handle(
             (sent, failure) -> {
-              boolean isTooLate = !now.isBefore(end(report.day()).plus(delay).plus(RETRY_PERIOD));
+              boolean isTooLate =
+                  !now.isBefore(end(report.day()).plus(delayAfterMidnight).plus(RETRY_PERIOD));
               if (failure != null) {
                 LOG.warn(
                     "the TLS report {} could not be sent, {}: {}",
@@ -132,7 +136,10 @@ final class DailyTlsReportSender {
             });
   }
 
-  /** To all; done when one has it (RFC 8460 3), since the others would get it twice else. */
+  /**
+   * Sends to all addresses, and succeeds if any one does (RFC 8460 3), since a retry would send
+   * duplicates to the others.
+   */
   private CompletionStage<Void> sendAll(TlsReport report, List<URI> addresses, Instant now) {
     if (addresses.isEmpty()) {
       return CompletableFuture.completedStage(null);
@@ -156,18 +163,20 @@ final class DailyTlsReportSender {
     return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
         .thenCompose(
             all ->
-                sent.stream().allMatch(one -> one.join().isPresent())
+                sent.stream().allMatch(attempt -> attempt.join().isPresent())
                     ? CompletableFuture.failedStage(sent.get(0).join().orElseThrow())
                     : CompletableFuture.completedStage(null));
   }
 
   private CompletionStage<Void> send(TlsReport report, URI address, Instant now) {
     return address.getScheme().equalsIgnoreCase("https")
-        ? ways.post(address, report.compressed()).thenAccept(DailyTlsReportSender::requireTaken)
+        ? network
+            .post(address, report.compressed())
+            .thenAccept(DailyTlsReportSender::requireSuccess)
         : mail(report, address.getSchemeSpecificPart(), now);
   }
 
-  private static void requireTaken(int status) {
+  private static void requireSuccess(int status) {
     if (status < 200 || status > 299) {
       throw new IllegalStateException("the server replied " + status);
     }
@@ -177,7 +186,7 @@ final class DailyTlsReportSender {
     MailAddress from = address(settings.from());
     MailAddress recipient = address(to);
     ByteString text = ReportMessage.text(report, settings.from(), to, now);
-    return signatures
+    return dkimSigner
         .sign(from.domain(), Source.single(text))
         .thenCompose(
             signature -> {
@@ -188,19 +197,20 @@ final class DailyTlsReportSender {
                     report.id(),
                     from.domain());
               }
-              return place(from, recipient, ReportMessage.of(signature.orElse(NONE).concat(text)));
+              return deliver(
+                  from, recipient, ReportMessage.of(signature.orElse(NO_SIGNATURE).concat(text)));
             });
   }
 
-  private CompletionStage<Void> place(MailAddress from, MailAddress to, ReportMessage mail) {
+  private CompletionStage<Void> deliver(MailAddress from, MailAddress to, ReportMessage mail) {
     return deliveries
         .find(to)
         .thenCompose(
-            where ->
-                switch (where) {
+            status ->
+                switch (status) {
                   case LOCAL, FULL, SUSPENDED, UNVERIFIED ->
                       deliveries.deliver(new Envelope(Optional.of(from), List.of(to)), mail);
-                  case REMOTE -> direct.send(from, to, mail);
+                  case REMOTE -> directMailer.send(from, to, mail);
                   case UNKNOWN, RETURN, RESTRICTED ->
                       CompletableFuture.failedStage(
                           new IllegalStateException("there is no " + to + " here"));

@@ -22,43 +22,45 @@ import java.util.concurrent.CompletionStage;
  * the caller retries, for at most a day.
  */
 final class DirectReportMailer {
-  private final TlsReportNetwork ways;
+  private final TlsReportNetwork network;
   private final MailTransport transport;
 
-  DirectReportMailer(TlsReportNetwork ways, MailTransport transport) {
-    this.ways = ways;
+  DirectReportMailer(TlsReportNetwork network, MailTransport transport) {
+    this.network = network;
     this.transport = transport;
   }
 
-  /** Fails unless the server has taken it. */
+  /** Sends the report; fails unless the server accepts it. */
   CompletionStage<Void> send(MailAddress from, MailAddress to, ReportMessage mail) {
-    return ways.hops(to.domain())
+    return network
+        .hops(to.domain())
         .thenCompose(this::open)
         .thenCompose(
             channel ->
                 channel
                     .send(outgoing(from, to, mail))
                     .whenComplete((outcomes, failure) -> channel.close()))
-        .thenAccept(DirectReportMailer::requireTaken);
+        .thenAccept(DirectReportMailer::requireDelivered);
   }
 
   private CompletionStage<Channel> open(List<NextHop> hops) {
     NextHop hop = hops.get(0);
-    List<NextHop> others = hops.subList(1, hops.size());
+    List<NextHop> remaining = hops.subList(1, hops.size());
     return transport
         .open(hop)
         .exceptionallyCompose(
             failure -> {
-              if (isTlsInTheWay(hop, failure)) {
+              if (canFallBackToPlainText(hop, failure)) {
                 return transport.open(inPlainText(hop));
               }
               return CompletableFuture.failedStage(failure);
             })
         .exceptionallyCompose(
-            failure -> others.isEmpty() ? CompletableFuture.failedStage(failure) : open(others));
+            failure ->
+                remaining.isEmpty() ? CompletableFuture.failedStage(failure) : open(remaining));
   }
 
-  private static boolean isTlsInTheWay(NextHop hop, Throwable failure) {
+  private static boolean canFallBackToPlainText(NextHop hop, Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
@@ -83,7 +85,7 @@ final class DirectReportMailer {
         mail.bytes());
   }
 
-  private static void requireTaken(List<RecipientOutcome> outcomes) {
+  private static void requireDelivered(List<RecipientOutcome> outcomes) {
     for (RecipientOutcome outcome : outcomes) {
       if (outcome.result() != Result.DELIVERED) {
         throw new IllegalStateException("the server replied " + outcome.reply());

@@ -19,24 +19,24 @@ import org.apache.pekko.util.ByteString;
 /** A report as a mail message. It is small, so it is held in memory. */
 public record ReportMessage(ContentId content, MessageSummary summary, ByteString all)
     implements SpooledMessage {
-  private static final DateTimeFormatter DATE =
+  private static final DateTimeFormatter DATE_FORMAT =
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss '+0000'", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
   private static final String BOUNDARY = "=_report";
 
   /**
-   * What programs read of it.
+   * The machine-readable part of a report.
    *
-   * @param type of its media
+   * @param type its media type
    */
   public record ReportAttachment(String type, String name, ByteString bytes) {}
 
   /**
-   * Its text, without a signature.
+   * Composes an unsigned report message.
    *
-   * @param fields lines of its header besides those that every message has
-   * @param type of its body, but for the boundary
-   * @param words lines for people
+   * @param fields header lines in addition to the standard ones
+   * @param type the media type of the body, without the boundary parameter
+   * @param explanationLines the lines of the human-readable part
    */
   public static ByteString text(
       String from,
@@ -44,10 +44,10 @@ public record ReportMessage(ContentId content, MessageSummary summary, ByteStrin
       Instant now,
       List<String> fields,
       String type,
-      List<String> words,
-      ReportAttachment file) {
+      List<String> explanationLines,
+      ReportAttachment attachment) {
     List<String> lines = new ArrayList<>(List.of("From: " + from, "To: " + to));
-    lines.add("Date: " + DATE.format(now));
+    lines.add("Date: " + DATE_FORMAT.format(now));
     lines.addAll(fields);
     lines.addAll(
         List.of(
@@ -58,24 +58,24 @@ public record ReportMessage(ContentId content, MessageSummary summary, ByteStrin
             "--" + BOUNDARY,
             "Content-Type: text/plain; charset=us-ascii",
             ""));
-    lines.addAll(words);
+    lines.addAll(explanationLines);
     lines.addAll(
         List.of(
             "",
             "--" + BOUNDARY,
-            "Content-Type: " + file.type(),
+            "Content-Type: " + attachment.type(),
             "Content-Transfer-Encoding: base64",
             "Content-Disposition: attachment;",
-            " filename=\"" + file.name() + "\"",
+            " filename=\"" + attachment.name() + "\"",
             "",
             Base64.getMimeEncoder(76, "\r\n".getBytes(StandardCharsets.US_ASCII))
-                .encodeToString(file.bytes().toArrayUnsafe()),
+                .encodeToString(attachment.bytes().toArrayUnsafe()),
             "--" + BOUNDARY + "--",
             ""));
     return ByteString.fromString(String.join("\r\n", lines), StandardCharsets.UTF_8);
   }
 
-  /** The text of a report on TLS (RFC 8460 5.3), without a signature. */
+  /** Composes an unsigned TLS report message (RFC 8460 5.3). */
   static ByteString text(TlsReport report, String from, String to, Instant now) {
     return text(
         from,
@@ -88,7 +88,7 @@ public record ReportMessage(ContentId content, MessageSummary summary, ByteStrin
             "Message-ID: <tls-report." + report.id() + ">",
             "TLS-Report-Domain: " + report.domain(),
             "TLS-Report-Submitter: " + report.submitter(),
-            // RFC 8689 5: it may be the very TLS that is broken.
+            // RFC 8689 5: the report must arrive even if the domain's TLS is broken.
             "TLS-Required: No"),
         "multipart/report; report-type=\"tlsrpt\"",
         List.of(
@@ -98,15 +98,15 @@ public record ReportMessage(ContentId content, MessageSummary summary, ByteStrin
         new ReportAttachment("application/tlsrpt+gzip", report.fileName(), report.compressed()));
   }
 
-  /** Of its whole text. */
+  /** Wraps a complete message, with a random content id. */
   static ReportMessage of(ByteString text) {
     return of(ContentId.random(), text);
   }
 
   /**
-   * Of its whole text.
+   * Wraps a complete message.
    *
-   * @param content by which it is known where it is sent again
+   * @param content the id by which a repeated send is recognized
    */
   public static ReportMessage of(ContentId content, ByteString text) {
     return new ReportMessage(content, MessageParser.parse(text), text);

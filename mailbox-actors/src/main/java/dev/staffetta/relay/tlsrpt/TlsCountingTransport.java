@@ -13,11 +13,11 @@ import java.util.concurrent.CompletionStage;
 /** Opens connections through another transport and counts their TLS results. */
 public final class TlsCountingTransport implements MailTransport {
   private final MailTransport transport;
-  private final TlsResultCollector results;
+  private final TlsResultCollector tlsResults;
 
-  public TlsCountingTransport(MailTransport transport, TlsResultCollector results) {
+  public TlsCountingTransport(MailTransport transport, TlsResultCollector tlsResults) {
     this.transport = transport;
-    this.results = results;
+    this.tlsResults = tlsResults;
   }
 
   @Override
@@ -31,7 +31,7 @@ public final class TlsCountingTransport implements MailTransport {
         .orElse(opened);
   }
 
-  /** What failed before TLS says nothing of it. */
+  /** Counts the TLS result of a connection attempt; a failure unrelated to TLS is not counted. */
   private void count(TlsPolicy policy, NextHop hop, Channel channel, Throwable failure) {
     if (failure == null) {
       count(policy, hop, channel.problem(), "");
@@ -43,9 +43,9 @@ public final class TlsCountingTransport implements MailTransport {
 
   private void count(TlsPolicy policy, NextHop hop, Optional<TlsProblem> problem, String reason) {
     if (problem.isEmpty()) {
-      results.succeeded(policy);
+      tlsResults.succeeded(policy);
     } else {
-      results.failed(
+      tlsResults.failed(
           policy,
           new TlsSessionFailure(
               TlsResultType.of(problem.get()),

@@ -8,7 +8,8 @@ import java.util.Map;
 /**
  * The results of the sessions that one policy applied to.
  *
- * @param failures by their kind; those of kinds too many to keep are only in {@code failed}
+ * @param failures the count of each distinct failure; those beyond the limit are counted only in
+ *     {@code failed}
  */
 record TlsPolicyResults(
     TlsPolicy policy, long succeeded, long failed, Map<TlsSessionFailure, Long> failures) {

@@ -19,11 +19,11 @@ import org.apache.pekko.util.ByteString;
 /**
  * The TLS report for one domain and one day (RFC 8460 4).
  *
- * @param organization that sends the mail
- * @param contact for questions
- * @param submitter the domain that reports; the same as of the contact (RFC 8460 5.3)
- * @param reporter the node of it that counted: each reports what it sent itself
- * @param results of the domain's policies
+ * @param organization the reporting organization
+ * @param contact an address for questions
+ * @param submitter the reporting domain, which is also the contact's domain (RFC 8460 5.3)
+ * @param reporter identifies the node; each node reports its own sessions
+ * @param results the results for each of the domain's policies
  */
 record TlsReport(
     String organization,
@@ -39,7 +39,7 @@ record TlsReport(
     results = List.copyOf(results);
   }
 
-  /** The same for the same report, so that a repeat is known. */
+  /** A deterministic report id, so that duplicates can be recognized. */
   String id() {
     return day + "." + domain + "." + reporter + "@" + submitter;
   }
@@ -52,7 +52,7 @@ record TlsReport(
     return start().plus(Duration.ofDays(1)).minusSeconds(1);
   }
 
-  /** RFC 8460 5.1. */
+  /** The report's file name (RFC 8460 5.1). */
   String fileName() {
     return submitter
         + "!"
@@ -66,7 +66,7 @@ record TlsReport(
         + ".json.gz";
   }
 
-  /** RFC 8460 4.4. */
+  /** The report as JSON (RFC 8460 4.4). */
   String json() {
     ObjectNode report = JSON.createObjectNode();
     report.put("organization-name", organization);
@@ -100,16 +100,16 @@ record TlsReport(
         .put("total-failure-session-count", result.failed());
     if (!result.failures().isEmpty()) {
       ArrayNode details = node.putArray("failure-details");
-      result.failures().forEach((failure, times) -> add(failure, times, details.addObject()));
+      result.failures().forEach((failure, count) -> add(failure, count, details.addObject()));
     }
   }
 
-  private static void add(TlsSessionFailure failure, long times, ObjectNode node) {
+  private static void add(TlsSessionFailure failure, long count, ObjectNode node) {
     node.put("result-type", failure.type().text());
     putIfAny(node, "sending-mta-ip", failure.sendingIp());
     putIfAny(node, "receiving-mx-hostname", failure.mxHost());
     putIfAny(node, "receiving-ip", failure.receivingIp());
-    node.put("failed-session-count", times);
+    node.put("failed-session-count", count);
     putIfAny(node, "failure-reason-code", failure.reason());
   }
 
@@ -119,7 +119,7 @@ record TlsReport(
     }
   }
 
-  /** As it is sent: compressed. */
+  /** The JSON compressed with gzip, as it is sent. */
   ByteString compressed() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {

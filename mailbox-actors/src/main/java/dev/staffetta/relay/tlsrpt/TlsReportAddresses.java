@@ -7,23 +7,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Where a domain wants its reports (RFC 8460 3). */
+/** Parses the addresses at which a domain requests TLS reports (RFC 8460 3). */
 final class TlsReportAddresses {
-  /** More than anybody needs: each costs a report. */
+  /** The maximum number of addresses, since each costs one report. */
   private static final int MAX_ADDRESSES = 5;
 
-  private static final Pattern MAIL =
+  private static final Pattern MAIL_ADDRESS =
       Pattern.compile("[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9.-]+");
 
   private TlsReportAddresses() {}
 
   /**
-   * The addresses in a domain's records: {@code mailto:} and {@code https:}; none: it wants none.
+   * The {@code mailto:} and {@code https:} addresses in a domain's TXT records; empty if it
+   * requests no reports.
    */
   static List<URI> of(List<String> records) {
     List<String> policies =
         records.stream().filter(record -> record.matches("v=TLSRPTv1\\s*;.*")).toList();
-    // RFC 8460 3: more than one, and there is none.
+    // RFC 8460 3: more than one record counts as none.
     if (policies.size() != 1) {
       return List.of();
     }
@@ -44,13 +45,14 @@ final class TlsReportAddresses {
       URI address = new URI(text);
       String scheme = String.valueOf(address.getScheme()).toLowerCase(Locale.ROOT);
       boolean isMail =
-          scheme.equals("mailto") && MAIL.matcher(address.getSchemeSpecificPart()).matches();
+          scheme.equals("mailto")
+              && MAIL_ADDRESS.matcher(address.getSchemeSpecificPart()).matches();
       boolean isWeb = scheme.equals("https") && address.getHost() != null;
       if ((isMail || isWeb) && addresses.size() < MAX_ADDRESSES) {
         addresses.add(address);
       }
     } catch (URISyntaxException e) {
-      // Not an address: nothing can be sent there.
+      // Ignore an invalid URI.
     }
   }
 }

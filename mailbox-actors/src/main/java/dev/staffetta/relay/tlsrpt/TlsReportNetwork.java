@@ -8,18 +8,18 @@ import org.apache.pekko.util.ByteString;
 
 /** The network operations needed to deliver a TLS report. */
 public interface TlsReportNetwork {
-  /** The TXT records of a name; none: it has none. Fails where nobody can say now. */
+  /** The TXT records of a name, possibly none. Fails if the lookup fails. */
   CompletionStage<List<String>> txtRecords(String name);
 
   /**
-   * The hops to a domain for a message that is to arrive whatever TLS is worth there; at least one.
-   * Fails where there is no way now.
+   * At least one hop to a domain, for a message that must arrive regardless of TLS. Fails if there
+   * is currently no route.
    */
   CompletionStage<List<NextHop>> hops(String domain);
 
   /**
-   * Posts a report in {@code application/tlsrpt+gzip}; the status code of the answer. Fails where
-   * there is none.
+   * Posts a report as {@code application/tlsrpt+gzip} and returns the HTTP status. Fails if there
+   * is no response.
    */
   CompletionStage<Integer> post(URI address, ByteString report);
 }

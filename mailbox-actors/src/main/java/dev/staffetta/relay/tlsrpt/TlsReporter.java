@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a node's TLS results to a file and sends the previous day's reports. The file is written
- * every few minutes and at a clean shutdown; a node that is killed loses the results since the last
+ * Saves a node's TLS results to a file and sends the previous day's reports. Changes are written
+ * every minute and at a clean shutdown; a node that is killed loses the results since the last
  * write.
  */
 public final class TlsReporter {
@@ -33,19 +33,19 @@ public final class TlsReporter {
 
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
-  /** A node that is started often reports nevertheless. */
+  /** Kept short, so that a node that restarts often still sends its reports. */
   private static final Duration INITIAL_SEND_DELAY = Duration.ofMinutes(5);
 
-  /** Also how soon a report is tried again. */
+  /** The interval between send runs, and so between retries of a report. */
   private static final Duration SEND_INTERVAL = Duration.ofHours(1);
 
-  /** RFC 8460 4.1. */
+  /** The maximum random delay after midnight (RFC 8460 4.1). */
   private static final Duration MAX_DELAY = Duration.ofHours(4);
 
   private final TlsResultCollector results;
-  private final TlsResultsFile file;
-  private final DailyTlsReportSender reports;
-  private final Executor blocking;
+  private final TlsResultsFile resultsFile;
+  private final DailyTlsReportSender reportSender;
+  private final Executor blockingExecutor;
 
   private sealed interface Command {}
 
@@ -56,9 +56,9 @@ public final class TlsReporter {
   private record Sent() implements Command {}
 
   /**
-   * What it works with.
+   * The reporter's collaborators and settings.
    *
-   * @param file in the node's directory
+   * @param file the results file, in the node's directory
    */
   public record Dependencies(
       RelayTlsSettings.Report settings,
@@ -70,28 +70,28 @@ public final class TlsReporter {
       Path file,
       Clock clock) {}
 
-  private TlsReporter(ActorSystem<?> system, Dependencies means) {
-    this.results = means.results();
-    this.file = new TlsResultsFile(means.file());
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+  private TlsReporter(ActorSystem<?> system, Dependencies dependencies) {
+    this.results = dependencies.results();
+    this.resultsFile = new TlsResultsFile(dependencies.file());
+    this.blockingExecutor = system.dispatchers().lookup(DispatcherSelector.blocking());
     long delay = ThreadLocalRandom.current().nextLong(MAX_DELAY.toMillis());
-    this.reports =
+    this.reportSender =
         new DailyTlsReportSender(
-            means.settings(),
-            means.results(),
-            means.ways(),
-            means.deliveries(),
-            means.signatures(),
-            new DirectReportMailer(means.ways(), means.transport()),
-            means.clock(),
+            dependencies.settings(),
+            dependencies.results(),
+            dependencies.ways(),
+            dependencies.deliveries(),
+            dependencies.signatures(),
+            new DirectReportMailer(dependencies.ways(), dependencies.transport()),
+            dependencies.clock(),
             Duration.ofMillis(delay));
   }
 
-  /** Starts it on a node, with what the node counted before. */
-  public static void start(ActorSystem<?> system, Dependencies means) {
-    TlsReporter reporter = new TlsReporter(system, means);
+  /** Starts the reporter on a node, restoring the saved results. */
+  public static void start(ActorSystem<?> system, Dependencies dependencies) {
+    TlsReporter reporter = new TlsReporter(system, dependencies);
     try {
-      reporter.file.readInto(means.results());
+      reporter.resultsFile.readInto(dependencies.results());
     } catch (IOException e) {
       LOG.warn("TLS report counts are lost, starting a new count", e);
     }
@@ -123,7 +123,7 @@ public final class TlsReporter {
             send ->
                 Behaviors.setup(
                     context -> {
-                      context.pipeToSelf(reports.sendDue(), (sent, failure) -> new Sent());
+                      context.pipeToSelf(reportSender.sendDue(), (sent, failure) -> new Sent());
                       return sending();
                     }))
         .onMessage(Sent.class, sent -> Behaviors.same())
@@ -143,20 +143,20 @@ public final class TlsReporter {
     return next;
   }
 
-  /** One at a time, and not on an actor's thread. */
+  /** Saves the results off the actor's thread, one save at a time. */
   private CompletionStage<Done> save() {
     return CompletableFuture.supplyAsync(
         () -> {
           saveNow();
           return Done.getInstance();
         },
-        blocking);
+        blockingExecutor);
   }
 
   private synchronized void saveNow() {
     if (results.takeChanged()) {
       try {
-        file.write(results);
+        resultsFile.write(results);
       } catch (IOException e) {
         results.markChanged();
         LOG.warn("cannot write TLS report counts", e);

@@ -18,114 +18,119 @@ import java.util.stream.Stream;
  * choose the domains, so the amount kept is bounded.
  */
 public final class TlsResultCollector {
-  /** Policies of a day; what comes after is not counted. */
+  /** The maximum number of policies per day; further ones are not counted. */
   static final int MAX_POLICIES = 20_000;
 
-  /** Kinds of failures of one policy; what comes after is counted without them. */
+  /** The maximum number of distinct failures per policy; further ones count only in the total. */
   static final int MAX_KINDS = 50;
 
-  /** About what all days may take of the memory; what comes after is not counted. */
+  /** The approximate memory limit for all days; anything beyond it is not counted. */
   static final long MAX_BYTES = 32 * 1024 * 1024;
 
-  /** Of one policy: its domain chooses how much it says. */
+  /** The maximum size of one policy, whose content the remote domain controls. */
   static final int MAX_BYTES_OF_POLICY = 12 * 1024;
 
   private static final int OBJECT_OVERHEAD_BYTES = 200;
 
-  private final boolean isGathering;
+  private final boolean isEnabled;
   private final Clock clock;
-  private final TreeMap<LocalDate, Day> days = new TreeMap<>();
-  private String reporter = UUID.randomUUID().toString().substring(0, 8);
+  private final TreeMap<LocalDate, Day> resultsByDay = new TreeMap<>();
+  private String reporterId = UUID.randomUUID().toString().substring(0, 8);
   private boolean isChanged;
-  private long bytes;
+  private long estimatedBytes;
 
   private static final class Day {
-    private final Map<String, Map<TlsPolicy, Counts>> domains = new LinkedHashMap<>();
-    private int policies;
+    private final Map<String, Map<TlsPolicy, Counts>> countsByDomain = new LinkedHashMap<>();
+    private int policyCount;
 
     private Optional<Counts> known(TlsPolicy policy) {
-      return Optional.ofNullable(domains.getOrDefault(policy.domain(), Map.of()).get(policy));
+      return Optional.ofNullable(
+          countsByDomain.getOrDefault(policy.domain(), Map.of()).get(policy));
     }
 
     private void add(TlsPolicy policy, Counts counts) {
-      domains.computeIfAbsent(policy.domain(), d -> new LinkedHashMap<>()).put(policy, counts);
-      counts.isKept = true;
-      policies++;
+      countsByDomain
+          .computeIfAbsent(policy.domain(), d -> new LinkedHashMap<>())
+          .put(policy, counts);
+      counts.isStored = true;
+      policyCount++;
     }
   }
 
   private static final class Counts {
-    /** Otherwise there was no room for its policy, and it is forgotten at once. */
-    private boolean isKept;
+    /** False if there was no room for the policy, so that these counts are discarded. */
+    private boolean isStored;
 
     private long succeeded;
     private long failed;
     private final Map<TlsSessionFailure, Long> failures = new LinkedHashMap<>();
   }
 
-  private TlsResultCollector(boolean isGathering, Clock clock) {
-    this.isGathering = isGathering;
+  private TlsResultCollector(boolean isEnabled, Clock clock) {
+    this.isEnabled = isEnabled;
     this.clock = clock;
   }
 
-  /** Counts nothing. */
+  /** A collector that counts nothing. */
   public static TlsResultCollector none() {
     return new TlsResultCollector(false, Clock.systemUTC());
   }
 
-  /** Counts by the day of a clock. */
+  /** A collector that counts by the clock's day. */
   public static TlsResultCollector collecting(Clock clock) {
     return new TlsResultCollector(true, clock);
   }
 
   /** Whether anything is counted. */
   public boolean isCollecting() {
-    return isGathering;
+    return isEnabled;
   }
 
-  /** A session had the TLS that the policy asks for. */
+  /** Counts a session whose TLS satisfied the policy. */
   public synchronized void succeeded(TlsPolicy policy) {
     Counts counts = counts(today(), policy);
     counts.succeeded++;
   }
 
-  /** A session had not, or there was none because of that. */
+  /**
+   * Counts a session that failed the policy, or that was not attempted because of a policy failure.
+   */
   public synchronized void failed(TlsPolicy policy, TlsSessionFailure failure) {
     Counts counts = counts(today(), policy);
     counts.failed++;
-    fail(counts, failure, 1);
+    addFailure(counts, failure, 1);
   }
 
   private Counts counts(LocalDate day, TlsPolicy policy) {
-    if (!isGathering) {
+    if (!isEnabled) {
       return new Counts();
     }
     isChanged = true;
-    Day ofDay = days.computeIfAbsent(day, d -> new Day());
-    Optional<Counts> known = ofDay.known(policy);
+    Day dayResults = resultsByDay.computeIfAbsent(day, d -> new Day());
+    Optional<Counts> known = dayResults.known(policy);
     if (known.isPresent()) {
       return known.get();
     }
     Counts counts = new Counts();
     int weight = bytes(policy);
-    if (ofDay.policies < MAX_POLICIES
+    if (dayResults.policyCount < MAX_POLICIES
         && weight <= MAX_BYTES_OF_POLICY
-        && bytes + weight <= MAX_BYTES) {
-      ofDay.add(policy, counts);
-      bytes += weight;
+        && estimatedBytes + weight <= MAX_BYTES) {
+      dayResults.add(policy, counts);
+      estimatedBytes += weight;
     }
     return counts;
   }
 
-  private void fail(Counts counts, TlsSessionFailure failure, long times) {
-    if (!counts.isKept) {
+  private void addFailure(Counts counts, TlsSessionFailure failure, long count) {
+    if (!counts.isStored) {
       return;
     }
     boolean isKnown = counts.failures.containsKey(failure);
     int weight = isKnown ? 0 : bytes(failure);
-    if (isKnown || (counts.failures.size() < MAX_KINDS && bytes + weight <= MAX_BYTES)) {
-      counts.failures.merge(failure, times, Long::sum);
-      bytes += weight;
+    if (isKnown || (counts.failures.size() < MAX_KINDS && estimatedBytes + weight <= MAX_BYTES)) {
+      counts.failures.merge(failure, count, Long::sum);
+      estimatedBytes += weight;
     }
   }
 
@@ -145,17 +150,17 @@ public final class TlsResultCollector {
     return LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
   }
 
-  /** All there is. */
+  /** All results, by day. */
   synchronized Map<LocalDate, List<TlsPolicyResults>> all() {
     Map<LocalDate, List<TlsPolicyResults>> all = new TreeMap<>();
-    days.forEach((day, ofDay) -> all.put(day, results(ofDay)));
+    resultsByDay.forEach((day, dayResults) -> all.put(day, results(dayResults)));
     return all;
   }
 
-  private static List<TlsPolicyResults> results(Day ofDay) {
+  private static List<TlsPolicyResults> results(Day dayResults) {
     List<TlsPolicyResults> results = new ArrayList<>();
-    for (Map<TlsPolicy, Counts> ofDomain : ofDay.domains.values()) {
-      ofDomain.forEach(
+    for (Map<TlsPolicy, Counts> domainCounts : dayResults.countsByDomain.values()) {
+      domainCounts.forEach(
           (policy, counts) ->
               results.add(
                   new TlsPolicyResults(policy, counts.succeeded, counts.failed, counts.failures)));
@@ -163,14 +168,14 @@ public final class TlsResultCollector {
     return results;
   }
 
-  /** Names this node among those that count, the same after a restart: a report's id has it. */
+  /** Identifies this node in report ids; stable across restarts. */
   synchronized String reporter() {
-    return reporter;
+    return reporterId;
   }
 
-  /** The name before a restart. */
+  /** Restores the reporter id from before a restart. */
   synchronized void reporter(String name) {
-    reporter = name;
+    reporterId = name;
   }
 
   /** Adds what was counted before a restart. */
@@ -178,38 +183,38 @@ public final class TlsResultCollector {
     Counts counts = counts(day, results.policy());
     counts.succeeded += results.succeeded();
     counts.failed += results.failed();
-    results.failures().forEach((failure, times) -> fail(counts, failure, times));
+    results.failures().forEach((failure, count) -> addFailure(counts, failure, count));
   }
 
-  /** A domain's results of a day are no longer needed. */
+  /** Discards a domain's results for a day. */
   synchronized void forget(LocalDate day, String domain) {
-    Day ofDay = days.getOrDefault(day, new Day());
-    Map<TlsPolicy, Counts> forgotten = ofDay.domains.remove(domain);
-    if (forgotten != null) {
+    Day dayResults = resultsByDay.getOrDefault(day, new Day());
+    Map<TlsPolicy, Counts> removed = dayResults.countsByDomain.remove(domain);
+    if (removed != null) {
       isChanged = true;
-      ofDay.policies -= forgotten.size();
-      forgotten.forEach(
+      dayResults.policyCount -= removed.size();
+      removed.forEach(
           (policy, counts) ->
-              bytes -=
+              estimatedBytes -=
                   bytes(policy)
                       + counts.failures.keySet().stream()
                           .mapToInt(TlsResultCollector::bytes)
                           .sum());
-      if (ofDay.domains.isEmpty()) {
-        days.remove(day);
+      if (dayResults.countsByDomain.isEmpty()) {
+        resultsByDay.remove(day);
       }
     }
   }
 
-  /** What was new could not be kept. */
+  /** Marks the results as changed again, after saving them failed. */
   synchronized void markChanged() {
     isChanged = true;
   }
 
-  /** Whether there is something new since this was last asked. */
+  /** Whether the results have changed since the last call. */
   synchronized boolean takeChanged() {
-    boolean was = isChanged;
+    boolean wasChanged = isChanged;
     isChanged = false;
-    return was;
+    return wasChanged;
   }
 }

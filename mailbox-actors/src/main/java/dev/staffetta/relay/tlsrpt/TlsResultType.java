@@ -3,20 +3,20 @@ package dev.staffetta.relay.tlsrpt;
 import dev.staffetta.smtp.client.TlsProblem;
 import java.util.Locale;
 
-/** What went wrong with a session (RFC 8460 4.3). */
+/** The kind of failure in a TLS report (RFC 8460 4.3). */
 public enum TlsResultType {
   STARTTLS_NOT_SUPPORTED,
   CERTIFICATE_HOST_MISMATCH,
   CERTIFICATE_EXPIRED,
   CERTIFICATE_NOT_TRUSTED,
   VALIDATION_FAILURE,
-  /** None of the TLSA records is of a kind that can be used. */
+  /** None of the TLSA records is usable. */
   TLSA_INVALID,
-  /** The TLSA records could not be had, or were not genuine. */
+  /** The TLSA records could not be looked up, or failed validation. */
   DNSSEC_INVALID,
   STS_POLICY_FETCH_ERROR,
   STS_POLICY_INVALID,
-  /** The policy's web server has no good certificate. */
+  /** The certificate of the MTA-STS policy server is invalid. */
   STS_WEBPKI_INVALID;
 
   static TlsResultType of(TlsProblem problem) {
@@ -29,7 +29,7 @@ public enum TlsResultType {
     };
   }
 
-  /** Its name in a report. */
+  /** The name used in a report. */
   String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -32,17 +32,18 @@ final class TlsResultsFile {
     this.file = file;
   }
 
-  /** Replaces what is in the file: all of it is there afterwards, or all that was before. */
-  void write(TlsResultCollector kept) throws IOException {
+  /** Replaces the file atomically. */
+  void write(TlsResultCollector collector) throws IOException {
     ObjectNode root = JSON.createObjectNode();
-    root.put("reporter", kept.reporter());
+    root.put("reporter", collector.reporter());
     ArrayNode nodes = root.putArray("results");
-    kept.all()
+    collector
+        .all()
         .forEach((day, results) -> results.forEach(result -> add(day, result, nodes.addObject())));
-    Path written = file.resolveSibling(file.getFileName() + ".new");
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =
         FileChannel.open(
-            written,
+            temporary,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
@@ -52,7 +53,8 @@ final class TlsResultsFile {
       }
       channel.force(true);
     }
-    Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
   private static void add(LocalDate day, TlsPolicyResults result, ObjectNode node) {
@@ -67,7 +69,7 @@ final class TlsResultsFile {
     result
         .failures()
         .forEach(
-            (failure, times) ->
+            (failure, count) ->
                 failures
                     .addObject()
                     .put("type", failure.type().name())
@@ -75,11 +77,11 @@ final class TlsResultsFile {
                     .put("receivingIp", failure.receivingIp())
                     .put("sendingIp", failure.sendingIp())
                     .put("reason", failure.reason())
-                    .put("times", times));
+                    .put("times", count));
   }
 
   /**
-   * Adds what is in the file, if there is one.
+   * Adds the file's results, if it exists.
    *
    * @throws IOException if it cannot be read, or was not written by this class
    */
@@ -98,7 +100,7 @@ final class TlsResultsFile {
             .add(result(node));
       }
       results.reporter(root.path("reporter").asText());
-      all.forEach((day, ofDay) -> ofDay.forEach(result -> results.add(day, result)));
+      all.forEach((day, dayResults) -> dayResults.forEach(result -> results.add(day, result)));
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new IOException("invalid TLS results: " + file, e);
     }
