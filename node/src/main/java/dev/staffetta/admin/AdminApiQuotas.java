@@ -68,8 +68,8 @@ record AdminApiQuotas(AdminDispatcher dispatcher, Materializer materializer)
   }
 
   /**
-   * Like the console, this takes no app password. An account with TOTP has nothing else for a mail
-   * client, so its second factor cannot be bypassed here.
+   * Like the admin console, this rejects app passwords. A mail client of an account with TOTP can
+   * only use an app password, so TOTP cannot be bypassed here.
    */
   private CompletionStage<Caller> callerOf(Requester requester) {
     if (!requester.credential().equals(Accounts.AuthenticatedSession.OWN_PASSWORD)) {

@@ -13,8 +13,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Finds the caller of a request. The tokens in files need no store, and count only on the admin
- * port; sessions count only over HTTPS; named tokens count on both.
+ * Authenticates the caller of a request. File-based tokens need no store and are valid only on the
+ * admin port; sessions are valid only over HTTPS; named tokens are valid on both.
  */
 record AdminAuthenticator(
     AdminToken token, AdminToken metricsToken, Supplier<AccessControl> access) {
@@ -28,9 +28,9 @@ record AdminAuthenticator(
     if (!isHttps && (token.isIn(header) || (role == Role.MONITOR && metricsToken.isIn(header)))) {
       return CompletableFuture.completedStage(Optional.of(Caller.ROOT));
     }
-    Optional<String> named = AdminToken.bearer(header).filter(AccessControl::isNamedToken);
-    if (named.isPresent()) {
-      return access.get().authenticateToken(named.get());
+    Optional<String> namedToken = AdminToken.bearer(header).filter(AccessControl::isNamedToken);
+    if (namedToken.isPresent()) {
+      return access.get().authenticateToken(namedToken.get());
     }
     return ConsoleCookie.tokenOf(http)
         .filter(session -> isHttps && header.isEmpty())

@@ -10,13 +10,13 @@ import org.apache.pekko.http.javadsl.server.Route;
 /**
  * The admin console: the web interface that calls the admin API.
  *
- * @param route to it and its files. It is open to anyone, since it knows nothing until it is given
- *     the token
- * @param neighbours origins of the same page on other nodes of this machine, as they are now: when
- *     one of them dies, its page goes on with this node's API
+ * @param route serves the console's static files. It needs no authentication, since the console
+ *     gets all its data from the API
+ * @param neighbours the current origins of the consoles of other nodes on this machine; when one of
+ *     those nodes dies, its console fails over to this node's API
  */
 public record AdminConsole(Route route, Supplier<CompletionStage<List<String>>> neighbours) {
-  /** There is only the API. */
+  /** No admin console; only the API is served. */
   public static final AdminConsole NONE =
       new AdminConsole(Directives.reject(), () -> CompletableFuture.completedStage(List.of()));
 }

@@ -29,13 +29,13 @@ final class AdminConsoleCors extends AllDirectives {
               RawHeader.create("Access-Control-Allow-Headers", "Authorization, Content-Type"))
           .addHeader(RawHeader.create("Access-Control-Max-Age", "600"));
 
-  private final Supplier<CompletionStage<List<String>>> neighbours;
+  private final Supplier<CompletionStage<List<String>>> peerOrigins;
 
-  AdminConsoleCors(Supplier<CompletionStage<List<String>>> neighbours) {
-    this.neighbours = neighbours;
+  AdminConsoleCors(Supplier<CompletionStage<List<String>>> peerOrigins) {
+    this.peerOrigins = peerOrigins;
   }
 
-  /** The same API, for them too. */
+  /** Wraps the API so that it answers CORS requests from the consoles of those nodes. */
   Route around(Route api) {
     return optionalHeaderValueByName(
         "Origin",
@@ -43,17 +43,19 @@ final class AdminConsoleCors extends AllDirectives {
             origin.isEmpty()
                 ? api
                 : onSuccess(
-                    neighbours.get(),
-                    known ->
-                        known.contains(byNumber(origin.get())) ? open(origin.get(), api) : api));
+                    peerOrigins.get(),
+                    allowedOrigins ->
+                        allowedOrigins.contains(normalizeLocalhost(origin.get()))
+                            ? allowOrigin(origin.get(), api)
+                            : api));
   }
 
-  /** People may write this machine's name for its address. */
-  private static String byNumber(String origin) {
+  /** Normalizes {@code localhost} in an origin to 127.0.0.1. */
+  private static String normalizeLocalhost(String origin) {
     return origin.replace("//localhost:", "//127.0.0.1:");
   }
 
-  private Route open(String origin, Route api) {
+  private Route allowOrigin(String origin, Route api) {
     return respondWithHeaders(
         List.of(RawHeader.create("Access-Control-Allow-Origin", origin), VARY, EXPOSED),
         () -> concat(options(() -> complete(PREFLIGHT)), api));

@@ -11,21 +11,21 @@ public final class AdminConsolePort {
 
   private AdminConsolePort() {}
 
-  /** Whether browsers refuse a port of the admin API. */
+  /** Whether browsers block the port. */
   static boolean isBlocked(int port) {
     return port == BLOCKED_PORT;
   }
 
-  /** The port in place of the one that they refuse. */
+  /** The port that browsers use instead of the blocked one. */
   static int alternatePort() {
     return ALTERNATE_PORT;
   }
 
-  /** Where a browser finds the page of the admin API at this address. */
-  public static String url(String admin) {
-    String refused = ":" + BLOCKED_PORT;
-    return admin.endsWith(refused)
-        ? admin.substring(0, admin.length() - refused.length()) + ":" + ALTERNATE_PORT
-        : admin;
+  /** The console's URL for the admin API at the given URL. */
+  public static String url(String adminUrl) {
+    String blockedSuffix = ":" + BLOCKED_PORT;
+    return adminUrl.endsWith(blockedSuffix)
+        ? adminUrl.substring(0, adminUrl.length() - blockedSuffix.length()) + ":" + ALTERNATE_PORT
+        : adminUrl;
   }
 }

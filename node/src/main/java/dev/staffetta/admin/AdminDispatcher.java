@@ -56,7 +56,7 @@ final class AdminDispatcher extends AllDirectives {
   }
 
   /**
-   * Answers every request.
+   * The route that serves all admin API requests.
    *
    * @param isHttps whether this is for the public web listener, which has its own request timeout
    */
@@ -65,25 +65,28 @@ final class AdminDispatcher extends AllDirectives {
         materializer -> extractRequest(http -> route(http, isHttps, materializer)));
   }
 
-  /** What an account that has logged in by another protocol administers; empty: nothing. */
+  /**
+   * The caller for an account that has logged in by another protocol; empty if it administers no
+   * domain.
+   */
   CompletionStage<Optional<Caller>> callerOf(AccountId account) {
     return CompletableFuture.completedStage(account)
         .thenCompose(known -> authenticator.access().get().authenticateAccount(known));
   }
 
   /**
-   * Answers a request that stands for a command of another protocol.
+   * Runs a request on behalf of a command of another protocol.
    *
-   * @param protocol is named in the audit record
+   * @param protocol the protocol name for the audit record
    */
   CompletionStage<HttpResponse> runAs(
       Caller caller, String protocol, HttpRequest http, Materializer materializer) {
-    return caught(
+    return withErrorResponse(
         () -> {
-          List<RouteTable.Match> fitting = table.find(http.getUri());
-          Optional<RouteTable.Match> match = withMethod(fitting, http);
+          List<RouteTable.Match> pathMatches = table.find(http.getUri());
+          Optional<RouteTable.Match> match = withMethod(pathMatches, http);
           if (match.isEmpty()) {
-            return CompletableFuture.completedStage(unknown(fitting));
+            return CompletableFuture.completedStage(noRouteResponse(pathMatches));
           }
           AdminRequest request =
               new AdminRequest(match.get(), http, false, caller, materializer, services);
@@ -93,11 +96,11 @@ final class AdminDispatcher extends AllDirectives {
   }
 
   private Route route(HttpRequest http, boolean isHttps, Materializer materializer) {
-    List<RouteTable.Match> fitting = table.find(http.getUri());
-    Optional<RouteTable.Match> match = withMethod(fitting, http);
+    List<RouteTable.Match> pathMatches = table.find(http.getUri());
+    Optional<RouteTable.Match> match = withMethod(pathMatches, http);
     Role role =
         match
-            .map(one -> one.endpoint().role())
+            .map(candidate -> candidate.endpoint().role())
             .orElse(http.getUri().getPathString().startsWith("/v1") ? Role.OPERATOR : Role.ANYONE);
     Supplier<CompletionStage<HttpResponse>> response =
         () ->
@@ -117,30 +120,33 @@ final class AdminDispatcher extends AllDirectives {
                             : CompletableFuture.completedStage(
                                 caller.isEmpty()
                                     ? AdminResponses.unauthorized()
-                                    : unknown(fitting)));
+                                    : noRouteResponse(pathMatches)));
     Supplier<Route> route =
-        () -> completeWithFuture(caught(response).thenApply(AdminDispatcher::uncached));
+        () -> completeWithFuture(withErrorResponse(response).thenApply(AdminDispatcher::uncached));
     return match
-        .flatMap(one -> one.endpoint().timeout())
+        .flatMap(candidate -> candidate.endpoint().timeout())
         .filter(limit -> !isHttps)
         .<Route>map(limit -> withRequestTimeout(DurationConverters.toScala(limit), route))
         .orElseGet(route);
   }
 
   private static Optional<RouteTable.Match> withMethod(
-      List<RouteTable.Match> fitting, HttpRequest http) {
-    return fitting.stream()
-        .filter(one -> one.endpoint().method().equals(http.method()))
+      List<RouteTable.Match> pathMatches, HttpRequest http) {
+    return pathMatches.stream()
+        .filter(candidate -> candidate.endpoint().method().equals(http.method()))
         .findFirst();
   }
 
-  private static HttpResponse unknown(List<RouteTable.Match> fitting) {
-    return fitting.isEmpty()
+  private static HttpResponse noRouteResponse(List<RouteTable.Match> pathMatches) {
+    return pathMatches.isEmpty()
         ? AdminResponses.message(StatusCodes.NOT_FOUND, "no such path in the admin API")
         : AdminResponses.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here");
   }
 
-  /** Before the node has joined its cluster there is no audit log, and nothing to change. */
+  /**
+   * Authorizes and runs a request. It is not audited before the node has joined its cluster: there
+   * is no audit log yet, and nothing to change.
+   */
   private CompletionStage<HttpResponse> run(AdminRequest request) {
     Optional<Auditor> auditor =
         services.find(Auditor.class).filter(any -> request.endpoint().isAudited());
@@ -164,7 +170,7 @@ final class AdminDispatcher extends AllDirectives {
   }
 
   private static CompletionStage<HttpResponse> handle(AdminRequest request) {
-    return caught(
+    return withErrorResponse(
         () ->
             request
                 .endpoint()
@@ -173,7 +179,7 @@ final class AdminDispatcher extends AllDirectives {
                 .thenApply(response -> response.addHeaders(request.responseHeaders())));
   }
 
-  private static CompletionStage<HttpResponse> caught(
+  private static CompletionStage<HttpResponse> withErrorResponse(
       Supplier<CompletionStage<HttpResponse>> work) {
     return CompletableFuture.completedStage(work)
         .thenCompose(Supplier::get)

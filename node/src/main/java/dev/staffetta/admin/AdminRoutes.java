@@ -51,45 +51,47 @@ import java.util.function.Supplier;
 final class AdminRoutes {
   private AdminRoutes() {}
 
-  /** No service is called here: the node may not have joined its cluster yet. */
+  /** Builds the table without calling any service: the node may not have joined its cluster yet. */
   static RouteTable table(
       Directory directory,
       QueueAdmin queues,
       AdminOperations operations,
       Supplier<CompletionStage<String>> metrics) {
     AdminServices services = operations.services();
-    List<Endpoint> all = new ArrayList<>();
-    all.addAll(new HealthRoutes(operations, metrics).endpoints());
-    all.addAll(new BackupRoutes(services).endpoints());
-    all.addAll(new NodeRoutes(operations).endpoints());
-    all.addAll(new DomainRoutes(directory, operations::domainAdvice).endpoints());
-    all.addAll(new AccountRoutes(directory, services).endpoints());
-    all.addAll(
+    List<Endpoint> endpoints = new ArrayList<>();
+    endpoints.addAll(new HealthRoutes(operations, metrics).endpoints());
+    endpoints.addAll(new BackupRoutes(services).endpoints());
+    endpoints.addAll(new NodeRoutes(operations).endpoints());
+    endpoints.addAll(new DomainRoutes(directory, operations::domainAdvice).endpoints());
+    endpoints.addAll(new AccountRoutes(directory, services).endpoints());
+    endpoints.addAll(
         new AccountLoginRoutes(operations.appPasswords(), operations.secondFactors()).endpoints());
-    all.addAll(new SieveScriptRoutes(operations.scripts()).endpoints());
-    all.addAll(new SenderListRoutes(operations.senderLists()).endpoints());
-    all.addAll(new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
-    all.addAll(new SharingRoutes(directory, services).endpoints());
-    all.addAll(new ApplyRoutes(directory, services).endpoints());
-    all.addAll(new AliasRoutes(directory).endpoints());
-    all.addAll(new DomainSettingsRoutes(services).endpoints());
-    all.addAll(new OidcRoutes(services.supplier(SingleSignOn.class)).endpoints());
-    all.addAll(new DkimRotationRoutes(services.supplier(DkimRotation.class)).endpoints());
-    all.addAll(new UsageRoutes(directory, services.supplier(UsageReport.class)).endpoints());
-    all.addAll(new LoadRoutes(directory, services.supplier(AdmissionControl.class)).endpoints());
-    all.addAll(new TraceRoutes(services.supplier(MailTrace.class)).endpoints());
-    all.addAll(new MigrationRoutes(services).endpoints());
-    all.addAll(new QueueRoutes(queues, directory).endpoints());
-    all.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());
+    endpoints.addAll(new SieveScriptRoutes(operations.scripts()).endpoints());
+    endpoints.addAll(new SenderListRoutes(operations.senderLists()).endpoints());
+    endpoints.addAll(
+        new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
+    endpoints.addAll(new SharingRoutes(directory, services).endpoints());
+    endpoints.addAll(new ApplyRoutes(directory, services).endpoints());
+    endpoints.addAll(new AliasRoutes(directory).endpoints());
+    endpoints.addAll(new DomainSettingsRoutes(services).endpoints());
+    endpoints.addAll(new OidcRoutes(services.supplier(SingleSignOn.class)).endpoints());
+    endpoints.addAll(new DkimRotationRoutes(services.supplier(DkimRotation.class)).endpoints());
+    endpoints.addAll(new UsageRoutes(directory, services.supplier(UsageReport.class)).endpoints());
+    endpoints.addAll(
+        new LoadRoutes(directory, services.supplier(AdmissionControl.class)).endpoints());
+    endpoints.addAll(new TraceRoutes(services.supplier(MailTrace.class)).endpoints());
+    endpoints.addAll(new MigrationRoutes(services).endpoints());
+    endpoints.addAll(new QueueRoutes(queues, directory).endpoints());
+    endpoints.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());
     Supplier<AccessControl> access = services.supplier(AccessControl.class);
-    all.addAll(new TokenRoutes(access).endpoints());
-    all.addAll(new AdministratorRoutes(access).endpoints());
-    all.addAll(
+    endpoints.addAll(new TokenRoutes(access).endpoints());
+    endpoints.addAll(new AdministratorRoutes(access).endpoints());
+    endpoints.addAll(
         new UndeleteRoutes(services.supplier(Undelete.class), services.supplier(Identities.class))
             .endpoints());
-    all.addAll(new SessionRoutes(access).endpoints());
-    all.addAll(new AuditRoutes(services.supplier(Auditor.class), directory).endpoints());
-    all.addAll(new OpenApiRoutes(() -> new RouteTable(all)).endpoints());
-    return new RouteTable(all);
+    endpoints.addAll(new SessionRoutes(access).endpoints());
+    endpoints.addAll(new AuditRoutes(services.supplier(Auditor.class), directory).endpoints());
+    endpoints.addAll(new OpenApiRoutes(() -> new RouteTable(endpoints)).endpoints());
+    return new RouteTable(endpoints);
   }
 }

@@ -38,24 +38,24 @@ public final class AdminServer {
 
   private final ServerBinding binding;
 
-  /** The same for browsers, where they refuse the port. */
-  private final Optional<ServerBinding> forBrowsers;
+  /** The binding on the alternate port; present only if browsers block the admin port. */
+  private final Optional<ServerBinding> alternateBinding;
 
   private final AdminDispatcher dispatcher;
 
   private AdminServer(
-      ServerBinding binding, Optional<ServerBinding> forBrowsers, AdminDispatcher dispatcher) {
+      ServerBinding binding, Optional<ServerBinding> alternateBinding, AdminDispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.binding = binding;
-    this.forBrowsers = forBrowsers;
+    this.alternateBinding = alternateBinding;
   }
 
-  /** Where the metrics are written: it asks the store, which may take a lock. */
-  private static Executor blocking(ActorSystem<?> system) {
+  /** The executor that renders the metrics, which queries the store and may wait for a lock. */
+  private static Executor blockingExecutor(ActorSystem<?> system) {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /** Listens, without a page. */
+  /** Starts the server without an admin console. */
   public static CompletionStage<AdminServer> start(
       ActorSystem<?> system,
       AdminSettings settings,
@@ -68,7 +68,7 @@ public final class AdminServer {
         system, settings, token, directory, queues, operations, metrics, AdminConsole.NONE);
   }
 
-  /** Listens; fails when the address is not to be had. */
+  /** Starts the server; fails if the address cannot be bound. */
   public static CompletionStage<AdminServer> start(
       ActorSystem<?> system,
       AdminSettings settings,
@@ -77,7 +77,7 @@ public final class AdminServer {
       QueueAdmin queues,
       AdminOperations operations,
       MetricsEndpoint metrics,
-      AdminConsole page) {
+      AdminConsole console) {
     Config limits =
         ConfigFactory.parseMap(
             Map.of(
@@ -94,7 +94,7 @@ public final class AdminServer {
             directory,
             queues,
             operations,
-            () -> CompletableFuture.supplyAsync(metrics.text(), blocking(system)));
+            () -> CompletableFuture.supplyAsync(metrics.text(), blockingExecutor(system)));
     AdminServices services = operations.services();
     AdminDispatcher dispatcher =
         new AdminDispatcher(
@@ -105,8 +105,8 @@ public final class AdminServer {
             settings.maxRequestSizeInBytes());
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
         Directives.concat(
-                page.route(),
-                new AdminConsoleCors(page.neighbours()).around(dispatcher.route(false)))
+                console.route(),
+                new AdminConsoleCors(console.neighbours()).around(dispatcher.route(false)))
             .handler(system);
     ServerSettings http = ServerSettings.create(limits.withFallback(system.settings().config()));
     IntFunction<CompletionStage<ServerBinding>> bind =
@@ -116,12 +116,13 @@ public final class AdminServer {
     return AdminConsolePort.isBlocked(settings.port())
         ? api.thenCompose(
             binding ->
-                forBrowsers(bind).thenApply(more -> new AdminServer(binding, more, dispatcher)))
+                bindAlternatePort(bind)
+                    .thenApply(alternate -> new AdminServer(binding, alternate, dispatcher)))
         : api.thenApply(binding -> new AdminServer(binding, Optional.empty(), dispatcher));
   }
 
-  /** Without a page all goes on: its port may be somebody else's. */
-  private static CompletionStage<Optional<ServerBinding>> forBrowsers(
+  /** Binds the alternate port. Failure is not fatal: another process may be using that port. */
+  private static CompletionStage<Optional<ServerBinding>> bindAlternatePort(
       IntFunction<CompletionStage<ServerBinding>> bind) {
     return bind.apply(AdminConsolePort.alternatePort())
         .thenApply(Optional::of)
@@ -135,12 +136,12 @@ public final class AdminServer {
             });
   }
 
-  /** Where it listens: the port that was chosen if 0 was asked for. */
+  /** The bound address, with the actual port if port 0 was configured. */
   public InetSocketAddress address() {
     return binding.localAddress();
   }
 
-  /** The same API for the public web listener. */
+  /** The admin API as a route for the public web listener. */
   public Route httpsRoute() {
     return dispatcher.route(true);
   }
@@ -150,7 +151,7 @@ public final class AdminServer {
     return new AdminApiQuotas(dispatcher, materializer);
   }
 
-  /** Its address for a client. */
+  /** The base URL by which clients reach this server. */
   public String url() {
     InetSocketAddress address = address();
     String host =
@@ -160,9 +161,9 @@ public final class AdminServer {
     return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
-  /** Takes no more requests; answers those under way within the deadline. */
+  /** Stops accepting requests, and gives those in progress until the deadline to finish. */
   public CompletionStage<Void> stop(Duration deadline) {
-    forBrowsers.ifPresent(page -> page.terminate(deadline));
+    alternateBinding.ifPresent(alternate -> alternate.terminate(deadline));
     return binding.terminate(deadline).thenApply(terminated -> null);
   }
 }

@@ -22,10 +22,10 @@ public final class AdminToken {
   }
 
   /**
-   * The token in a file; when there is none, a random one is written there, readable by its owner
-   * only. Of two processes that do so at the same time one wins, and both have its token.
+   * Reads the token from a file. If the file is missing, it is created with a random token,
+   * readable only by its owner. Processes that race to create it all get the same token.
    *
-   * @throws IOException with what is wrong with the file
+   * @throws IOException if the file is empty or cannot be read or created
    */
   public static AdminToken readOrCreate(Path file) throws IOException {
     if (!Files.exists(file)) {
@@ -44,7 +44,7 @@ public final class AdminToken {
     OwnerOnlyFile.createIfMissing(file, HexFormat.of().formatHex(random) + "\n");
   }
 
-  /** Whether this is the token; takes as long for any wrong one of the same length. */
+  /** Compares in constant time for inputs of the same length. */
   boolean matches(String offered) {
     return MessageDigest.isEqual(token, offered.getBytes(StandardCharsets.UTF_8));
   }
@@ -54,14 +54,17 @@ public final class AdminToken {
     return bearer(authorization).filter(this::matches).isPresent();
   }
 
-  /** RFC 6750 2.1; the scheme in any case (RFC 9110 11.1). */
+  /**
+   * Extracts the token from an {@code Authorization} header (RFC 6750 2.1). The scheme is
+   * case-insensitive (RFC 9110 11.1).
+   */
   static Optional<String> bearer(String authorization) {
     return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
         ? Optional.of(authorization.substring(BEARER.length()).strip())
         : Optional.empty();
   }
 
-  /** For the header {@code Authorization: Bearer}. */
+  /** The token text for an {@code Authorization: Bearer} header. */
   public String value() {
     return new String(token, StandardCharsets.UTF_8);
   }

@@ -26,19 +26,19 @@ public final class AdministratorRoutes {
   }
 
   public List<Endpoint> endpoints() {
-    String all = "/v1/domains/{domain}/administrators";
+    String basePath = "/v1/domains/{domain}/administrators";
     return List.of(
-        Endpoint.get(all, "listAdministrators", "List the accounts that administer a domain")
+        Endpoint.get(basePath, "listAdministrators", "List the accounts that administer a domain")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsList(AdministratorInfo.class, request -> list(request.domain())),
         Endpoint.put(
-                all + "/{account}",
+                basePath + "/{account}",
                 "addAdministrator",
                 "Let an account administer a domain, at most until the caller's access ends")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(this::add),
         Endpoint.delete(
-                all + "/{account}",
+                basePath + "/{account}",
                 "removeAdministrator",
                 "End an account's administration of a domain, and that of its tokens")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
@@ -71,11 +71,12 @@ public final class AdministratorRoutes {
                     .toList());
   }
 
-  private CompletionStage<Optional<AdministratorInfo>> describe(Administrator one) {
+  private CompletionStage<Optional<AdministratorInfo>> describe(Administrator administrator) {
     return access
         .get()
-        .findExisting(one.account())
-        .thenApply(found -> found.map(account -> AdministratorInfo.of(account, one.grant())));
+        .findExisting(administrator.account())
+        .thenApply(
+            found -> found.map(account -> AdministratorInfo.of(account, administrator.grant())));
   }
 
   private CompletionStage<Void> add(AdminRequest request) {

@@ -9,7 +9,8 @@ import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
 
 /**
  * The session cookie of the admin console, and its protection against CSRF: the cookie is
- * SameSite=Strict, and counts only with a header that no other origin can make a browser send.
+ * SameSite=Strict, and is accepted only together with a header that no other origin can make a
+ * browser send.
  */
 public final class ConsoleCookie {
   public static final String NAME = "__Host-staffetta-admin";

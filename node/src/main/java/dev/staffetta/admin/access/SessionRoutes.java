@@ -73,7 +73,10 @@ public final class SessionRoutes {
                     : CompletableFuture.completedStage(new LoginResult(true)));
   }
 
-  /** Single sign-on has set the cookie; this puts the login into the audit log, or refuses it. */
+  /**
+   * Completes a login whose cookie was set by single sign-on: records it in the audit log, or
+   * refuses it.
+   */
   private CompletionStage<LoginResult> confirmSingleSignOn(AdminRequest request, String token) {
     return access
         .get()

@@ -10,8 +10,8 @@ import java.util.Optional;
  * A named token as the store keeps it. The components are its stored JSON format.
  *
  * @param digest the SHA-256 of the secret
- * @param tenancies its scope; empty: the whole cluster
- * @param generation 1, or one more than that of the token that issued it
+ * @param tenancies its scope; empty for the whole cluster
+ * @param generation its depth in the chain of issuing tokens; 1 if no token issued it
  */
 record StoredToken(
     String id,
@@ -41,7 +41,7 @@ record StoredToken(
         || (!tenancies.isEmpty() && caller.tenancies().containsAll(tenancies));
   }
 
-  /** The token's place in lists, and their cursor. */
+  /** The token's sort key in lists, also used as the paging cursor. */
   String position() {
     return name + " " + id;
   }

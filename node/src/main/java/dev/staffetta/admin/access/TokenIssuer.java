@@ -15,10 +15,13 @@ import java.util.concurrent.CompletionStage;
 
 /** Creates tokens that are never wider or longer-lived than the caller who asks for them. */
 final class TokenIssuer {
-  /** For each domain, and for the whole cluster. */
+  /** Maximum number of tokens per domain, and of cluster-wide tokens. */
   static final int MAX_PER_SCOPE = 100;
 
-  /** Each generation costs a lookup per request. */
+  /**
+   * Maximum length of a chain of tokens that issue each other; each link costs a lookup per
+   * request.
+   */
   private static final int MAX_GENERATIONS = 4;
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -28,8 +31,8 @@ final class TokenIssuer {
   /**
    * A validated request for a token.
    *
-   * @param domains empty: the caller's scope
-   * @param expires empty: when the caller's access ends
+   * @param domains empty for the caller's own scope
+   * @param expires empty to expire when the caller's access does
    */
   record Order(String name, List<String> domains, boolean isReadOnly, Optional<Instant> expires) {}
 
@@ -45,7 +48,7 @@ final class TokenIssuer {
     this.access = access;
   }
 
-  /** The caller must not be read-only. */
+  /** Creates and stores a token. The caller must not be read-only. */
   CompletionStage<Issued> issue(Caller caller, Order order) {
     Optional<Instant> expires = order.expires().or(caller::expires);
     if (caller.expires().isPresent() && expires.orElseThrow().isAfter(caller.expires().get())) {
@@ -117,17 +120,19 @@ final class TokenIssuer {
             });
   }
 
-  /** Expired tokens stay listed until their name or their place is needed. */
+  /**
+   * Deletes expired tokens when their name or their slot is needed; until then they stay listed.
+   */
   private CompletionStage<List<Boolean>> makeRoom(String scope, String name) {
     Instant now = access.clock.instant();
     return access
         .tokens
         .list(scope, "", "", MAX_PER_SCOPE)
         .thenCompose(
-            present -> {
-              boolean isFull = present.size() >= MAX_PER_SCOPE;
+            existing -> {
+              boolean isFull = existing.size() >= MAX_PER_SCOPE;
               List<StoredToken> obsolete =
-                  present.stream()
+                  existing.stream()
                       .filter(old -> old.hasExpired(now) && (isFull || old.name().equals(name)))
                       .toList();
               if (isFull && obsolete.isEmpty()) {

@@ -56,7 +56,7 @@ public final class TokenRoutes {
   private CompletionStage<TokenPage> list(AdminRequest request) {
     Optional<String> domain = request.queryDomain();
     domain.ifPresent(request::requireDomain);
-    return visible(request.caller(), domain, "", request.query("after").orElse(""))
+    return listVisible(request.caller(), domain, "", request.query("after").orElse(""))
         .thenCompose(
             page ->
                 Stages.map(page, this::describe)
@@ -69,7 +69,7 @@ public final class TokenRoutes {
                                     : Optional.of(page.get(PAGE_SIZE - 1).position()))));
   }
 
-  private CompletionStage<List<StoredToken>> visible(
+  private CompletionStage<List<StoredToken>> listVisible(
       Caller caller, Optional<String> domain, String prefix, String after) {
     TokenStore tokens = access.get().tokens;
     // A domain's index is read whole, since it has at most one page.
@@ -113,16 +113,16 @@ public final class TokenRoutes {
   }
 
   private CompletionStage<Boolean> revoke(AdminRequest request) {
-    String wanted = request.path("token");
-    return matching(request.caller(), wanted)
+    String nameOrId = request.path("token");
+    return findByNameOrId(request.caller(), nameOrId)
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no token " + wanted);
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no token " + nameOrId);
               }
               if (found.size() > 1) {
                 throw new Refusal(
-                    Refusal.Code.CANNOT, "several tokens are named " + wanted + "; use the id");
+                    Refusal.Code.CANNOT, "several tokens are named " + nameOrId + "; use the id");
               }
               StoredToken token = found.get(0);
               token.tenancies().forEach(tenancy -> request.requireDomain(tenancy.domain()));
@@ -131,35 +131,35 @@ public final class TokenRoutes {
             });
   }
 
-  private CompletionStage<List<StoredToken>> matching(Caller caller, String wanted) {
-    if (ID.matcher(wanted).matches()) {
+  private CompletionStage<List<StoredToken>> findByNameOrId(Caller caller, String nameOrId) {
+    if (ID.matcher(nameOrId).matches()) {
       return access
           .get()
           .tokens
-          .find(wanted)
+          .find(nameOrId)
           .thenApply(found -> found.filter(token -> token.isWithin(caller)).stream().toList());
     }
-    return visible(caller, Optional.empty(), name(wanted) + " ", "");
+    return listVisible(caller, Optional.empty(), validateName(nameOrId) + " ", "");
   }
 
   private CompletionStage<TokenInfo> describe(StoredToken token) {
-    String otherwise = token.hasExpired(access.get().clock.instant()) ? "expired" : "inactive";
+    String unusableState = token.hasExpired(access.get().clock.instant()) ? "expired" : "inactive";
     return access
         .get()
         .callerOf(token)
-        .thenApply(caller -> TokenInfo.of(token, caller.isPresent() ? "active" : otherwise));
+        .thenApply(caller -> TokenInfo.of(token, caller.isPresent() ? "active" : unusableState));
   }
 
-  private static String name(String written) {
-    if (!NAME.matcher(written).matches()
-        || ID.matcher(written).matches()
-        || written.startsWith(AccessControl.TOKEN_PREFIX)
-        || written.equals(Caller.ROOT.name())) {
+  private static String validateName(String text) {
+    if (!NAME.matcher(text).matches()
+        || ID.matcher(text).matches()
+        || text.startsWith(AccessControl.TOKEN_PREFIX)
+        || text.equals(Caller.ROOT.name())) {
       throw new IllegalArgumentException(
           "a token's name has up to 64 letters, digits and the signs . _ @ -, and must not look"
               + " like an id, a token or admin-token");
     }
-    return written;
+    return text;
   }
 
   /**
@@ -190,7 +190,7 @@ public final class TokenRoutes {
         throw new IllegalArgumentException("'expires' is not in the future");
       }
       return new TokenIssuer.Order(
-          TokenRoutes.name(
+          TokenRoutes.validateName(
               name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"))),
           domains.orElse(List.of()).stream()
               .map(domain -> AddressValidator.domain(domain == null ? "" : domain))

@@ -13,12 +13,12 @@ import java.util.StringJoiner;
  * <p>Not thread-safe.
  */
 public final class AccountBatchReader {
-  /** The minimum of webmail and the admin console. */
+  /** The minimum password length that webmail and the admin console require. */
   public static final int RECOMMENDED_PASSWORD_LENGTH = 8;
 
   private final AccountCsvReader rows;
   private final int minPasswordLength;
-  private long shortPasswords;
+  private long shortPasswordCount;
   private long firstShortPasswordLine;
 
   /**
@@ -54,7 +54,7 @@ public final class AccountBatchReader {
     List<AccountImporter.Failure> failures = new ArrayList<>();
     for (int i = 0; i < AccountImporter.MAX_LINES && rows.hasNext(); i++) {
       long line = rows.nextLine();
-      AccountCsvParser.Row row = checked(rows.next(), line);
+      AccountCsvParser.Row row = checkPasswordLength(rows.next(), line);
       if (row instanceof AccountCsvParser.Row.Unreadable bad) {
         failures.add(new AccountImporter.Failure(line, bad.address(), bad.error()));
       }
@@ -66,16 +66,20 @@ public final class AccountBatchReader {
     return new Batch(firstLine, csv.toString(), failures);
   }
 
-  /** Counts the accepted passwords so far that are shorter than recommended, if there are any. */
+  /**
+   * A warning that counts the accepted passwords that are shorter than recommended; empty if there
+   * were none so far.
+   */
   public Optional<String> shortPasswordWarning() {
-    return shortPasswords == 0
+    return shortPasswordCount == 0
         ? Optional.empty()
         : Optional.of(
             "passwords shorter than %d characters: %d, the first in line %d"
-                .formatted(RECOMMENDED_PASSWORD_LENGTH, shortPasswords, firstShortPasswordLine));
+                .formatted(
+                    RECOMMENDED_PASSWORD_LENGTH, shortPasswordCount, firstShortPasswordLine));
   }
 
-  private AccountCsvParser.Row checked(AccountCsvParser.Row row, long line) {
+  private AccountCsvParser.Row checkPasswordLength(AccountCsvParser.Row row, long line) {
     if (!(row instanceof AccountCsvParser.Row.Account account)) {
       return row;
     }
@@ -84,13 +88,16 @@ public final class AccountBatchReader {
       return new AccountCsvParser.Row.Unreadable(
           account.address(), "the password is shorter than " + minPasswordLength + " characters");
     }
-    if (length < RECOMMENDED_PASSWORD_LENGTH && shortPasswords++ == 0) {
+    if (length < RECOMMENDED_PASSWORD_LENGTH && shortPasswordCount++ == 0) {
       firstShortPasswordLine = line;
     }
     return row;
   }
 
-  /** Empty for a hash, and for a field that the import rejects with a reason of its own. */
+  /**
+   * The length of a plaintext password; empty for a hash, and for a field that the import will
+   * reject for another reason.
+   */
   private static Optional<Integer> plainLength(String field) {
     try {
       return ImportedPassword.of(field) instanceof ImportedPassword.Plain plain

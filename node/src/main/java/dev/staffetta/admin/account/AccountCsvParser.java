@@ -19,74 +19,78 @@ import java.util.regex.Pattern;
  * <p>Stateful and not thread-safe.
  */
 public final class AccountCsvParser {
-  /** Lines above a list that are of another kind. */
+  /** Maximum number of title lines skipped above the list. */
   private static final int MAX_TITLES = 5;
 
   private static final String SEPARATORS = ",;\t|";
 
-  /** What a heading calls a password, in the languages that most spreadsheets are in. */
-  private static final Pattern PASSWORD_NAME =
+  /** Matches the header of the password column, in the most common languages. */
+  private static final Pattern PASSWORD_HEADER =
       Pattern.compile(
           "pass|pwd|kennwort|contrase|clave|senha|wachtwoord|lösenord|adgangskode|salasana|hasło|"
               + "heslo|jelszó|parol|пароль|парола|şifre|lozinka|geslo|κωδικός|パスワード|密码|密碼|비밀번호");
 
-  private static final List<Pattern> ADDRESS_NAMES =
+  private static final List<Pattern> ADDRESS_HEADERS =
       List.of(
           Pattern.compile("e-?mail|e-?post|correo|courriel|почт|メール|邮|郵|메일"),
           Pattern.compile("add?ress|indirizzo|direcci|endere|адрес|アドレス"),
           Pattern.compile("user|account|login|benutzer|konto|utente|usuario|utilisateur|mailbox"));
 
-  /** A name has words, perhaps a remark in brackets; what has digits may be a password. */
-  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{M}\\s()\\[\\]_/.:*-]{1,60}");
+  /**
+   * Matches a column name: words, possibly with a remark in brackets. Digits are excluded because
+   * they suggest a password.
+   */
+  private static final Pattern COLUMN_NAME =
+      Pattern.compile("[\\p{L}\\p{M}\\s()\\[\\]_/.:*-]{1,60}");
 
-  private final Map<String, Long> lines = new HashMap<>();
-  private boolean mayBeginWithNames;
-  private int titles;
+  private final Map<String, Long> lineNumberByAddress = new HashMap<>();
+  private boolean isHeaderAllowed;
+  private int titleCount;
   private int addressColumn;
   private int passwordColumn = 1;
-  private int columns = 2;
-  private char usual;
+  private int columnCount = 2;
+  private char headerSeparator;
 
   /**
-   * A list, or a part of one.
+   * Creates a parser for a whole list or a part of one.
    *
-   * @param isBeginning whether a title and a heading may come first
+   * @param isBeginning whether the input may start with a title and a header row
    */
   public AccountCsvParser(boolean isBeginning) {
-    this.mayBeginWithNames = isBeginning;
+    this.isHeaderAllowed = isBeginning;
   }
 
-  /** What a line says. */
+  /** The result of parsing one row. */
   public sealed interface Row {
-    /** An account and its password, as they are written. */
+    /** An address and password, not yet validated. */
     record Account(String address, String password) implements Row {}
 
-    /** A title, a heading, or a line without a word. */
+    /** A title, a header row or a blank line. */
     record Ignored() implements Row {}
 
     /**
-     * A line that is none of these.
+     * A row that could not be parsed.
      *
-     * @param address as far as it could be read
+     * @param address as much of the address as could be read
      */
     record Unreadable(String address, String error) implements Row {}
   }
 
-  /** A field, and whether it stood in quotes: then each space counts. */
+  /** A parsed field. Spaces are significant if it was quoted. */
   private record Field(String text, boolean isQuoted) {}
 
   /**
-   * Reads the next row, which is one line unless a quoted field has line breaks.
+   * Parses the next row, which is one line unless a quoted field has line breaks.
    *
-   * @param number of the line in its file, for what is said of it
+   * @param lineNumber the line number in the file, for error messages
    */
-  public Row read(String line, long number) {
+  public Row read(String line, long lineNumber) {
     String text = withoutBom(line);
     if (text.chars().allMatch(c -> isSpace(c) || SEPARATORS.indexOf(c) >= 0 || c == '"')) {
       return new Row.Ignored();
     }
-    if (mayBeginWithNames && text.matches("(?i)sep=.")) {
-      usual = text.charAt(text.length() - 1);
+    if (isHeaderAllowed && text.matches("(?i)sep=.")) {
+      headerSeparator = text.charAt(text.length() - 1);
       return new Row.Ignored();
     }
     List<Field> fields;
@@ -95,17 +99,17 @@ public final class AccountCsvParser {
     } catch (IllegalArgumentException e) {
       return new Row.Unreadable("", e.getMessage());
     }
-    if (mayBeginWithNames && (isTitle(fields) || isHeading(fields, text))) {
+    if (isHeaderAllowed && (isTitle(fields) || isHeader(fields, text))) {
       return new Row.Ignored();
     }
-    mayBeginWithNames = false;
-    return account(fields, number);
+    isHeaderAllowed = false;
+    return account(fields, lineNumber);
   }
 
   /**
-   * How many lines the row takes that begins with the first of these: a quoted field may contain
-   * line breaks (RFC 4180 2.6). A quote that these lines do not close properly is taken for a
-   * mistake in the first line, so that it does not swallow the others.
+   * Counts the lines of the row that starts at the first upcoming line: a quoted field may contain
+   * line breaks (RFC 4180 2.6). A quote that is not closed properly is treated as an error in the
+   * first line, so that it does not swallow the following lines.
    */
   int countLinesOfRow(Iterable<String> upcoming) {
     char separator = 0;
@@ -161,7 +165,7 @@ public final class AccountCsvParser {
     return line.startsWith("\uFEFF") ? line.substring(1) : line;
   }
 
-  private Row account(List<Field> fields, long number) {
+  private Row account(List<Field> fields, long lineNumber) {
     String address = text(fields, addressColumn);
     String password = text(fields, passwordColumn);
     if (address.contains("\n") || password.contains("\n")) {
@@ -170,48 +174,54 @@ public final class AccountCsvParser {
       return new Row.Unreadable(
           address.lines().findFirst().orElse(""),
           "the quoted address or password has a line break; skipped up to line "
-              + (number + breaks));
+              + (lineNumber + breaks));
     }
     if (fields.size() == 1) {
       return new Row.Unreadable("", "no comma; a line is 'address,password'");
     }
-    // A password with a comma that nobody put in quotes must not be cut.
-    if (fields.stream().skip(columns).anyMatch(field -> !field.text().isEmpty())) {
+    // Reject extra fields, so that an unquoted password with a comma is not silently truncated.
+    if (fields.stream().skip(columnCount).anyMatch(field -> !field.text().isEmpty())) {
       return new Row.Unreadable(
           address,
           "more than "
-              + (columns == 2 ? "two" : columns)
+              + (columnCount == 2 ? "two" : columnCount)
               + " fields; put a password with a comma in double quotes, or say in a first"
               + " line which column is which, as 'address,password,name'");
     }
     if (password.isEmpty()) {
       return new Row.Unreadable(address, "no password");
     }
-    Long before = lines.putIfAbsent(Unicode.toLowerCase(address), number);
-    return before == null
+    Long earlierLine = lineNumberByAddress.putIfAbsent(Unicode.toLowerCase(address), lineNumber);
+    return earlierLine == null
         ? new Row.Account(address, password)
-        : new Row.Unreadable(address, "duplicate of line " + before);
+        : new Row.Unreadable(address, "duplicate of line " + earlierLine);
   }
 
   private static String text(List<Field> fields, int column) {
     return column < fields.size() ? fields.get(column).text() : "";
   }
 
-  /** Whether only one field is written, and that is no address; counts them. */
+  /**
+   * Whether the row is a title: a single non-empty field that is not an address. Increments the
+   * title count.
+   */
   private boolean isTitle(List<Field> fields) {
-    List<Field> written = fields.stream().filter(field -> !field.text().isEmpty()).toList();
-    return written.size() == 1 && !written.get(0).text().contains("@") && titles++ < MAX_TITLES;
+    List<Field> nonEmpty = fields.stream().filter(field -> !field.text().isEmpty()).toList();
+    return nonEmpty.size() == 1
+        && !nonEmpty.get(0).text().contains("@")
+        && titleCount++ < MAX_TITLES;
   }
 
-  /** Whether the fields name columns; learns which is which. */
-  private boolean isHeading(List<Field> fields, String line) {
-    if (!fields.stream().allMatch(f -> f.text().isEmpty() || NAME.matcher(f.text()).matches())) {
+  /** Whether the fields are column names; if so, records the column layout and the separator. */
+  private boolean isHeader(List<Field> fields, String line) {
+    if (!fields.stream()
+        .allMatch(f -> f.text().isEmpty() || COLUMN_NAME.matcher(f.text()).matches())) {
       return false;
     }
-    OptionalInt password = column(fields, PASSWORD_NAME, OptionalInt.empty());
+    OptionalInt password = findColumn(fields, PASSWORD_HEADER, OptionalInt.empty());
     Optional<OptionalInt> address =
-        ADDRESS_NAMES.stream()
-            .map(name -> column(fields, name, password))
+        ADDRESS_HEADERS.stream()
+            .map(name -> findColumn(fields, name, password))
             .filter(OptionalInt::isPresent)
             .findFirst();
     if (password.isEmpty() || address.isEmpty()) {
@@ -219,17 +229,20 @@ public final class AccountCsvParser {
     }
     addressColumn = address.get().getAsInt();
     passwordColumn = password.getAsInt();
-    usual = separator(line);
-    columns = fields.size();
-    while (fields.get(columns - 1).text().isEmpty()) {
-      columns--;
+    headerSeparator = separator(line);
+    columnCount = fields.size();
+    while (fields.get(columnCount - 1).text().isEmpty()) {
+      columnCount--;
     }
-    mayBeginWithNames = false;
+    isHeaderAllowed = false;
     return true;
   }
 
-  /** The first column with such a name that is not taken, as "Email password" is. */
-  private static OptionalInt column(List<Field> fields, Pattern name, OptionalInt taken) {
+  /**
+   * The first column whose name matches, skipping {@code taken}: "Email password" must not also be
+   * the address column.
+   */
+  private static OptionalInt findColumn(List<Field> fields, Pattern name, OptionalInt taken) {
     for (int i = 0; i < fields.size(); i++) {
       if (!taken.equals(OptionalInt.of(i))
           && name.matcher(fields.get(i).text().toLowerCase(Locale.ROOT)).find()) {
@@ -244,7 +257,10 @@ public final class AccountCsvParser {
     return found == 0 ? ',' : found;
   }
 
-  /** The heading's, else the first there is: an address has none, and comes first. 0 if none. */
+  /**
+   * The header row's separator if the line has it, else the first unquoted separator (the address
+   * comes first and contains none); 0 if there is none.
+   */
   private char findSeparator(String line) {
     boolean isQuoted = false;
     char first = 0;
@@ -253,8 +269,8 @@ public final class AccountCsvParser {
       if (c == '"') {
         isQuoted = !isQuoted;
       } else if (!isQuoted && SEPARATORS.indexOf(c) >= 0) {
-        if (c == usual) {
-          return usual;
+        if (c == headerSeparator) {
+          return headerSeparator;
         }
         first = first == 0 ? c : first;
       }
@@ -263,9 +279,9 @@ public final class AccountCsvParser {
   }
 
   /**
-   * The fields of one line of any list, split as a list of accounts is.
+   * Splits one line of any CSV file by the same rules as a list of accounts.
    *
-   * @throws IllegalArgumentException if its quotes are wrong
+   * @throws IllegalArgumentException if the quoting is malformed
    */
   public static List<String> fields(String line) {
     return split(line, new AccountCsvParser(false).separator(line)).stream()
@@ -285,7 +301,7 @@ public final class AccountCsvParser {
       }
       if (start < line.length() && line.charAt(start) == '"') {
         StringBuilder text = new StringBuilder();
-        next = quoted(line, start, separator, text);
+        next = readQuoted(line, start, separator, text);
         fields.add(new Field(text.toString(), true));
       } else {
         int end = line.indexOf(separator, next);
@@ -297,8 +313,8 @@ public final class AccountCsvParser {
     return fields;
   }
 
-  /** Reads a quoted field; returns where the next one begins. */
-  private static int quoted(String line, int start, char separator, StringBuilder text) {
+  /** Reads a quoted field and returns the index at which the next field begins. */
+  private static int readQuoted(String line, int start, char separator, StringBuilder text) {
     for (int i = start + 1; i < line.length(); i++) {
       if (line.charAt(i) != '"') {
         text.append(line.charAt(i));
@@ -329,7 +345,7 @@ public final class AccountCsvParser {
     return text.substring(start, end);
   }
 
-  /** Also the one that does not break, which comes along when text is copied from a page. */
+  /** Includes the no-break space, which is common in text copied from web pages. */
   private static boolean isSpace(int c) {
     return Character.isWhitespace(c) || Character.isSpaceChar(c);
   }

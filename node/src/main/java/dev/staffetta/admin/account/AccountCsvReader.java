@@ -16,11 +16,14 @@ final class AccountCsvReader {
 
   private final Iterator<String> lines;
   private final AccountCsvParser parser;
-  private final Deque<String> upcoming = new ArrayDeque<>();
+  private final Deque<String> lookahead = new ArrayDeque<>();
   private long nextLine;
   private int continuationLines;
 
-  /** Reads lines that begin with this line of their file; only line 1 can begin a header. */
+  /**
+   * Creates a reader for lines that start at {@code firstLine} of their file. A header is
+   * recognized only if that is line 1.
+   */
   AccountCsvReader(Iterator<String> lines, long firstLine) {
     this.lines = lines;
     this.parser = new AccountCsvParser(firstLine == 1);
@@ -28,7 +31,7 @@ final class AccountCsvReader {
   }
 
   boolean hasNext() {
-    return continuationLines > 0 || !upcoming.isEmpty() || lines.hasNext();
+    return continuationLines > 0 || !lookahead.isEmpty() || lines.hasNext();
   }
 
   /** The number of the line that {@link #next} reads. */
@@ -42,14 +45,14 @@ final class AccountCsvReader {
       continuationLines--;
       return new AccountCsvParser.Row.Ignored();
     }
-    while (upcoming.size() < MAX_LINES_PER_ROW && lines.hasNext()) {
-      upcoming.add(lines.next());
+    while (lookahead.size() < MAX_LINES_PER_ROW && lines.hasNext()) {
+      lookahead.add(lines.next());
     }
-    int count = parser.countLinesOfRow(upcoming);
+    int count = parser.countLinesOfRow(lookahead);
     continuationLines = count - 1;
     StringJoiner row = new StringJoiner("\n");
     for (int i = 0; i < count; i++) {
-      row.add(upcoming.remove());
+      row.add(lookahead.remove());
     }
     return parser.read(row.toString(), number);
   }

@@ -28,37 +28,37 @@ import org.apache.pekko.stream.javadsl.Source;
  * in many requests, several at a time.
  */
 public final class AccountImporter {
-  /** Most lines of one request. */
+  /** Maximum number of lines per request. */
   static final int MAX_LINES = 100;
 
-  /** What is waited for is the store, which takes many as one. */
+  /** High, because the time is spent waiting for the store, which batches concurrent writes. */
   private static final int PARALLELISM = 64;
 
   private final Directory directory;
-  private final boolean makesDomains;
+  private final boolean createsDomains;
   private final Consumer<String> domainCheck;
 
   /** Accounts that were added together with their domains, until their lines are counted. */
   private final Set<AccountId> addedWithDomain = ConcurrentHashMap.newKeySet();
 
   /**
-   * The import of a request's lines.
+   * Creates an importer for one request.
    *
-   * @param makesDomains whether a domain that is missing is made
+   * @param createsDomains whether to create missing domains
    * @param domainCheck throws a {@link Refusal} for a domain that the caller does not administer
    */
-  AccountImporter(Directory directory, boolean makesDomains, Consumer<String> domainCheck) {
+  AccountImporter(Directory directory, boolean createsDomains, Consumer<String> domainCheck) {
     this.directory = directory;
-    this.makesDomains = makesDomains;
+    this.createsDomains = createsDomains;
     this.domainCheck = domainCheck;
   }
 
   /**
-   * How a request's lines went.
+   * The result of one import request.
    *
-   * @param added how many accounts were made
-   * @param failures the lines that could not be done, in order
-   * @param present how many accounts were there before, and stay as they are
+   * @param added the number of accounts created
+   * @param failures the lines that failed, in order
+   * @param present the number of accounts that already existed and were left unchanged
    */
   public record Result(int added, List<Failure> failures, int present) {
     public Result {
@@ -67,14 +67,14 @@ public final class AccountImporter {
   }
 
   /**
-   * A line that could not be done.
+   * A line that could not be imported.
    *
    * @param line its number in the file
-   * @param address as far as it could be read
+   * @param address as much of the address as could be read
    */
   public record Failure(long line, String address, String error) {}
 
-  /** A line that could be read, or why it could not. */
+  /** A validated line, or the reason why it is invalid. */
   private sealed interface Entry {
     record Account(long line, AccountId account, ImportedPassword password) implements Entry {}
 
@@ -82,9 +82,9 @@ public final class AccountImporter {
   }
 
   /**
-   * Makes the accounts of some lines.
+   * Creates the accounts listed in part of a CSV file.
    *
-   * @param firstLine number of the first of them in its file, from 1
+   * @param firstLine the 1-based number of the part's first line in the file
    */
   CompletionStage<Result> run(String csv, long firstLine, Materializer materializer) {
     List<String> lines = csv.lines().toList();
@@ -97,7 +97,7 @@ public final class AccountImporter {
     while (rows.hasNext()) {
       entry(rows.nextLine(), rows.next()).ifPresent(entries::add);
     }
-    return domains(entries)
+    return createDomains(entries)
         .thenCompose(
             done ->
                 Source.from(entries)
@@ -125,13 +125,13 @@ public final class AccountImporter {
   }
 
   /**
-   * Makes the domains that are missing, with their accounts if they can; why one cannot be made,
-   * its accounts will say.
+   * Creates the missing domains, together with their accounts where possible. Failures are ignored
+   * here, since they are reported for each account later.
    */
-  private CompletionStage<Void> domains(List<Entry> entries) {
+  private CompletionStage<Void> createDomains(List<Entry> entries) {
     Map<String, List<Directory.NewAccount>> byDomain = new TreeMap<>();
     for (Entry entry : entries) {
-      if (makesDomains && entry instanceof Entry.Account line) {
+      if (createsDomains && entry instanceof Entry.Account line) {
         byDomain
             .computeIfAbsent(line.account().domain(), name -> new ArrayList<>())
             .add(
@@ -163,7 +163,7 @@ public final class AccountImporter {
             });
   }
 
-  /** What became of a line. */
+  /** The outcome of importing one line. */
   private sealed interface Outcome {
     record Added() implements Outcome {}
 
@@ -193,35 +193,38 @@ public final class AccountImporter {
     if (addedWithDomain.remove(line.account())) {
       return CompletableFuture.completedFuture(new Outcome.Added());
     }
-    return added(line.account(), line.password())
+    return createAccount(line.account(), line.password())
         .<CompletionStage<Outcome>>handle(
             (done, failure) ->
                 failure == null
                     ? CompletableFuture.completedFuture(new Outcome.Added())
-                    : whyNot(line, Refusal.of(failure)))
+                    : classifyRefusal(line, Refusal.of(failure)))
         .thenCompose(outcome -> outcome);
   }
 
-  /** An address may be taken by an account, which is well, or by an alias. */
-  private CompletionStage<Outcome> whyNot(Entry.Account line, Refusal refusal) {
+  /**
+   * Classifies a refusal. An address that belongs to an existing account counts as present; one
+   * taken by an alias is a failure.
+   */
+  private CompletionStage<Outcome> classifyRefusal(Entry.Account line, Refusal refusal) {
     boolean isForHash =
         line.password() instanceof ImportedPassword.Hashed && refusal.code() == Refusal.Code.CANNOT;
-    String why = refusal.getMessage() + (isForHash ? ImportedPassword.BUT_PLAIN : "");
-    Outcome failed = new Outcome.Failed(new Failure(line.line(), line.account().address(), why));
+    String reason = refusal.getMessage() + (isForHash ? ImportedPassword.BUT_PLAIN : "");
+    Outcome failed = new Outcome.Failed(new Failure(line.line(), line.account().address(), reason));
     return refusal.code() == Refusal.Code.ALREADYEXISTS
         ? directory
             .findAccount(line.account().mailAddress())
             .thenApply(
                 found ->
                     found
-                            .filter(there -> there.address().equals(line.account().address()))
+                            .filter(existing -> existing.address().equals(line.account().address()))
                             .isPresent()
                         ? new Outcome.Present()
                         : failed)
         : CompletableFuture.completedFuture(failed);
   }
 
-  private CompletionStage<Void> added(AccountId account, ImportedPassword password) {
+  private CompletionStage<Void> createAccount(AccountId account, ImportedPassword password) {
     return password instanceof ImportedPassword.Hashed hashed
         ? directory.importAccount(account, hashed.hash())
         : directory.addAccountWithFastHash(account, ((ImportedPassword.Plain) password).text());

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 /** Admin API routes for an account's app passwords and two-factor authentication. */
 public final class AccountLoginRoutes {
   private final AppPasswords appPasswords;
-  private final TwoFactorAuth secondFactors;
+  private final TwoFactorAuth twoFactorAuth;
 
-  public AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth secondFactors) {
+  public AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth twoFactorAuth) {
     this.appPasswords = appPasswords;
-    this.secondFactors = secondFactors;
+    this.twoFactorAuth = twoFactorAuth;
   }
 
   public List<Endpoint> endpoints() {
@@ -53,10 +53,10 @@ public final class AccountLoginRoutes {
             .returns(
                 TwoFactorResponse.class,
                 request ->
-                    secondFactors.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
+                    twoFactorAuth.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
         Endpoint.delete(twoFactor, "disableTwoFactor", "Disable TOTP for an account")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> secondFactors.disable(request.account())));
+            .returnsNothing(request -> twoFactorAuth.disable(request.account())));
   }
 
   private CompletionStage<List<AppPasswordResponse>> list(AccountId account) {
@@ -72,9 +72,9 @@ public final class AccountLoginRoutes {
   }
 
   /**
-   * A request's body that makes an app password.
+   * The request body that creates an app password.
    *
-   * @param opens protocols; missing: all
+   * @param opens the protocols it is valid for; all if missing
    */
   record AppPasswordBody(Optional<String> name, Optional<List<String>> opens) {
     String required() {
@@ -83,7 +83,7 @@ public final class AccountLoginRoutes {
 
     Set<MailProtocol> protocols() {
       return opens
-          .map(named -> named.stream().map(AppPasswordBody::protocol).collect(Collectors.toSet()))
+          .map(names -> names.stream().map(AppPasswordBody::protocol).collect(Collectors.toSet()))
           .orElseGet(() -> Set.of(MailProtocol.values()));
     }
 
@@ -98,14 +98,14 @@ public final class AccountLoginRoutes {
     }
   }
 
-  /** The only time that an app password is told. */
+  /** The only response that contains an app password. */
   record NewAppPassword(String password) {}
 
   /**
    * An app password as the API shows it.
    *
-   * @param made a time of UTC, as in 2026-01-02T03:04:05Z
-   * @param lastUsed a day of UTC; null: never yet
+   * @param made the creation time in UTC, such as 2026-01-02T03:04:05Z
+   * @param lastUsed a UTC date; null if never used
    */
   record AppPasswordResponse(
       String name, List<String> opens, String made, Optional<String> lastUsed) {
@@ -121,6 +121,6 @@ public final class AccountLoginRoutes {
     }
   }
 
-  /** Whether pages ask for more than the password. */
+  /** Whether web logins require a TOTP code in addition to the password. */
   record TwoFactorResponse(boolean on) {}
 }

@@ -102,7 +102,10 @@ public final class AccountRoutes {
                     directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
   }
 
-  /** The lookup is only for the audit record, so its failure is not the request's. */
+  /**
+   * Adds an account. The lookup afterwards is only for the audit record, so its failure does not
+   * fail the request.
+   */
   private CompletionStage<Void> add(AdminRequest request) {
     return directory
         .addAccount(new AccountId(request.address().toString()), password(request))
@@ -121,11 +124,11 @@ public final class AccountRoutes {
   }
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {
-    boolean makesDomains = request.flag("make-domains");
-    if (makesDomains) {
+    boolean createsDomains = request.flag("make-domains");
+    if (createsDomains) {
       request.requireOperator("add domains");
     }
-    return new AccountImporter(directory, makesDomains, request::requireDomain)
+    return new AccountImporter(directory, createsDomains, request::requireDomain)
         .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
   }
 
@@ -134,10 +137,10 @@ public final class AccountRoutes {
   }
 
   /**
-   * A last login as the API shows it; both null: none is known.
+   * An account's last login as the API shows it; both fields are null if none is known.
    *
-   * @param day of UTC, as in 2026-01-02
-   * @param protocol of that day's first login
+   * @param day a UTC date, such as 2026-01-02
+   * @param protocol the protocol of that day's first login
    */
   record LastLoginResponse(Optional<String> day, Optional<String> protocol) {
     static LastLoginResponse of(Optional<Directory.LastLogin> last) {
@@ -147,7 +150,7 @@ public final class AccountRoutes {
     }
   }
 
-  /** A request's body that sets a password. */
+  /** The request body that sets a password. */
   record PasswordBody(Optional<String> password) {
     String required() {
       return AddressValidator.password(
@@ -156,9 +159,9 @@ public final class AccountRoutes {
   }
 
   /**
-   * A request's body that sets a quota.
+   * The request body that sets a quota.
    *
-   * @param limit octets; 0: none; missing: what the settings say
+   * @param limit in bytes; 0 for unlimited; missing for the configured default
    */
   record QuotaBody(Optional<Long> limit) {
     OptionalLong octets() {
@@ -175,8 +178,8 @@ public final class AccountRoutes {
   /**
    * A quota as the API shows it.
    *
-   * @param used octets
-   * @param limit octets; 0: none
+   * @param used in bytes
+   * @param limit in bytes; 0 for unlimited
    */
   public record QuotaResponse(long used, long limit) {
     static QuotaResponse of(Quotas.Quota quota) {

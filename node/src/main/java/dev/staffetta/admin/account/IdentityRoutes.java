@@ -120,7 +120,7 @@ public final class IdentityRoutes {
                 ChangeResponse.class, request -> changed(aliasDomains().unlink(request.domain()))));
   }
 
-  /** Refuses a domain administrator who would escape the operator's suspension by removal. */
+  /** Keeps a domain administrator from evading an operator's suspension by removing the account. */
   static CompletionStage<Void> requireRemovable(
       AdminRequest request, Directory directory, Supplier<Identities> identities) {
     if (request.caller().isOperator()) {
@@ -141,7 +141,7 @@ public final class IdentityRoutes {
             });
   }
 
-  /** Refuses a domain administrator who would take an account out of a suspended domain. */
+  /** Keeps a domain administrator from moving an account out of a suspended domain. */
   static CompletionStage<Void> requireMayMove(
       AdminRequest request, String from, String to, Supplier<Identities> identities) {
     if (request.caller().isOperator() || from.equals(to)) {
@@ -205,7 +205,10 @@ public final class IdentityRoutes {
                                                             : directory.requireAccount(from)))));
   }
 
-  /** The target is checked first, so that a mistyped one leaves no new domain behind. */
+  /**
+   * Links an alias domain. The target is checked first, so that a mistyped target leaves no new
+   * domain behind.
+   */
   private CompletionStage<Boolean> link(AdminRequest request) {
     String domain = request.domain();
     String target =
@@ -266,24 +269,25 @@ public final class IdentityRoutes {
 
   record AliasOfBody(Optional<String> target) {}
 
-  /** Whether a request changed anything, or found it so already. */
+  /** Whether a request changed anything; false if the requested state already held. */
   public record ChangeResponse(boolean changed) {}
 
   /**
    * A suspension as the API shows it.
    *
-   * @param suspended whether the account or domain itself is
+   * @param suspended whether the account or domain itself is suspended
    * @param inbound keep or defer
    * @param by operator or domain-admin
    */
   public record SuspensionResponse(
       boolean suspended, Optional<String> inbound, Optional<String> by, boolean domainSuspended) {
-    static SuspensionResponse of(Optional<Suspension> own, Optional<Suspension> ofDomain) {
+    static SuspensionResponse of(
+        Optional<Suspension> suspension, Optional<Suspension> domainSuspension) {
       return new SuspensionResponse(
-          own.isPresent(),
-          own.map(Suspension::inbound),
-          own.map(found -> found.isByOperator() ? "operator" : "domain-admin"),
-          ofDomain.isPresent());
+          suspension.isPresent(),
+          suspension.map(Suspension::inbound),
+          suspension.map(found -> found.isByOperator() ? "operator" : "domain-admin"),
+          domainSuspension.isPresent());
     }
   }
 

@@ -12,22 +12,25 @@ import java.util.regex.Pattern;
  * looks like a hash must be prefixed with {@code {PLAIN}}.
  */
 public sealed interface ImportedPassword {
-  /** To be hashed. */
+  /** A plaintext password, which is hashed on import. */
   record Plain(String text) implements ImportedPassword {}
 
-  /** A hash, to be kept as it is. */
+  /** A password hash, which is stored unchanged. */
   record Hashed(String hash) implements ImportedPassword {}
 
-  /** What text follows is a password as it is typed. */
+  /** The prefix that marks a plaintext password. */
   String PLAIN = "{PLAIN}";
 
-  /** How a hash begins that says what it is; whether it is known is for the account to say. */
+  /**
+   * Matches a hash that names its scheme. Whether the scheme is supported is checked when the
+   * account is created.
+   */
   Pattern HASHED =
       Pattern.compile("\\{[A-Za-z][A-Za-z0-9.-]*\\}.*|\\$[A-Za-z0-9][A-Za-z0-9_,=-]*\\$.*");
 
   /**
-   * Digests in hexadecimal digits or Base64, MySQL's, PostgreSQL's, BSDi's, and those of the
-   * frameworks that write {@code method$salt$hash}.
+   * Matches unsupported hashes: bare hexadecimal or Base64 digests, the MySQL, PostgreSQL and BSDi
+   * formats, and {@code method$salt$hash} as web frameworks write it.
    */
   Pattern FOREIGN =
       Pattern.compile(
@@ -37,10 +40,12 @@ public sealed interface ImportedPassword {
               + "|(?:md5|sha1|sha256|sha512|bcrypt|scrypt|argon2|pbkdf2)[a-z0-9_:]*\\$.+\\$.+",
           Pattern.CASE_INSENSITIVE);
 
-  /** What stands in a table of passwords for one who has none, or is locked out. */
+  /**
+   * Matches the markers that password files use for an account that is locked or has no password.
+   */
   Pattern LOCKED = Pattern.compile("[!*]{1,2}|\\*(?:LK|NP)\\*|![!*]?\\$.*");
 
-  /** Reads a field of a line. */
+  /** Parses the password field of a line. */
   static ImportedPassword of(String field) {
     if (field.regionMatches(true, 0, PLAIN, 0, PLAIN.length())) {
       return new Plain(AddressValidator.password(field.substring(PLAIN.length())));
@@ -60,6 +65,6 @@ public sealed interface ImportedPassword {
         : new Plain(AddressValidator.password(field));
   }
 
-  /** The end of each refusal. */
+  /** The hint appended to each error message about a hash. */
   String BUT_PLAIN = "; if it is a password as it is typed, write {PLAIN} before it";
 }

@@ -39,7 +39,7 @@ public final class MigrationRoutes {
   private static final String FOLDER = FOLDERS + "/{mailbox}";
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(30);
 
-  private static final Parameter[] STATUS = {
+  private static final Parameter[] STATUS_PARAMETERS = {
     Parameter.number("position", "From the folder's last status.").required(),
     Parameter.number("uidValidity", "From the folder's last status.").required(),
     Parameter.number("uidNext", "From the folder's last status.").required()
@@ -119,7 +119,7 @@ public final class MigrationRoutes {
 
   private static EndpointBuilder upload(String path, String id, String summary) {
     return forTenants(Endpoint.post(FOLDER + path, id, summary))
-        .query(STATUS)
+        .query(STATUS_PARAMETERS)
         .streamedBody(Frame.MEDIA_TYPE)
         .timeout(UPLOAD_TIMEOUT);
   }
@@ -160,10 +160,10 @@ public final class MigrationRoutes {
         Flow.fromGraph(
             GraphDSL.create(
                 graph -> {
-                  UniformFanOutShape<ByteString, ByteString> both =
+                  UniformFanOutShape<ByteString, ByteString> broadcast =
                       graph.add(Broadcast.create(2, false));
-                  graph.from(both.out(1)).to(graph.add(drain));
-                  return FlowShape.of(both.in(), both.out(0));
+                  graph.from(broadcast.out(1)).to(graph.add(drain));
+                  return FlowShape.of(broadcast.in(), broadcast.out(0));
                 }));
     CompletionStage<Status> result =
         handler.apply(request.stream().via(draining).via(Frame.decoder()));

@@ -72,25 +72,27 @@ public final class SharingRoutes {
                         : folders
                             .get()
                             .tree(account)
-                            .thenCompose(tree -> Stages.map(all, one -> describe(one, tree))));
+                            .thenCompose(tree -> Stages.map(all, grant -> describe(grant, tree))));
     CompletionStage<List<Share>> received =
         sharing
             .get()
             .grantsTo(account)
-            .thenCompose(all -> Stages.filter(all, one -> maySee(request.caller(), one)))
+            .thenCompose(all -> Stages.filter(all, grant -> maySee(request.caller(), grant)))
             .thenCompose(
                 all ->
                     Stages.map(
                         all,
-                        one ->
+                        grant ->
                             folders
                                 .get()
-                                .tree(one.owner())
-                                .thenCompose(tree -> describe(one, tree))));
+                                .tree(grant.owner())
+                                .thenCompose(tree -> describe(grant, tree))));
     return granted.thenCombine(received, SharesResponse::new);
   }
 
-  /** A grant that is not in force must not show another tenant's folders. */
+  /**
+   * Whether the caller may see a grant. An inactive grant must not reveal another tenant's folders.
+   */
   private CompletionStage<Boolean> maySee(Caller caller, Access grant) {
     return caller.administers(grant.owner().domain())
         ? CompletableFuture.completedStage(true)
@@ -98,40 +100,43 @@ public final class SharingRoutes {
   }
 
   private CompletionStage<Boolean> isActive(Access grant) {
-    return sharing.get().access(grant.user(), grant.owner()).thenApply(now -> !now.isEmpty());
+    return sharing
+        .get()
+        .access(grant.user(), grant.owner())
+        .thenApply(effective -> !effective.isEmpty());
   }
 
   private CompletionStage<Share> describe(Access grant, FolderTree tree) {
-    List<FolderShare> single = new ArrayList<>();
+    List<FolderShare> folderShares = new ArrayList<>();
     tree.folders()
         .forEach(
             (name, folder) -> {
               Rights rights =
                   folder.mailbox().map(id -> grant.folderGrant(id.number())).orElse(Rights.NONE);
               if (!rights.isEmpty()) {
-                single.add(new FolderShare(name, rights.toString()));
+                folderShares.add(new FolderShare(name, rights.toString()));
               }
             });
     return sharing
         .get()
         .access(grant.user(), grant.owner())
         .thenApply(
-            now ->
+            effective ->
                 new Share(
                     grant.owner().address(),
                     grant.user().address(),
                     grant.team().isPresent(),
                     grant.team().filter(TeamGrant::isReadOnly).isPresent(),
                     grant.maySendAs(),
-                    single,
-                    !now.isEmpty(),
-                    Optional.of(true).filter(any -> isReduced(grant, now))));
+                    folderShares,
+                    !effective.isEmpty(),
+                    Optional.of(true).filter(any -> isReduced(grant, effective))));
   }
 
-  private static boolean isReduced(Access stored, Access inForce) {
-    return !inForce.isEmpty()
-        && !inForce.equals(stored)
-        && inForce.equals(stored.whileOwnerIsSuspended());
+  private static boolean isReduced(Access stored, Access effective) {
+    return !effective.isEmpty()
+        && !effective.equals(stored)
+        && effective.equals(stored.whileOwnerIsSuspended());
   }
 
   private CompletionStage<ChangeResponse> share(AdminRequest request) {
@@ -198,6 +203,6 @@ public final class SharingRoutes {
       boolean active,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> teamGrantOnly) {}
 
-  /** A folder's name, and the letters of RFC 4314. */
+  /** A folder's name and the rights granted on it, as RFC 4314 letters. */
   public record FolderShare(String name, String rights) {}
 }

@@ -86,14 +86,14 @@ public final class SieveScriptRoutes {
     return scripts.change(account, change).thenAccept(all -> {});
   }
 
-  /** A request's body that keeps a script. */
+  /** The request body that stores a script. */
   record ScriptBody(Optional<String> text) {
     String required() {
       return text.orElseThrow(() -> new IllegalArgumentException("'text' is missing"));
     }
   }
 
-  /** A request's body that has a script sort mail. */
+  /** The request body that activates a script. */
   record ActiveBody(Optional<String> name) {
     String required() {
       return name.orElseThrow(() -> new IllegalArgumentException("'name' is missing"));

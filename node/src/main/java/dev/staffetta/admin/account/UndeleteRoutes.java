@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 /** Admin API routes that list, restore and purge deleted mail and removed accounts. */
 public final class UndeleteRoutes {
   private static final int DEFAULT_LIMIT = 250;
-  private static final String FOLDER_GRANTS = "any grants on the deleted folders; share them again";
+  private static final String FOLDER_GRANTS_NOT_RESTORED =
+      "any grants on the deleted folders; share them again";
 
   private final Supplier<Undelete> undelete;
   private final Supplier<Identities> identities;
@@ -34,8 +35,9 @@ public final class UndeleteRoutes {
   /**
    * A page of what can be restored at an address.
    *
-   * @param removedAccounts that had the address, the newest first; only on the first page
-   * @param items the deleted folders and messages of the account that has it now
+   * @param removedAccounts the removed accounts that had the address, newest first; only on the
+   *     first page
+   * @param items the deleted folders and messages of the account that has the address now
    * @param next the value of {@code after} for the next page; null on the last
    */
   public record ListResponse(
@@ -82,7 +84,7 @@ public final class UndeleteRoutes {
       long overQuota,
       Optional<String> next,
       List<String> notRestored) {
-    /** A node of 0.2.0 sends no {@code notRestored}. */
+    /** Defaults {@code notRestored}, which a 0.2.0 node does not send. */
     public UndeleteResponse {
       notRestored = Objects.requireNonNullElse(notRestored, List.of());
     }
@@ -144,7 +146,7 @@ public final class UndeleteRoutes {
         .list(request.address(), request.caller().isOperator())
         .thenCompose(
             removed ->
-                existing(request)
+                findAuthorizedAccount(request)
                     .thenCompose(
                         account -> {
                           if (account.isEmpty() && removed.isEmpty()) {
@@ -176,7 +178,7 @@ public final class UndeleteRoutes {
     if (body.removal().isPresent() || body.as().isPresent()) {
       return restoreAccount(request, body, selection);
     }
-    return existing(request)
+    return findAuthorizedAccount(request)
         .thenCompose(
             account ->
                 account.isEmpty()
@@ -196,7 +198,7 @@ public final class UndeleteRoutes {
                                     done.next(),
                                     done.folders().isEmpty()
                                         ? List.of()
-                                        : List.of(FOLDER_GRANTS))));
+                                        : List.of(FOLDER_GRANTS_NOT_RESTORED))));
   }
 
   private CompletionStage<UndeleteResponse> restoreAccount(
@@ -218,15 +220,15 @@ public final class UndeleteRoutes {
                             selection,
                             request.caller().isOperator())))
         .thenApply(
-            back ->
+            restored ->
                 new UndeleteResponse(
-                    Optional.of(back.account().address()),
+                    Optional.of(restored.account().address()),
                     0,
                     0,
                     List.of(),
                     0,
                     Optional.empty(),
-                    back.notRestored()));
+                    restored.notRestored()));
   }
 
   private CompletionStage<PurgeResponse> purge(AdminRequest request) {
@@ -238,7 +240,7 @@ public final class UndeleteRoutes {
   }
 
   /** The account that has the address now, if the caller has authority over it. */
-  private CompletionStage<Optional<AccountId>> existing(AdminRequest request) {
+  private CompletionStage<Optional<AccountId>> findAuthorizedAccount(AdminRequest request) {
     return undelete
         .get()
         .accounts()

@@ -12,11 +12,13 @@ import java.util.function.Supplier;
 
 /** Admin API routes for the usage of accounts and domains, as JSON and as CSV. */
 public final class UsageRoutes {
-  /** A domain takes several requests, so its pages are shorter than those of other lists. */
+  /**
+   * Lower than the page size of other lists, because each domain's usage takes several requests.
+   */
   private static final int MAX_DOMAINS_PER_PAGE = 200;
 
-  private final DirectoryListRoute<UsageReport.AccountUsage> accounts;
-  private final DirectoryListRoute<UsageReport.DomainUsage> domains;
+  private final DirectoryListRoute<UsageReport.AccountUsage> accountUsageRoute;
+  private final DirectoryListRoute<UsageReport.DomainUsage> domainUsageRoute;
 
   /** An account's storage; without a quota it has no limit. */
   public record AccountUsageBody(String address, long usedBytes, Optional<Long> quotaBytes) {
@@ -78,12 +80,12 @@ public final class UsageRoutes {
   }
 
   public UsageRoutes(Directory directory, Supplier<UsageReport> usage) {
-    this.accounts =
+    this.accountUsageRoute =
         new DirectoryListRoute<>(
             directory::listing,
             (listing, query) -> usage.get().accounts(query),
             item -> item.account().address());
-    this.domains =
+    this.domainUsageRoute =
         new DirectoryListRoute<>(
             directory::listing,
             (listing, query) ->
@@ -93,26 +95,26 @@ public final class UsageRoutes {
 
   public List<Endpoint> endpoints() {
     return List.of(
-        accounts.serve(
+        accountUsageRoute.serve(
             Endpoint.get(
                 "/v1/usage/accounts", "listAccountUsage", "List the storage that accounts use"),
             AccountUsageBody.class,
             AccountUsageBody::of),
-        accounts.serveCsv(
+        accountUsageRoute.serveCsv(
             Endpoint.get(
                 "/v1/usage/accounts.csv",
                 "exportAccountUsage",
                 "List the storage that accounts use, as CSV"),
             AccountUsageBody.COLUMNS,
             item -> AccountUsageBody.of(item).cells()),
-        domains.serve(
+        domainUsageRoute.serve(
             Endpoint.get(
                 "/v1/usage/domains",
                 "listDomainUsage",
                 "List the accounts, aliases and storage that domains use"),
             DomainUsageBody.class,
             DomainUsageBody::of),
-        domains.serveCsv(
+        domainUsageRoute.serveCsv(
             Endpoint.get(
                 "/v1/usage/domains.csv",
                 "exportDomainUsage",

@@ -56,7 +56,7 @@ record AccountPlanner(
     existing.forEach(
         (localPart, account) -> {
           if (!desired.hasAccount(domain, localPart)) {
-            boolean isInTheWay =
+            boolean mustRemoveFirst =
                 limit.isPresent()
                     || domain.aliasOf().isPresent()
                     || desired.hasAlias(domain, localPart);
@@ -66,7 +66,7 @@ record AccountPlanner(
                     .orElse(domain.line());
             steps.accept(
                 Step.of(
-                    isInTheWay ? Phase.CLEAR_ACCOUNTS : Phase.REMOVE_ACCOUNTS,
+                    mustRemoveFirst ? Phase.CLEAR_ACCOUNTS : Phase.REMOVE_ACCOUNTS,
                     new Change(line, "remove", "account", account.address(), ""),
                     () -> ports.removeAccount().apply(account)));
           }
@@ -142,7 +142,9 @@ record AccountPlanner(
   }
 
   /**
-   * @param existing empty: the account is new, and gets its key only when the plan runs
+   * Plans an account's quota and suspension.
+   *
+   * @param existing empty for a new account, which gets its key only when the plan runs
    */
   private void planAttributes(Account account, Optional<AccountId> existing) {
     Directory directory = ports.directory();

@@ -26,14 +26,14 @@ import java.util.stream.Collectors;
 /** Plans the aliases and forwards of domains, and checks their targets. Not thread-safe. */
 final class AliasPlanner {
 
-  /** Delivery follows no longer chain of aliases. */
+  /** The longest chain of aliases that delivery follows. */
   private static final int MAX_DEPTH = 9;
 
   private final DesiredState desired;
   private final Directory directory;
   private final Problems problems;
   private final Consumer<Step> steps;
-  private final Map<MailAddress, Integer> depths = new HashMap<>();
+  private final Map<MailAddress, Integer> depthByAlias = new HashMap<>();
 
   AliasPlanner(DesiredState desired, Directory directory, Problems problems, Consumer<Step> steps) {
     this.desired = desired;
@@ -71,7 +71,7 @@ final class AliasPlanner {
         .forEach(
             (localPart, alias) -> {
               if (!desired.hasAlias(domain, localPart)) {
-                boolean isInTheWay =
+                boolean mustRemoveFirst =
                     limit.isPresent()
                         || domain.aliasOf().isPresent()
                         || desired.hasAccount(domain, localPart);
@@ -81,9 +81,9 @@ final class AliasPlanner {
                         .orElse(domain.line());
                 steps.accept(
                     Step.of(
-                        isInTheWay ? Phase.CLEAR_ALIASES : Phase.REMOVE_ALIASES,
+                        mustRemoveFirst ? Phase.CLEAR_ALIASES : Phase.REMOVE_ALIASES,
                         new Change(line, "remove", "alias", alias.address().toString(), ""),
-                        () -> unlessGone(directory.removeAlias(alias.address()))));
+                        () -> ignoreNonexistent(directory.removeAlias(alias.address()))));
               }
             });
     domain.accountsOrNone().values().stream()
@@ -145,7 +145,7 @@ final class AliasPlanner {
                   Step.of(
                       Phase.FORWARDS_AND_SUSPENSIONS,
                       new Change(line, "remove", "forward", owner.address(), ""),
-                      () -> unlessGone(directory.removeForward(owner)))));
+                      () -> ignoreNonexistent(directory.removeForward(owner)))));
     } else if (before
         .filter(
             found -> isSame(found.targets(), targets) && found.keepsCopy() == account.keepsCopy())
@@ -165,30 +165,33 @@ final class AliasPlanner {
     }
   }
 
-  private List<MailAddress> validTargets(MailAddress owner, List<At<MailAddress>> written) {
+  private List<MailAddress> validTargets(MailAddress owner, List<At<MailAddress>> declaredTargets) {
     Set<MailAddress> targets = new LinkedHashSet<>();
-    for (At<MailAddress> each : written) {
-      MailAddress target = desired.normalize(each.value());
+    for (At<MailAddress> declared : declaredTargets) {
+      MailAddress target = desired.normalize(declared.value());
       boolean isDeclared = desired.declaration(target.domain()).isPresent();
       if (target.equals(owner)) {
-        problems.add(each.line(), owner + " would lead to itself");
+        problems.add(declared.line(), owner + " would lead to itself");
       } else if (isDeclared
           ? desired.isUnknown(target)
-          : desired.current().unknownTargets().contains(each.value())) {
-        problems.add(each.line(), "there is no account or alias " + each.value());
+          : desired.current().unknownTargets().contains(declared.value())) {
+        problems.add(declared.line(), "there is no account or alias " + declared.value());
       }
       targets.add(target);
     }
     return List.copyOf(targets);
   }
 
-  /** The longest chain of declared aliases behind one; more than the maximum for a loop. */
+  /**
+   * The length of the longest chain of declared aliases that an alias leads through; above the
+   * maximum for a loop.
+   */
   private int depth(Alias alias, int level) {
-    Integer known = depths.get(alias.address());
+    Integer known = depthByAlias.get(alias.address());
     if (known != null || level > MAX_DEPTH) {
       return known == null ? MAX_DEPTH + 1 : known;
     }
-    depths.put(alias.address(), MAX_DEPTH + 1);
+    depthByAlias.put(alias.address(), MAX_DEPTH + 1);
     int depth = 0;
     for (At<MailAddress> target : alias.targets()) {
       Optional<Alias> next = desired.declaredAlias(desired.normalize(target.value()));
@@ -196,12 +199,15 @@ final class AliasPlanner {
         depth = Math.max(depth, 1 + depth(next.get(), level + 1));
       }
     }
-    depths.put(alias.address(), depth);
+    depthByAlias.put(alias.address(), depth);
     return depth;
   }
 
-  /** An account that was removed earlier in the run takes its last references with it. */
-  private static CompletionStage<Void> unlessGone(CompletionStage<Void> removal) {
+  /**
+   * Ignores a NONEXISTENT refusal: removing an account earlier in the run may already have removed
+   * the alias or forward.
+   */
+  private static CompletionStage<Void> ignoreNonexistent(CompletionStage<Void> removal) {
     return removal.exceptionally(
         failure -> {
           if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
@@ -211,8 +217,8 @@ final class AliasPlanner {
         });
   }
 
-  private static boolean isSame(List<MailAddress> one, List<MailAddress> other) {
-    return Set.copyOf(one).equals(Set.copyOf(other));
+  private static boolean isSame(List<MailAddress> first, List<MailAddress> second) {
+    return Set.copyOf(first).equals(Set.copyOf(second));
   }
 
   private static String describe(List<MailAddress> targets) {

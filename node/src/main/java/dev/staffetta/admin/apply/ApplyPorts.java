@@ -13,7 +13,7 @@ import java.util.function.Function;
 /**
  * The ports through which a declaration is compared and applied.
  *
- * @param removeAccount also ends its role as a domain administrator
+ * @param removeAccount removes an account and ends its role as a domain administrator
  */
 public record ApplyPorts(
     Directory directory,

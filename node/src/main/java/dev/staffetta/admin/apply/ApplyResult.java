@@ -14,10 +14,10 @@ public record ApplyResult(
   /**
    * One change. It never shows a password or another secret.
    *
-   * @param line of the file
+   * @param line the line number in the file
    * @param action add, change or remove
    * @param type domain, account, alias or forward
-   * @param detail what changes, for people; may be empty
+   * @param detail a human-readable description; may be empty
    */
   public record Change(int line, String action, String type, String name, String detail) {}
 

@@ -51,11 +51,14 @@ public final class ApplyRoutes {
             .streams("application/json", this::apply));
   }
 
-  /** An invalid file is refused before the response begins. Spaces keep a long run's alive. */
+  /**
+   * Applies the file. An invalid file is refused before the response begins; during a long run,
+   * spaces are sent to keep the connection alive.
+   */
   private CompletionStage<Source<ByteString, ?>> apply(AdminRequest request) {
     boolean isDryRun = request.flag("dry-run");
     boolean prunes = request.flag("prune");
-    ApplyPorts cluster =
+    ApplyPorts ports =
         new ApplyPorts(
             directory,
             services.supplier(DomainSettingsStore.class).get(),
@@ -78,9 +81,9 @@ public final class ApplyRoutes {
             })
         .thenCompose(
             declared ->
-                CurrentState.load(declared, cluster, materializer)
+                CurrentState.load(declared, ports, materializer)
                     .thenApplyAsync(
-                        current -> Planner.plan(declared, current, cluster, prunes), blocking))
+                        current -> Planner.plan(declared, current, ports, prunes), blocking))
         .thenApply(
             steps -> {
               request.audit("steps", steps.size());
@@ -90,10 +93,10 @@ public final class ApplyRoutes {
             });
   }
 
-  private static ByteString append(ByteString file, ByteString more) {
-    if (file.size() + more.size() > MAX_FILE_BYTES) {
+  private static ByteString append(ByteString file, ByteString chunk) {
+    if (file.size() + chunk.size() > MAX_FILE_BYTES) {
       throw new IllegalArgumentException("the file is larger than 4 MiB; split it by domain");
     }
-    return file.concat(more);
+    return file.concat(chunk);
   }
 }

@@ -22,11 +22,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * What the cluster has of the domains that a file names, and of no others.
+ * The cluster's current state of the domains that a file names.
  *
- * @param hosted the settings of each such domain that exists, be it declared or that of a target
- * @param contents of the declared domains that exist
- * @param unknownTargets targets in undeclared hosted domains that nobody has
+ * @param hosted the settings of each existing domain that is declared or that a target belongs to
+ * @param contents the contents of the declared domains that exist
+ * @param unknownTargets targets in undeclared hosted domains that match no account or alias
  */
 public record CurrentState(
     Map<String, DomainSettings> hosted,
@@ -44,35 +44,35 @@ public record CurrentState(
     static final Contents NONE = new Contents(Map.of(), Map.of(), Map.of(), List.of());
   }
 
-  /** Reads it; nothing is changed. */
+  /** Reads the current state without changing anything. */
   public static CompletionStage<CurrentState> load(
       Declaration declared, ApplyPorts ports, Materializer materializer) {
-    Set<String> own = declared.domains().keySet();
-    List<MailAddress> elsewhere =
+    Set<String> declaredDomains = declared.domains().keySet();
+    List<MailAddress> undeclaredTargets =
         declared
             .targets()
             .map(Declaration.At::value)
-            .filter(target -> !own.contains(target.domain()))
+            .filter(target -> !declaredDomains.contains(target.domain()))
             .distinct()
             .toList();
-    List<String> named =
+    List<String> domainNames =
         Stream.of(
-                own.stream(),
+                declaredDomains.stream(),
                 declared.domains().values().stream().flatMap(domain -> domain.aliasOf().stream()),
-                elsewhere.stream().map(MailAddress::domain))
+                undeclaredTargets.stream().map(MailAddress::domain))
             .flatMap(names -> names)
             .distinct()
             .toList();
-    return readEach(named, name -> settings(name, ports), materializer)
+    return readEach(domainNames, name -> settings(name, ports), materializer)
         .thenCompose(
             hosted ->
                 readEach(
-                        own.stream().filter(hosted::containsKey).toList(),
+                        declaredDomains.stream().filter(hosted::containsKey).toList(),
                         name -> contents(name, ports).thenApply(Optional::of),
                         materializer)
                     .thenCombine(
                         readEach(
-                            elsewhere.stream()
+                            undeclaredTargets.stream()
                                 .filter(target -> hosted.containsKey(target.domain()))
                                 .toList(),
                             target ->

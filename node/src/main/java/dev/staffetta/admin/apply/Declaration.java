@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 /**
  * What a file declares. Whatever is empty here is not managed by the file, and stays as it is.
  *
- * @param domains by name, in the order of the file; alias domains among them
+ * @param domains by name, in the order of the file, including alias domains
  */
 public record Declaration(Map<String, Domain> domains) {
 
-  /** A value and the line on which it stands. */
+  /** A value and its line number in the file. */
   record At<T>(int line, T value) {}
 
   /**
@@ -50,11 +50,11 @@ public record Declaration(Map<String, Domain> domains) {
   }
 
   /**
-   * An account.
+   * A declared account.
    *
-   * @param isPasswordEnforced false: the password only counts when the account is created
+   * @param isPasswordEnforced if false, the password is used only when the account is created
    * @param quota in bytes
-   * @param forward no targets: it forwards nothing
+   * @param forward the forwarding targets; an empty list means no forwarding
    * @param sharedWith all its team grants
    */
   record Account(

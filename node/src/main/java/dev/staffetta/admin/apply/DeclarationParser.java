@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 
-/** Reads a {@link Declaration}, and checks all of it that can be checked without the cluster. */
+/**
+ * Parses a {@link Declaration}, and validates everything that can be checked without the cluster.
+ */
 public final class DeclarationParser {
 
   private static final List<String> DOMAIN_KEYS =
@@ -52,7 +54,10 @@ public final class DeclarationParser {
 
   private DeclarationParser() {}
 
-  /** Throws {@link IllegalArgumentException} with the line and cause of each problem. */
+  /**
+   * Parses a YAML or JSON file. Throws {@link IllegalArgumentException} with the line and cause of
+   * each problem.
+   */
   public static Declaration parse(String file) {
     return new DeclarationParser().read(file);
   }
@@ -72,7 +77,9 @@ public final class DeclarationParser {
   }
 
   /**
-   * @param parent the domain under whose {@code alias-domains} it stands
+   * Parses one domain.
+   *
+   * @param parent the domain under whose {@code alias-domains} it is listed
    */
   private void readDomain(Entry entry, Optional<String> parent) {
     Optional<String> valid =
@@ -189,7 +196,7 @@ public final class DeclarationParser {
             .map(node -> new At<>(YamlReader.line(node), teamGrants(node, address.domain()))));
   }
 
-  /** A list of users, or a mapping from each user to their options. */
+  /** Parses {@code shared-with}: a list of users, or a mapping from each user to their options. */
   private Map<MailAddress, TeamGrant> teamGrants(Node node, String domain) {
     Map<MailAddress, TeamGrant> grants = new LinkedHashMap<>();
     for (Entry entry : yaml.entries(node)) {

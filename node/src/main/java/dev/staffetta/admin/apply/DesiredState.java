@@ -25,7 +25,9 @@ record DesiredState(Declaration declared, CurrentState current, boolean prunes) 
         .orElseGet(() -> current.hosted().containsKey(domain) && !isPrunedAliasDomain(domain));
   }
 
-  /** The target of an alias domain. A declared domain is one only if the file says so. */
+  /**
+   * The target of an alias domain. A declared domain is an alias domain only if the file says so.
+   */
   Optional<String> aliasOf(String domain) {
     return declaration(domain)
         .map(Domain::aliasOf)
@@ -71,7 +73,7 @@ record DesiredState(Declaration declared, CurrentState current, boolean prunes) 
         .count();
   }
 
-  /** A target as the cluster stores it. */
+  /** Normalizes a target to the form in which the cluster stores it. */
   MailAddress normalize(MailAddress target) {
     return isHosted(target.domain())
         ? new MailAddress(
@@ -79,7 +81,9 @@ record DesiredState(Declaration declared, CurrentState current, boolean prunes) 
         : target;
   }
 
-  /** Whether a normalized target is in a hosted domain in which nobody gets its mail. */
+  /**
+   * Whether a normalized target is in a declared domain but matches no account, alias or catch-all.
+   */
   boolean isUnknown(MailAddress target) {
     return declaration(target.domain())
         .filter(domain -> !domain.isAbsent())
@@ -98,7 +102,10 @@ record DesiredState(Declaration declared, CurrentState current, boolean prunes) 
     return Optional.ofNullable(declared.domains().get(domain));
   }
 
-  /** The name itself, the name without its subaddress, or the catch-all. */
+  /**
+   * The local part that receives a target's mail: an exact match, else the one without its
+   * subaddress, else the catch-all.
+   */
   private Optional<String> owner(Domain domain, MailAddress target) {
     return Stream.of(target.localPart(), target.localPart().replaceFirst("(?<=.)\\+.*", ""), "*")
         .filter(name -> hasAccount(domain, name) || hasAlias(domain, name))

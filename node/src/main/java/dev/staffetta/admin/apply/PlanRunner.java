@@ -13,15 +13,15 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Takes the steps of a plan, phase by phase, and stops after a phase in which one has failed. */
+/** Runs the steps of a plan, phase by phase, and stops after a phase in which a step has failed. */
 public final class PlanRunner {
 
   private PlanRunner() {}
 
-  /** What became of a step that was needed. */
+  /** The outcome of a step that was needed. */
   private record Outcome(ApplyResult.Change change, Optional<String> error) {}
 
-  /** Never fails: what went wrong is in the result. */
+  /** Runs the steps. The returned stage never fails; errors are reported in the result. */
   public static CompletionStage<ApplyResult> run(
       List<Step> steps, boolean isDryRun, Materializer materializer) {
     SortedMap<Step, List<Step>> batches =
@@ -36,7 +36,7 @@ public final class PlanRunner {
                       ? CompletableFuture.completedStage(before)
                       : Source.from(batch)
                           .mapAsync(
-                              batch.get(0).phase().parallelism(), step -> take(step, isDryRun))
+                              batch.get(0).phase().parallelism(), step -> runStep(step, isDryRun))
                           .mapConcat(outcome -> outcome.stream().toList())
                           .prepend(Source.from(before))
                           .runWith(Sink.seq(), materializer));
@@ -44,7 +44,7 @@ public final class PlanRunner {
     return all.thenApply(outcomes -> result(outcomes, isDryRun));
   }
 
-  private static CompletionStage<Optional<Outcome>> take(Step step, boolean isDryRun) {
+  private static CompletionStage<Optional<Outcome>> runStep(Step step, boolean isDryRun) {
     return CompletableFuture.completedStage(step)
         .thenCompose(start -> step.isNeeded().get())
         .thenCompose(

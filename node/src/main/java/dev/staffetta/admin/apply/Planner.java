@@ -33,7 +33,10 @@ public final class Planner {
     this.ports = ports;
   }
 
-  /** Throws {@link IllegalArgumentException} with the line and cause of each problem. */
+  /**
+   * Returns the steps of the plan. Throws {@link IllegalArgumentException} with the line and cause
+   * of each problem.
+   */
   public static List<Step> plan(
       Declaration declared, CurrentState current, ApplyPorts ports, boolean prunes) {
     return new Planner(new DesiredState(declared, current, prunes), ports).plan();
@@ -68,7 +71,7 @@ public final class Planner {
               + " is to be removed but still has accounts; declare them absent, or use --prune");
     }
     if (current.hosted().containsKey(domain.name())) {
-      // Alias domains go before their targets.
+      // Alias domains are removed before their targets.
       steps.add(
           remove(domain.line(), domain.name())
               .withRank(desired.currentTarget(domain.name()).isPresent() ? 0 : 1));
@@ -153,7 +156,7 @@ public final class Planner {
     }
   }
 
-  /** Those that the domain has now and that the file does not name. */
+  /** Plans the domain's existing alias domains that the file does not declare. */
   private void planAliasDomains(Domain domain) {
     for (String alias : current.of(domain.name()).aliasDomains()) {
       if (desired.declaration(alias).isPresent()) {
@@ -169,7 +172,7 @@ public final class Planner {
     }
   }
 
-  /** The settings that the domain will have. */
+  /** Plans changes to the domain's settings, and returns the settings that it will have. */
   private DomainSettings planSettings(Domain domain) {
     DomainSettings before = current.settingsOf(domain.name());
     if (domain.isAbsent() || domain.settings().isEmpty()) {

@@ -11,17 +11,21 @@ import java.util.stream.Collectors;
 final class Problems {
 
   private static final int MAX_SHOWN = 20;
-  private static final int MAX_LENGTH = 500;
+  private static final int MAX_CAUSE_LENGTH = 500;
 
-  private final SortedMap<Integer, String> byLine = new TreeMap<>();
+  private final SortedMap<Integer, String> causeByLine = new TreeMap<>();
 
   /** Only the first problem of a line is kept: the others tend to follow from it. */
   void add(int line, String cause) {
-    byLine.putIfAbsent(
-        line, cause.substring(0, Math.min(cause.length(), MAX_LENGTH)).replaceAll("\\p{Cc}", "?"));
+    causeByLine.putIfAbsent(
+        line,
+        cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH)).replaceAll("\\p{Cc}", "?"));
   }
 
-  /** The result of a check, or empty and a problem if it refuses its input. */
+  /**
+   * Runs a check and returns its result; if it rejects its input, records a problem and returns
+   * empty.
+   */
   <T> Optional<T> check(int line, Supplier<T> check) {
     try {
       return Optional.of(check.get());
@@ -33,20 +37,20 @@ final class Problems {
 
   /** Throws {@link IllegalArgumentException} with a line of text for each problem, if any. */
   void requireNone() {
-    if (!byLine.isEmpty()) {
+    if (!causeByLine.isEmpty()) {
       throw toException();
     }
   }
 
   IllegalArgumentException toException() {
     String shown =
-        byLine.entrySet().stream()
+        causeByLine.entrySet().stream()
             .limit(MAX_SHOWN)
             .map(problem -> "line " + problem.getKey() + ": " + problem.getValue())
             .collect(Collectors.joining("\n"));
     return new IllegalArgumentException(
-        byLine.size() > MAX_SHOWN
-            ? shown + "\nand " + (byLine.size() - MAX_SHOWN) + " more"
+        causeByLine.size() > MAX_SHOWN
+            ? shown + "\nand " + (causeByLine.size() - MAX_SHOWN) + " more"
             : shown);
   }
 }
