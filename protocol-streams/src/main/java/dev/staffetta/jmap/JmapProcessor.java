@@ -23,13 +23,16 @@ import org.slf4j.LoggerFactory;
 public final class JmapProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(JmapProcessor.class);
 
-  /** What these have done must be told, however much was told before. */
+  /**
+   * Methods with side effects. Their responses are always sent, even beyond the response size
+   * limit.
+   */
   private static final Pattern MUTATING_METHODS = Pattern.compile(".*/(set|import|copy|upload)");
 
-  /** What is answered so far; changed by one call after the other. */
+  /** The responses so far and their total size. Modified by one call at a time. */
   private static final class Responses {
-    private final List<JmapInvocation> all = new ArrayList<>();
-    private long size;
+    private final List<JmapInvocation> invocations = new ArrayList<>();
+    private long sizeInBytes;
   }
 
   private final JmapPorts ports;
@@ -38,7 +41,7 @@ public final class JmapProcessor {
   private final UploadHandler uploads;
   private final Map<String, JmapMethod> methods;
 
-  /** With all methods there are. */
+  /** Creates a processor with all registered methods. */
   public JmapProcessor(JmapPorts ports, JmapSettings settings, UploadHandler uploads) {
     this(ports, settings, uploads, JmapMethodRegistry.byName());
   }
@@ -55,7 +58,7 @@ public final class JmapProcessor {
     this.methods = methods;
   }
 
-  /** Answers a request of a client that logged in by the account's own password. */
+  /** Processes a request from a client that logged in with the account's own password. */
   public CompletionStage<JmapResponse> process(
       JmapRequest request, AccountId account, String sessionState) {
     return process(request, account, AuthenticatedSession.OWN_PASSWORD, sessionState, () -> false);
@@ -112,7 +115,7 @@ public final class JmapProcessor {
     return responses.thenApply(
         all ->
             new JmapResponse(
-                List.copyOf(all.all),
+                List.copyOf(all.invocations),
                 request.createdIds().map(ids -> created.all()),
                 sessionState));
   }
@@ -125,50 +128,52 @@ public final class JmapProcessor {
       JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
     return process(call, using, before, context)
         .handle(
-            (answer, failure) -> {
+            (result, failure) -> {
               if (failure != null) {
-                before.all.add(error(call, failure));
+                before.invocations.add(error(call, failure));
                 return CompletableFuture.completedStage(before);
               }
               JmapInvocation response =
                   new JmapInvocation(
-                      call.name(), epoch.tag(call.name(), answer.arguments()), call.callId());
+                      call.name(), epoch.tag(call.name(), result.arguments()), call.callId());
               long size =
                   JsonSizeEstimator.of(response.arguments(), settings.maxResponseSizeInBytes());
-              boolean isTold = isMutating(call);
-              if (!isTold && before.size + size > settings.maxResponseSizeInBytes()) {
-                before.all.add(error(call, tooMuch()));
+              boolean isMutating = isMutating(call);
+              if (!isMutating && before.sizeInBytes + size > settings.maxResponseSizeInBytes()) {
+                before.invocations.add(error(call, responseTooLarge()));
                 return CompletableFuture.completedStage(before);
               }
-              before.all.add(response);
-              before.size += size;
+              before.invocations.add(response);
+              before.sizeInBytes += size;
               CompletionStage<Responses> all = CompletableFuture.completedStage(before);
-              for (JmapMethodResult.ImplicitCall implied : answer.implied()) {
-                all = all.thenCompose(so -> callImplied(implied, call.callId(), so, context));
+              for (JmapMethodResult.ImplicitCall implied : result.implied()) {
+                all =
+                    all.thenCompose(
+                        responses -> callImplicit(implied, call.callId(), responses, context));
               }
               return all;
             })
         .thenCompose(all -> all);
   }
 
-  private CompletionStage<Responses> callImplied(
+  private CompletionStage<Responses> callImplicit(
       JmapMethodResult.ImplicitCall implied,
       String callId,
       Responses before,
       JmapCallContext context) {
     JmapInvocation call = new JmapInvocation(implied.method(), implied.arguments(), callId);
-    int position = before.all.size();
+    int position = before.invocations.size();
     return call(call, capabilityOf(call), before, context)
         .thenCompose(
             after -> {
-              JmapInvocation response = after.all.get(position);
+              JmapInvocation response = after.invocations.get(position);
               return response.name().equals(call.name())
                   ? implied.onResponse().apply(response.arguments()).thenApply(done -> after)
                   : CompletableFuture.completedStage(after);
             });
   }
 
-  private JmapMethodException tooMuch() {
+  private JmapMethodException responseTooLarge() {
     return new JmapMethodException(
         "requestTooLarge",
         "the response would be larger than "
@@ -176,7 +181,7 @@ public final class JmapProcessor {
             + " bytes; request less data per call");
   }
 
-  /** What is implied needs no word of the client. */
+  /** An implicit call does not depend on the capabilities that the client declared. */
   private List<String> capabilityOf(JmapInvocation implied) {
     return List.of(methods.get(implied.name()).capability().uri());
   }
@@ -190,10 +195,10 @@ public final class JmapProcessor {
               "unknownMethod", "no such method in the capabilities listed in using"));
     }
     try {
-      ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.all);
-      int most = settings.maxRequestSizeInBytes();
+      ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.invocations);
+      int maxRequestSize = settings.maxRequestSizeInBytes();
       if (ResultReferenceResolver.hasReferences(call.arguments())
-          && JsonSizeEstimator.of(arguments, most) > most) {
+          && JsonSizeEstimator.of(arguments, maxRequestSize) > maxRequestSize) {
         throw new JmapMethodException(
             "requestTooLarge",
             "the call exceeds the request size limit once its result references are" + " resolved");
@@ -205,19 +210,21 @@ public final class JmapProcessor {
   }
 
   /**
-   * Rights are looked up for each call. With an id that the user has no account for, the method
-   * runs in their own account, and rejects the id if it takes one.
+   * Invokes a method in the account it names, looking up the rights for each call. For an account
+   * id that the user cannot access, the method runs in their own account and rejects the id if it
+   * takes one.
    */
   private static CompletionStage<JmapMethodResult> invoke(
-      JmapMethod method, MethodArguments arguments, JmapCallContext own) {
+      JmapMethod method, MethodArguments arguments, JmapCallContext ownContext) {
     String accountId = arguments.json().path("accountId").asText("");
     if (accountId.isEmpty() || method instanceof CoreEcho) {
-      return method.invoke(arguments, own);
+      return method.invoke(arguments, ownContext);
     }
-    return own.inAccount(accountId)
+    return ownContext
+        .inAccount(accountId)
         .thenCompose(
             found -> {
-              JmapCallContext context = found.orElse(own);
+              JmapCallContext context = found.orElse(ownContext);
               SharedAccountPolicy.check(method, context.access());
               return method.invoke(arguments, context);
             });

@@ -57,7 +57,10 @@ record PrincipalDirectory(
             });
   }
 
-  /** Changes with the listed principals and with the user's access to their accounts. */
+  /**
+   * A state string that changes with the listed principals and with the user's access to their
+   * accounts.
+   */
   String state(JmapSettings settings) {
     Hasher hasher = Hashing.sha256().newHasher();
     listed.forEach(

@@ -31,8 +31,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * The methods for principals (RFC 9670 2). Each account is one, and only administrators change
- * them. The directory keeps no history, so changes are known only if there are none (RFC 9670 2.2).
+ * The methods for principals (RFC 9670 2). Each account is a principal, and only administrators
+ * change them. The directory keeps no history, so {@code /changes} succeeds only if nothing has
+ * changed (RFC 9670 2.2).
  */
 public final class PrincipalMethods {
   public static final List<JmapMethod> ALL =
@@ -172,9 +173,9 @@ public final class PrincipalMethods {
   }
 
   /**
-   * One condition of RFC 9670 2.4.1.
+   * Parses one filter condition (RFC 9670 2.4.1).
    *
-   * @param texts collects what is searched for
+   * @param texts collects the search texts
    */
   private static Predicate<AccountId> condition(
       String name, JsonNode value, PrincipalDirectory directory, Set<String> texts) {

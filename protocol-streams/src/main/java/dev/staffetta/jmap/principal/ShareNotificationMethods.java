@@ -117,7 +117,7 @@ public final class ShareNotificationMethods {
             .put("objectType", OBJECT_TYPE)
             .put("objectAccountId", JmapIds.of(notification.folder().account()))
             .put("objectId", ImapObjectIds.of(notification.folder()))
-            // The names of its ancestors may be hidden from the user.
+            // Only the leaf name: the folder's ancestors may be hidden from the user.
             .put(
                 "name",
                 notification
@@ -143,7 +143,7 @@ public final class ShareNotificationMethods {
   /** A creation or a removal, and the state that it led to. */
   private record Event(long state, String id, boolean isCreation) {}
 
-  /** Oldest first. */
+  /** The creations and removals since a state, oldest first. */
   private static List<Event> eventsSince(String state, ShareNotifications all) {
     Long since = Longs.tryParse(state);
     if (since == null || since < all.oldestState() || since > all.state()) {
@@ -260,7 +260,7 @@ public final class ShareNotificationMethods {
         : Lists.reverse(ids);
   }
 
-  /** One condition of RFC 9670 3.4.1. */
+  /** Parses one filter condition (RFC 9670 3.4.1). */
   private static Predicate<ShareNotification> condition(String name, JsonNode value) {
     return switch (name) {
       case "after", "before" -> {

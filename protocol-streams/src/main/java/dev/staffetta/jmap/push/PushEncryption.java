@@ -28,26 +28,29 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class PushEncryption {
   private static final String CURVE = "secp256r1";
-  private static final int COORDINATE = 32;
-  private static final int POINT = 1 + 2 * COORDINATE;
-  private static final int SALT = 16;
-  private static final int RECORD = 4096;
+  private static final int COORDINATE_BYTES = 32;
+  private static final int POINT_BYTES = 1 + 2 * COORDINATE_BYTES;
+  private static final int SALT_BYTES = 16;
+  private static final int RECORD_BYTES = 4096;
 
-  /** What a push service has to take (RFC 8030 7.2), less what the coding adds. */
-  static final int MAX_PLAINTEXT_BYTES = RECORD - 16 - 1 - SALT - 4 - 1 - POINT;
+  /**
+   * The payload size that a push service must accept (RFC 8030 7.2), minus the overhead of the
+   * content coding.
+   */
+  static final int MAX_PLAINTEXT_BYTES = RECORD_BYTES - 16 - 1 - SALT_BYTES - 4 - 1 - POINT_BYTES;
 
   private PushEncryption() {}
 
   /**
-   * Whether these can be the keys of a device.
+   * Whether these are valid keys of a device.
    *
-   * @param publicKey a point of P-256, not compressed
-   * @param secret of 16 bytes
+   * @param publicKey an uncompressed P-256 point
+   * @param secret the 16-byte authentication secret
    */
   public static boolean areValidKeys(byte[] publicKey, byte[] secret) {
     try {
       decodePublicKey(publicKey);
-      return secret.length == SALT;
+      return secret.length == SALT_BYTES;
     } catch (GeneralSecurityException e) {
       return false;
     }
@@ -58,36 +61,37 @@ public final class PushEncryption {
       throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec(CURVE));
-    byte[] salt = new byte[SALT];
+    byte[] salt = new byte[SALT_BYTES];
     new SecureRandom().nextBytes(salt);
     return encrypt(message, publicKey, secret, generator.generateKeyPair(), salt);
   }
 
-  static byte[] encrypt(byte[] message, byte[] publicKey, byte[] secret, KeyPair own, byte[] salt)
+  static byte[] encrypt(
+      byte[] message, byte[] publicKey, byte[] secret, KeyPair serverKeys, byte[] salt)
       throws GeneralSecurityException {
     KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
-    agreement.init(own.getPrivate());
+    agreement.init(serverKeys.getPrivate());
     agreement.doPhase(decodePublicKey(publicKey), true);
-    byte[] ownPublic = encodePublicKey((ECPublicKey) own.getPublic());
-    // RFC 8291 3.4: both keys are mixed in.
+    byte[] serverPublicKey = encodePublicKey((ECPublicKey) serverKeys.getPublic());
+    // RFC 8291 3.4: both public keys go into the key derivation.
     byte[] input =
-        derived(
+        hkdf(
             secret,
             agreement.generateSecret(),
-            joined(info("WebPush: info"), publicKey, ownPublic),
+            concat(info("WebPush: info"), publicKey, serverPublicKey),
             32);
-    byte[] key = derived(salt, input, info("Content-Encoding: aes128gcm"), 16);
-    byte[] nonce = derived(salt, input, info("Content-Encoding: nonce"), 12);
+    byte[] key = hkdf(salt, input, info("Content-Encoding: aes128gcm"), 16);
+    byte[] nonce = hkdf(salt, input, info("Content-Encoding: nonce"), 12);
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
         Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
-    // The octet behind the message says that its record is the last (RFC 8188 2).
-    byte[] sealed = cipher.doFinal(joined(message, new byte[] {2}));
-    return ByteBuffer.allocate(SALT + 4 + 1 + POINT + sealed.length)
+    // The padding delimiter 2 after the message marks the last record (RFC 8188 2).
+    byte[] sealed = cipher.doFinal(concat(message, new byte[] {2}));
+    return ByteBuffer.allocate(SALT_BYTES + 4 + 1 + POINT_BYTES + sealed.length)
         .put(salt)
-        .putInt(RECORD)
-        .put((byte) POINT)
-        .put(ownPublic)
+        .putInt(RECORD_BYTES)
+        .put((byte) POINT_BYTES)
+        .put(serverPublicKey)
         .put(sealed)
         .array();
   }
@@ -97,10 +101,10 @@ public final class PushEncryption {
   }
 
   /** HKDF with SHA-256 (RFC 5869), for at most 32 bytes. */
-  private static byte[] derived(byte[] salt, byte[] input, byte[] info, int length)
+  private static byte[] hkdf(byte[] salt, byte[] input, byte[] info, int length)
       throws GeneralSecurityException {
     byte[] extracted = mac(salt, input);
-    return Arrays.copyOf(mac(extracted, joined(info, new byte[] {1})), length);
+    return Arrays.copyOf(mac(extracted, concat(info, new byte[] {1})), length);
   }
 
   private static byte[] mac(byte[] key, byte[] message) throws GeneralSecurityException {
@@ -109,7 +113,7 @@ public final class PushEncryption {
     return mac.doFinal(message);
   }
 
-  private static byte[] joined(byte[]... parts) {
+  private static byte[] concat(byte[]... parts) {
     ByteBuffer all = ByteBuffer.allocate(Arrays.stream(parts).mapToInt(p -> p.length).sum());
     for (byte[] part : parts) {
       all.put(part);
@@ -117,16 +121,16 @@ public final class PushEncryption {
     return all.array();
   }
 
-  /** The key of an uncompressed point; fails when it is not on the curve. */
+  /** Decodes an uncompressed point as a public key; throws if it is not on the curve. */
   static ECPublicKey decodePublicKey(byte[] bytes) throws GeneralSecurityException {
-    if (bytes.length != POINT || bytes[0] != 4) {
+    if (bytes.length != POINT_BYTES || bytes[0] != 4) {
       throw new GeneralSecurityException("not an uncompressed point of P-256");
     }
     AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
     parameters.init(new ECGenParameterSpec(CURVE));
     ECParameterSpec curve = parameters.getParameterSpec(ECParameterSpec.class);
-    BigInteger x = new BigInteger(1, Arrays.copyOfRange(bytes, 1, 1 + COORDINATE));
-    BigInteger y = new BigInteger(1, Arrays.copyOfRange(bytes, 1 + COORDINATE, POINT));
+    BigInteger x = new BigInteger(1, Arrays.copyOfRange(bytes, 1, 1 + COORDINATE_BYTES));
+    BigInteger y = new BigInteger(1, Arrays.copyOfRange(bytes, 1 + COORDINATE_BYTES, POINT_BYTES));
     BigInteger p = ((ECFieldFp) curve.getCurve().getField()).getP();
     BigInteger right =
         x.pow(3).add(curve.getCurve().getA().multiply(x)).add(curve.getCurve().getB()).mod(p);
@@ -138,16 +142,16 @@ public final class PushEncryption {
   }
 
   static byte[] encodePublicKey(ECPublicKey key) {
-    byte[] bytes = new byte[POINT];
+    byte[] bytes = new byte[POINT_BYTES];
     bytes[0] = 4;
     put(key.getW().getAffineX(), bytes, 1);
-    put(key.getW().getAffineY(), bytes, 1 + COORDINATE);
+    put(key.getW().getAffineY(), bytes, 1 + COORDINATE_BYTES);
     return bytes;
   }
 
   private static void put(BigInteger coordinate, byte[] to, int at) {
     byte[] plain = coordinate.toByteArray();
-    int length = Math.min(COORDINATE, plain.length);
-    System.arraycopy(plain, plain.length - length, to, at + COORDINATE - length, length);
+    int length = Math.min(COORDINATE_BYTES, plain.length);
+    System.arraycopy(plain, plain.length - length, to, at + COORDINATE_BYTES - length, length);
   }
 }

@@ -20,15 +20,15 @@ import java.util.Base64;
  * The key with which a server identifies itself to push services, most of which accept messages
  * only from the server for which a browser has subscribed (VAPID, RFC 8292).
  *
- * @param publicKey a point of P-256, not compressed, in base64url: as browsers want it
+ * @param publicKey an uncompressed P-256 point in base64url, as browsers expect it
  */
 public record VapidKey(PrivateKey secret, String publicKey) {
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
-  /** RFC 8292 2: no longer than a day. */
+  /** RFC 8292 2 allows a token lifetime of at most a day. */
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
 
-  /** A new one. */
+  /** Generates a new key pair. */
   public static VapidKey generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -55,23 +55,23 @@ public record VapidKey(PrivateKey secret, String publicKey) {
     }
   }
 
-  /** As it is kept. */
+  /** The key pair in its stored form. */
   public String text() {
     return BASE64.encodeToString(secret.getEncoded()) + " " + publicKey;
   }
 
   /**
-   * The value of the field {@code Authorization} of a message (RFC 8292 3).
+   * The value of the {@code Authorization} header of a push message (RFC 8292 3).
    *
-   * @param to where it is sent
-   * @param contact a URL by which the service reaches who runs the server
+   * @param endpoint the push endpoint
+   * @param contact a URL at which the push service can reach the server's operator
    */
-  public String authorization(URI to, String contact, Instant now) {
-    String origin = to.getScheme() + "://" + to.getRawAuthority();
+  public String authorization(URI endpoint, String contact, Instant now) {
+    String origin = endpoint.getScheme() + "://" + endpoint.getRawAuthority();
     String claims =
-        part(JmapJson.object().put("typ", "JWT").put("alg", "ES256"))
+        encodePart(JmapJson.object().put("typ", "JWT").put("alg", "ES256"))
             + "."
-            + part(
+            + encodePart(
                 JmapJson.object()
                     .put("aud", origin)
                     .put("exp", now.plus(TOKEN_LIFETIME).getEpochSecond())
@@ -87,11 +87,11 @@ public record VapidKey(PrivateKey secret, String publicKey) {
     }
   }
 
-  private static String part(com.fasterxml.jackson.databind.JsonNode json) {
+  private static String encodePart(com.fasterxml.jackson.databind.JsonNode json) {
     return BASE64.encodeToString(JmapJson.write(json));
   }
 
-  /** Without the secret: this may end in a log. */
+  /** Omits the private key, since this may be logged. */
   @Override
   public String toString() {
     return "VapidKey[" + publicKey + "]";

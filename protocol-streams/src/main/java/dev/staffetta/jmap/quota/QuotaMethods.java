@@ -34,13 +34,13 @@ import java.util.regex.Pattern;
 public final class QuotaMethods {
   public static final JmapCapability CAPABILITY = QuotaCapability.QUOTA;
 
-  private static final String ID = "storage";
+  private static final String QUOTA_ID = "storage";
 
-  /** The state of an account that has none. */
-  private static final String NONE = "none";
+  /** The state string of an account without a quota. */
+  private static final String NO_QUOTA_STATE = "none";
 
-  /** What is used of which limit. */
-  private static final Pattern STATE = Pattern.compile("[0-9]{1,19}-[0-9]{1,19}");
+  /** The state string of an account with a quota: {@code used-limit}. */
+  private static final Pattern STATE_PATTERN = Pattern.compile("[0-9]{1,19}-[0-9]{1,19}");
 
   private static final List<String> PROPERTIES =
       List.of(
@@ -64,43 +64,45 @@ public final class QuotaMethods {
 
   private QuotaMethods() {}
 
-  /** There is none for who knows no type that it is on (RFC 9425 4.1, types). */
-  private static CompletionStage<Optional<Quota>> limited(JmapCallContext context) {
+  /**
+   * The quota is hidden from a client that does not use the mail capability (RFC 9425 4.1, types).
+   */
+  private static CompletionStage<Optional<Quota>> loadQuota(JmapCallContext context) {
     return context.uses(MailCapability.MAIL)
-        ? limited(context.account(), context.ports())
+        ? loadQuota(context.account(), context.ports())
         : CompletableFuture.completedStage(Optional.empty());
   }
 
-  private static CompletionStage<Optional<Quota>> limited(AccountId account, JmapPorts ports) {
+  private static CompletionStage<Optional<Quota>> loadQuota(AccountId account, JmapPorts ports) {
     return ports
         .directory()
         .quota(account)
         .thenApply(quota -> Optional.of(quota).filter(Quota::isLimited));
   }
 
-  /** The state of {@code Quota}, for who only wants to know whether it changed. */
+  /** The state string of {@code Quota}, for change notifications. */
   public static CompletionStage<String> state(AccountId account, JmapPorts ports) {
-    return limited(account, ports).thenApply(QuotaMethods::state);
+    return loadQuota(account, ports).thenApply(QuotaMethods::state);
   }
 
-  /** RFC 9425 4.2. */
+  /** {@code Quota/get} (RFC 9425 4.2). */
   private static CompletionStage<ObjectNode> get(
       MethodArguments arguments, JmapCallContext context) {
     GetArguments call = GetArguments.read(arguments, context, PROPERTIES, PROPERTIES::contains);
-    return limited(context)
+    return loadQuota(context)
         .thenApply(
             quota ->
                 call.response(
                     context,
                     state(quota),
-                    quota.map(there -> Map.of(ID, json(there))).orElseGet(Map::of)));
+                    quota.map(value -> Map.of(QUOTA_ID, json(value))).orElseGet(Map::of)));
   }
 
-  /** RFC 9425 4.1. */
+  /** The Quota object (RFC 9425 4.1). */
   private static ObjectNode json(Quota quota) {
     ObjectNode json =
         JmapJson.object()
-            .put("id", ID)
+            .put("id", QUOTA_ID)
             .put("resourceType", "octets")
             .put("used", quota.used())
             .put("hardLimit", Math.min(MethodArguments.MAX_INT, quota.limit()))
@@ -111,76 +113,76 @@ public final class QuotaMethods {
   }
 
   private static String state(Optional<Quota> quota) {
-    return quota.map(there -> there.used() + "-" + there.limit()).orElse(NONE);
+    return quota.map(value -> value.used() + "-" + value.limit()).orElse(NO_QUOTA_STATE);
   }
 
-  /** Whether there was a quota in a state; refuses what is none. */
-  private static boolean wasThere(String state) {
-    if (!state.equals(NONE) && !STATE.matcher(state).matches()) {
+  /** Whether the account had a quota in a given state; throws for an invalid state string. */
+  private static boolean hadQuota(String state) {
+    if (!state.equals(NO_QUOTA_STATE) && !STATE_PATTERN.matcher(state).matches()) {
       throw ChangesArguments.cannotCalculate();
     }
-    return !state.equals(NONE);
+    return !state.equals(NO_QUOTA_STATE);
   }
 
-  /** RFC 9425 4.3; what changes mostly is how much is used. */
+  /** {@code Quota/changes} (RFC 9425 4.3). Usually only the usage has changed. */
   private static CompletionStage<ObjectNode> changes(
       MethodArguments arguments, JmapCallContext context) {
     ChangesArguments call = ChangesArguments.read(arguments, context);
-    return limited(context)
+    return loadQuota(context)
         .thenApply(
             quota -> {
               String now = state(quota);
-              boolean wasThere = wasThere(call.sinceState());
-              boolean isTheSame = now.equals(call.sinceState());
+              boolean hadQuota = hadQuota(call.sinceState());
+              boolean isUnchanged = now.equals(call.sinceState());
               ObjectNode response =
                   call.response(
                       context,
                       now,
                       false,
-                      !wasThere && quota.isPresent() ? List.of(ID) : List.of(),
-                      wasThere && quota.isPresent() && !isTheSame ? List.of(ID) : List.of(),
-                      wasThere && quota.isEmpty() ? List.of(ID) : List.of());
-              boolean isOnlyMoreUsed =
-                  !isTheSame
+                      !hadQuota && quota.isPresent() ? List.of(QUOTA_ID) : List.of(),
+                      hadQuota && quota.isPresent() && !isUnchanged ? List.of(QUOTA_ID) : List.of(),
+                      hadQuota && quota.isEmpty() ? List.of(QUOTA_ID) : List.of());
+              boolean isOnlyUsageChanged =
+                  !isUnchanged
                       && quota
-                          .filter(is -> call.sinceState().endsWith("-" + is.limit()))
+                          .filter(value -> call.sinceState().endsWith("-" + value.limit()))
                           .isPresent();
-              return isOnlyMoreUsed
+              return isOnlyUsageChanged
                   ? response.set("updatedProperties", JmapJson.strings(List.of("used")))
                   : response.putNull("updatedProperties");
             });
   }
 
-  /** RFC 9425 4.4. */
+  /** {@code Quota/query} (RFC 9425 4.4). */
   private static CompletionStage<ObjectNode> query(
       MethodArguments arguments, JmapCallContext context) {
     QueryArguments call = QueryArguments.read(arguments, context);
-    return limited(context)
+    return loadQuota(context)
         .thenApply(
             quota ->
                 call.response(
-                    context, state(quota), true, found(quota, call.filter(), call.sort())));
+                    context, state(quota), true, matchingIds(quota, call.filter(), call.sort())));
   }
 
-  /** RFC 9425 4.5. */
+  /** {@code Quota/queryChanges} (RFC 9425 4.5). */
   private static CompletionStage<ObjectNode> queryChanges(
       MethodArguments arguments, JmapCallContext context) {
     QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
-    return limited(context)
+    return loadQuota(context)
         .thenApply(
             quota -> {
-              boolean wasThere = wasThere(call.sinceQueryState());
-              boolean isTheSame = state(quota).equals(call.sinceQueryState());
+              boolean hadQuota = hadQuota(call.sinceQueryState());
+              boolean isUnchanged = state(quota).equals(call.sinceQueryState());
               return call.response(
                   context,
                   state(quota),
-                  wasThere ? Set.of() : Set.of(ID),
-                  wasThere && !isTheSame ? Set.of(ID) : Set.of(),
-                  found(quota, call.filter(), call.sort()));
+                  hadQuota ? Set.of() : Set.of(QUOTA_ID),
+                  hadQuota && !isUnchanged ? Set.of(QUOTA_ID) : Set.of(),
+                  matchingIds(quota, call.filter(), call.sort()));
             });
   }
 
-  private static List<String> found(
+  private static List<String> matchingIds(
       Optional<Quota> quota, Optional<ObjectNode> filter, List<ObjectNode> sort) {
     for (ObjectNode comparator : sort) {
       if (!List.of("name", "used").contains(comparator.path("property").asText())) {
@@ -192,7 +194,7 @@ public final class QuotaMethods {
         filter
             .map(each -> QueryFilterParser.read(each, QuotaMethods::condition))
             .orElse(all -> true);
-    return quota.map(QuotaMethods::json).filter(wanted).isPresent() ? List.of(ID) : List.of();
+    return quota.map(QuotaMethods::json).filter(wanted).isPresent() ? List.of(QUOTA_ID) : List.of();
   }
 
   private static Predicate<ObjectNode> condition(ObjectNode condition) {

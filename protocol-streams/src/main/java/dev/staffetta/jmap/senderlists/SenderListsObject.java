@@ -30,7 +30,10 @@ final class SenderListsObject {
     return Hashing.sha256().hashBytes(JmapJson.write(json(lists))).toString().substring(0, 16);
   }
 
-  /** Fails with {@link SetErrorException}. A list is replaced as a whole (RFC 8620 5.3). */
+  /**
+   * Applies a patch, in which each list is replaced as a whole (RFC 8620 5.3). Throws {@link
+   * SetErrorException} if it is invalid.
+   */
   static SenderLists applyPatch(SenderLists before, ObjectNode patch) {
     for (String name : (Iterable<String>) patch::fieldNames) {
       if (!PROPERTIES.contains(name)) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code SenderLists/set} (RFC 8620 5.3). */
 final class SenderListsSet implements JmapMethod {
-  private static final SetError SINGLETON =
+  private static final SetError SINGLETON_ERROR =
       new SetError("singleton", "SenderLists is a singleton and can only be updated");
 
   @Override
@@ -41,13 +41,15 @@ final class SenderListsSet implements JmapMethod {
         .thenCompose(
             before -> {
               call.checkState(SenderListsObject.state(before));
-              call.create().keySet().forEach(id -> response.notCreated(id, SINGLETON));
+              call.create().keySet().forEach(id -> response.notCreated(id, SINGLETON_ERROR));
               call.destroy()
                   .forEach(
                       id ->
                           response.notDestroyed(
                               id,
-                              id.equals(SenderListsObject.ID) ? SINGLETON : SetError.notFound()));
+                              id.equals(SenderListsObject.ID)
+                                  ? SINGLETON_ERROR
+                                  : SetError.notFound()));
               call.update().keySet().stream()
                   .filter(id -> !id.equals(SenderListsObject.ID))
                   .forEach(id -> response.notUpdated(id, SetError.notFound()));

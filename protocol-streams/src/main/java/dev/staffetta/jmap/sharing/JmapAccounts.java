@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Finds and describes the accounts that a user reaches (RFC 8620 1.6.2). */
+/** Finds and describes the accounts that a user can access (RFC 8620 1.6.2). */
 public final class JmapAccounts {
   private JmapAccounts() {}
 

@@ -15,7 +15,7 @@ public final class MailboxRights {
   /** Needed to take an email out of a mailbox. */
   public static final Rights REMOVE_ITEMS = Rights.DELETE_MESSAGES.plus(Rights.EXPUNGE);
 
-  private static final ImmutableMap<String, Rights> BY_NAME =
+  private static final ImmutableMap<String, Rights> RIGHTS_BY_PROPERTY =
       ImmutableMap.of(
           "mayReadItems", READ_ITEMS,
           "mayAddItems", Rights.INSERT,
@@ -30,10 +30,10 @@ public final class MailboxRights {
 
   private MailboxRights() {}
 
-  /** With all members, including {@code mayShare}. */
+  /** The MailboxRights object with all members, including {@code mayShare}. */
   public static ObjectNode json(Rights rights) {
     ObjectNode json = JmapJson.object();
-    BY_NAME.forEach((name, letters) -> json.put(name, rights.has(letters)));
+    RIGHTS_BY_PROPERTY.forEach((name, letters) -> json.put(name, rights.has(letters)));
     return json;
   }
 
@@ -41,20 +41,22 @@ public final class MailboxRights {
   static boolean isValid(JsonNode json) {
     return json.isObject()
         && json.properties().stream()
-            .allMatch(right -> BY_NAME.containsKey(right.getKey()) && right.getValue().isBoolean());
+            .allMatch(
+                right ->
+                    RIGHTS_BY_PROPERTY.containsKey(right.getKey()) && right.getValue().isBoolean());
   }
 
   /**
    * Applies a client's change to a grant. Only the letters of changed members are touched, so those
    * that JMAP cannot show, such as {@code t} without {@code e}, are kept.
    *
-   * @param shown the rights from which the client started
-   * @param wanted a missing member is false
+   * @param shown the rights that the client saw
+   * @param wanted the requested rights; a missing member is false
    */
   static Rights change(Rights grant, Rights shown, JsonNode wanted) {
     Rights added = Rights.NONE;
     Rights removed = Rights.NONE;
-    for (Map.Entry<String, Rights> right : BY_NAME.entrySet()) {
+    for (Map.Entry<String, Rights> right : RIGHTS_BY_PROPERTY.entrySet()) {
       boolean isWanted = wanted.path(right.getKey()).asBoolean();
       if (isWanted && !shown.has(right.getValue())) {
         added = added.plus(right.getValue());
@@ -63,7 +65,8 @@ public final class MailboxRights {
       }
     }
     if (!wanted.path("mayRename").asBoolean() || !wanted.path("mayDelete").asBoolean()) {
-      // One letter stands for both, and must not grant more than was asked for.
+      // The right "x" covers both mayRename and mayDelete, so it is granted only if both are
+      // requested.
       added = added.minus(Rights.DELETE_FOLDER);
     }
     Rights result = grant.plus(added).minus(removed);

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  * @param usesSharing whether the client knows {@code shareWith} and {@code mayShare}
  */
 public record MailboxShares(Access access, List<Access> grants, boolean usesSharing) {
-  /** As they are now, for a method call. */
+  /** Loads the current shares for a method call. */
   public static CompletionStage<MailboxShares> load(JmapCallContext context) {
     return load(
         context.ports().sharing(),
@@ -52,7 +52,7 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
             });
   }
 
-  /** The user's rights. */
+  /** The user's rights on a folder. */
   Rights rightsOn(Folder folder) {
     return rights(access, folder.id());
   }
@@ -64,12 +64,12 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
   /**
    * The value of {@code myRights}.
    *
-   * @param folder as {@link Folder#id} numbers it
+   * @param folder the folder's {@link Folder#id}
    */
   public ObjectNode myRights(long folder) {
     Rights rights = rights(access, folder);
     if (folder < 0) {
-      rights = rights.minus(Rights.of("rswiptea")); // A name without a mailbox.
+      rights = rights.minus(Rights.of("rswiptea")); // A negative id is a name without a mailbox.
     } else if (folder == MailboxId.INBOX) {
       rights = rights.minus(Rights.DELETE_FOLDER);
     }
@@ -84,7 +84,7 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
     return json.isEmpty() ? NullNode.getInstance() : json;
   }
 
-  /** Effective rights by principal id. */
+  /** The effective rights on a folder by principal id; empty unless the user may administer it. */
   Map<String, Rights> grantees(long folder) {
     Map<String, Rights> grantees = new TreeMap<>();
     if (folder > 0 && rights(access, folder).has(Rights.ADMINISTER)) {
@@ -97,7 +97,9 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
     return grantees;
   }
 
-  /** For the state of the folder list. */
+  /**
+   * For each shared folder, a text that changes with its rights, for the state of the folder list.
+   */
   Map<Long, String> fingerprints(List<Folder> folders) {
     Map<Long, String> fingerprints = new HashMap<>();
     for (Folder folder : folders) {

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * A validated change to a mailbox's {@code shareWith}. It changes grants of that folder only; a
- * team grant is the administrator's, and stays.
+ * A validated change to a mailbox's {@code shareWith}. It changes only that folder's grants; a team
+ * grant is managed by the administrator and is not affected.
  */
 public final class ShareWithUpdate {
   private static final String PROPERTY = "shareWith";
@@ -33,11 +33,11 @@ public final class ShareWithUpdate {
   private record Change(AccountId grantee, UnaryOperator<Rights> rights) {}
 
   private final List<Change> changes;
-  private final JsonNode wanted;
+  private final JsonNode requestedShareWith;
 
-  private ShareWithUpdate(List<Change> changes, JsonNode wanted) {
+  private ShareWithUpdate(List<Change> changes, JsonNode requestedShareWith) {
     this.changes = changes;
-    this.wanted = wanted;
+    this.requestedShareWith = requestedShareWith;
   }
 
   /** Whether a property of a patch is {@code shareWith} or a path into it. */
@@ -46,9 +46,9 @@ public final class ShareWithUpdate {
   }
 
   /**
-   * Reads the change from a patch or a new mailbox; fails with {@link SetErrorException}.
+   * Parses the change from a patch or a new mailbox; fails with {@link SetErrorException}.
    *
-   * @param folder as the index numbers it; for a new mailbox, its parent's or 0
+   * @param folder the folder id in the index; for a new mailbox, its parent's id or 0
    */
   public static CompletionStage<ShareWithUpdate> read(
       ObjectNode patch, long folder, boolean isNew, MailboxShares shares, JmapCallContext context) {
@@ -64,8 +64,8 @@ public final class ShareWithUpdate {
           "requires the capability " + SharingCapability.MAIL_SHARE.uri(), PROPERTY);
     }
     Map<String, Rights> shown = isNew ? Map.of() : shares.grantees(folder);
-    JsonNode wanted = patched(shown, paths);
-    Map<String, UnaryOperator<Rights>> changed = changed(shown, wanted);
+    JsonNode requestedShareWith = patched(shown, paths);
+    Map<String, UnaryOperator<Rights>> changed = changed(shown, requestedShareWith);
     if (changed.isEmpty()) {
       return CompletableFuture.completedStage(NONE);
     }
@@ -84,35 +84,36 @@ public final class ShareWithUpdate {
                             return list;
                           }));
     }
-    return all.thenApply(list -> new ShareWithUpdate(list, wanted));
+    return all.thenApply(list -> new ShareWithUpdate(list, requestedShareWith));
   }
 
   private static JsonNode patched(Map<String, Rights> shown, ObjectNode paths) {
     ObjectNode mailbox = JmapJson.object();
     ObjectNode before = mailbox.putObject(PROPERTY);
     shown.forEach((id, rights) -> before.set(id, MailboxRights.json(rights)));
-    JsonNode wanted;
+    JsonNode requestedShareWith;
     try {
-      wanted = PatchObject.apply(mailbox, paths).get(PROPERTY);
+      requestedShareWith = PatchObject.apply(mailbox, paths).get(PROPERTY);
     } catch (PatchObject.InvalidPatchException e) {
       throw new SetErrorException(e.error());
     }
-    if (!(wanted.isNull() || wanted.isObject()) || !Iterables.all(wanted, MailboxRights::isValid)) {
+    if (!(requestedShareWith.isNull() || requestedShareWith.isObject())
+        || !Iterables.all(requestedShareWith, MailboxRights::isValid)) {
       throw SetErrorException.invalid("must map principal ids to mailbox rights", PROPERTY);
     }
-    if (wanted.size() > Sharing.MAX_GRANTEES) {
+    if (requestedShareWith.size() > Sharing.MAX_GRANTEES) {
       throw SetErrorException.invalid("at most " + Sharing.MAX_GRANTEES + " principals", PROPERTY);
     }
-    return wanted;
+    return requestedShareWith;
   }
 
   private static Map<String, UnaryOperator<Rights>> changed(
-      Map<String, Rights> shown, JsonNode wanted) {
+      Map<String, Rights> shown, JsonNode requestedShareWith) {
     Map<String, UnaryOperator<Rights>> changed = new LinkedHashMap<>();
     shown.keySet().stream()
-        .filter(id -> !wanted.has(id))
+        .filter(id -> !requestedShareWith.has(id))
         .forEach(id -> changed.put(id, old -> Rights.NONE));
-    for (Map.Entry<String, JsonNode> each : wanted.properties()) {
+    for (Map.Entry<String, JsonNode> each : requestedShareWith.properties()) {
       Rights before = shown.getOrDefault(each.getKey(), Rights.NONE);
       if (!each.getValue().equals(MailboxRights.json(before))) {
         changed.put(each.getKey(), old -> MailboxRights.change(old, before, each.getValue()));
@@ -121,7 +122,10 @@ public final class ShareWithUpdate {
     return changed;
   }
 
-  /** An existing grantee is not looked up: their grant can be removed after the policy changed. */
+  /**
+   * An existing grantee is not looked up, so that their grant can still be removed after the
+   * sharing policy has changed.
+   */
   private static CompletionStage<AccountId> grantee(
       String id, boolean hasGrant, JmapCallContext context) {
     AccountId named = PrincipalIds.parse(id).orElseThrow(ShareWithUpdate::unknownPrincipal);
@@ -144,14 +148,14 @@ public final class ShareWithUpdate {
   /**
    * Stores the change.
    *
-   * @return the mailbox's properties that are not as the client asked
+   * @return the mailbox properties that differ from what the client requested
    */
   public CompletionStage<ObjectNode> apply(long folder, JmapCallContext context) {
     if (changes.isEmpty()) {
       return CompletableFuture.completedStage(JmapJson.object());
     }
     MailboxId mailbox = new MailboxId(context.account(), folder);
-    // The user's own grant comes last, as it may take the right to change the others.
+    // The user's own grant is changed last, since that may remove their right to change the others.
     List<Change> ordered = new ArrayList<>(changes);
     ordered.sort(Comparator.comparing(change -> change.grantee().equals(context.user())));
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
@@ -168,7 +172,9 @@ public final class ShareWithUpdate {
         .thenApply(
             after -> {
               JsonNode stored = after.shareWith(folder);
-              boolean isAsWanted = stored.equals(wanted) || (stored.isEmpty() && wanted.isEmpty());
+              boolean isAsWanted =
+                  stored.equals(requestedShareWith)
+                      || (stored.isEmpty() && requestedShareWith.isEmpty());
               return isAsWanted ? JmapJson.object() : JmapJson.object().set(PROPERTY, stored);
             });
   }

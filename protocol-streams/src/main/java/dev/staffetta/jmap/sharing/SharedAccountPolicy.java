@@ -17,11 +17,14 @@ import java.util.Set;
  * only the user's own account.
  */
 public final class SharedAccountPolicy {
-  private static final Set<String> WRITING =
+  private static final Set<String> WRITE_METHODS =
       Set.of("Email/set", "Email/copy", "Email/import", "Blob/copy", "Blob/upload");
 
-  /** Mailbox/set is among them because even a reader has subscriptions. */
-  private static final Set<String> ALWAYS =
+  /**
+   * The methods that are allowed even with read-only access. Mailbox/set is included because such
+   * users have subscriptions.
+   */
+  private static final Set<String> READ_ONLY_METHODS =
       Set.of(
           "Mailbox/get",
           "Mailbox/changes",
@@ -50,7 +53,7 @@ public final class SharedAccountPolicy {
           "Quota/query",
           "Quota/queryChanges");
 
-  private static final Rights READING = Rights.of("lrp");
+  private static final Rights READ_ONLY_RIGHTS = Rights.of("lrp");
 
   private SharedAccountPolicy() {}
 
@@ -60,7 +63,7 @@ public final class SharedAccountPolicy {
       return access.maySendAs();
     }
     if (capability.equals(QuotaMethods.CAPABILITY)) {
-      // The usage includes all folders.
+      // The quota's usage covers all folders, so the user must be able to read all of them.
       return access.accountRights().has(Rights.READ);
     }
     return access.isOwn()
@@ -74,8 +77,8 @@ public final class SharedAccountPolicy {
 
   /** Whether the user can change no mail in the account (RFC 8620 2). */
   public static boolean isReadOnly(Access access) {
-    return READING.has(access.accountRights())
-        && access.folders().values().stream().allMatch(READING::has);
+    return READ_ONLY_RIGHTS.has(access.accountRights())
+        && access.folders().values().stream().allMatch(READ_ONLY_RIGHTS::has);
   }
 
   /**
@@ -92,11 +95,11 @@ public final class SharedAccountPolicy {
           "accountNotSupportedByMethod",
           method.name() + " is not available in this shared account");
     }
-    if (WRITING.contains(method.name())) {
+    if (WRITE_METHODS.contains(method.name())) {
       if (isReadOnly(access)) {
         throw new JmapMethodException("accountReadOnly", "this account is shared read-only");
       }
-    } else if (!ALWAYS.contains(method.name())) {
+    } else if (!READ_ONLY_METHODS.contains(method.name())) {
       throw new JmapMethodException(
           "forbidden", "only the account's owner may call " + method.name());
     }

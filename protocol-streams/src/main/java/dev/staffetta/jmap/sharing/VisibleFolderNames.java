@@ -12,9 +12,11 @@ import java.util.TreeSet;
  * appears below its nearest visible ancestor, with a number after its name if that is taken there.
  */
 final class VisibleFolderNames {
-  private final BiMap<String, String> shownByReal = HashBiMap.create();
+  private final BiMap<String, String> visibleNameByRealName = HashBiMap.create();
 
   /**
+   * Computes the visible names.
+   *
    * @param visible the real names of the folders that the user may look up
    */
   VisibleFolderNames(Set<String> visible) {
@@ -23,34 +25,34 @@ final class VisibleFolderNames {
       while (!ancestor.isEmpty() && !visible.contains(ancestor)) {
         ancestor = parent(ancestor);
       }
-      String shownParent = shownByReal.getOrDefault(ancestor, "");
+      String shownParent = visibleNameByRealName.getOrDefault(ancestor, "");
       String leaf = leaf(real);
       if (!ancestor.equals(parent(real))) {
         for (int n = 2; isTaken(visible, ancestor, shownParent, leaf); n++) {
           leaf = leaf(real) + " (" + n + ")";
         }
       }
-      shownByReal.put(real, child(shownParent, leaf));
+      visibleNameByRealName.put(real, child(shownParent, leaf));
     }
   }
 
   private boolean isTaken(Set<String> visible, String ancestor, String shownParent, String leaf) {
     return visible.contains(child(ancestor, leaf))
-        || shownByReal.containsValue(child(shownParent, leaf))
+        || visibleNameByRealName.containsValue(child(shownParent, leaf))
         || child(shownParent, leaf).equalsIgnoreCase("INBOX");
   }
 
-  /** Empty if the folder is hidden. */
+  /** The visible name for a real name; empty if the folder is hidden. */
   Optional<String> shown(String real) {
-    return Optional.ofNullable(shownByReal.get(real));
+    return Optional.ofNullable(visibleNameByRealName.get(real));
   }
 
-  /** Empty if no folder is shown under this name. */
+  /** The real name for a visible name; empty if no folder is shown under it. */
   Optional<String> real(String shown) {
-    return Optional.ofNullable(shownByReal.inverse().get(shown));
+    return Optional.ofNullable(visibleNameByRealName.inverse().get(shown));
   }
 
-  /** The empty string for a name at the top level. */
+  /** The parent of a name; the empty string at the top level. */
   static String parent(String name) {
     return name.substring(0, Math.max(0, name.lastIndexOf(FolderTree.DELIMITER)));
   }

@@ -13,7 +13,7 @@ import java.util.List;
 public enum SieveCapability implements JmapCapability {
   SIEVE;
 
-  /** Octets of UTF-8 in a character. */
+  /** The maximum UTF-8 length of one character. */
   private static final int MAX_BYTES_PER_CHARACTER = 4;
 
   @Override

@@ -38,13 +38,14 @@ public final class SieveMethods {
 
   private SieveMethods() {}
 
-  /** Of all scripts of an account. */
+  /** The state string of an account's scripts. */
   public static CompletionStage<String> state(AccountId account, JmapPorts ports) {
     return ports.scripts().all(account).thenApply(SieveScriptObjects::state);
   }
 
   private record ReadOnlyMethod(
-      String name, BiFunction<MethodArguments, JmapCallContext, CompletionStage<ObjectNode>> answer)
+      String name,
+      BiFunction<MethodArguments, JmapCallContext, CompletionStage<ObjectNode>> handler)
       implements JmapMethod {
     @Override
     public JmapCapability capability() {
@@ -54,11 +55,11 @@ public final class SieveMethods {
     @Override
     public CompletionStage<JmapMethodResult> invoke(
         MethodArguments arguments, JmapCallContext context) {
-      return answer.apply(arguments, context).thenApply(JmapMethodResult::of);
+      return handler.apply(arguments, context).thenApply(JmapMethodResult::of);
     }
   }
 
-  /** RFC 9661 2.3. */
+  /** {@code SieveScript/get} (RFC 9661 2.3). */
   private static CompletionStage<ObjectNode> get(
       MethodArguments arguments, JmapCallContext context) {
     GetArguments call =
@@ -81,7 +82,7 @@ public final class SieveMethods {
             });
   }
 
-  /** RFC 9661 2.5. */
+  /** {@code SieveScript/query} (RFC 9661 2.5). */
   private static CompletionStage<ObjectNode> query(
       MethodArguments arguments, JmapCallContext context) {
     QueryArguments call = QueryArguments.read(arguments, context);
@@ -137,7 +138,7 @@ public final class SieveMethods {
     return wanted.path("isAscending").asBoolean(true) ? order : order.reversed();
   }
 
-  /** RFC 9661 2.6. */
+  /** {@code SieveScript/validate} (RFC 9661 2.6). */
   private static CompletionStage<ObjectNode> validate(
       MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
@@ -145,9 +146,9 @@ public final class SieveMethods {
         .thenApply(SieveScriptObjects::validate)
         .exceptionally(failure -> Optional.of(SetError.of(failure)))
         .thenApply(
-            fault -> {
+            error -> {
               ObjectNode json = JmapJson.object().put("accountId", context.accountId());
-              json.set("error", fault.map(SetError::json).orElse(null));
+              json.set("error", error.map(SetError::json).orElse(null));
               return json;
             });
   }

@@ -24,19 +24,19 @@ public final class SieveScriptBlob {
     return PREFIX + Hashing.sha256().hashString(text, StandardCharsets.UTF_8);
   }
 
-  /** Whether an id can be one of these. */
+  /** Whether an id has the form of a script blob id. */
   public static boolean isScriptBlobId(String blobId) {
     return blobId.startsWith(PREFIX);
   }
 
-  /** Opens it; empty: no script of the account has this text now. */
+  /** Opens a script blob; empty if no current script of the account has this text. */
   public static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       SieveScriptStore scripts, AccountId account, String blobId) {
     return scripts
         .all(account)
         .thenApply(
-            there ->
-                there.all().stream()
+            stored ->
+                stored.all().stream()
                     .map(SieveScript::text)
                     .filter(text -> idOf(text).equals(blobId))
                     .findFirst()

@@ -16,7 +16,10 @@ import org.apache.pekko.util.ByteString;
 final class SieveScriptBlobReader {
   private SieveScriptBlobReader() {}
 
-  /** Reads a blob; fails with {@link SetErrorException} if it is no script that could be kept. */
+  /**
+   * Reads a blob as script text; fails with {@link SetErrorException} if it is missing, too large
+   * or not UTF-8.
+   */
   static CompletionStage<String> read(JmapCallContext context, String blobId) {
     return BlobResolver.open(
             context.ports(),
@@ -31,7 +34,7 @@ final class SieveScriptBlobReader {
                                 SetError.invalidProperties("no such blob", List.of("blobId"))))
                     .bytes()
                     .scan(ByteString.emptyByteString(), ByteString::concat)
-                    .takeWhile(sofar -> sofar.size() <= SieveScripts.MAX_OCTETS, true)
+                    .takeWhile(prefix -> prefix.size() <= SieveScripts.MAX_OCTETS, true)
                     .runWith(Sink.last(), context.ports().materializer()))
         .thenApply(
             bytes -> {

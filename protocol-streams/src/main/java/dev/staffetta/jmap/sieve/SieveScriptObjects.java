@@ -32,7 +32,7 @@ final class SieveScriptObjects {
     return scripts.all().stream().filter(script -> script.id().equals(id)).findFirst();
   }
 
-  /** What is wrong with a script; empty: it can be read. */
+  /** Compiles a script and returns the error, if any. */
   static Optional<SetError> validate(String text) {
     try {
       CompiledSieveScript.compile(text);

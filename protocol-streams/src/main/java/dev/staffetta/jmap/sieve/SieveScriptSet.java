@@ -67,7 +67,7 @@ final class SieveScriptSet implements JmapMethod {
               }
               return all.thenCompose(
                       done ->
-                          isWhole(response)
+                          allSucceeded(response)
                               ? activate(activated, isDeactivated, call, response, context)
                               : DONE)
                   .thenCompose(done -> context.ports().scripts().all(context.account()))
@@ -78,7 +78,7 @@ final class SieveScriptSet implements JmapMethod {
             });
   }
 
-  private static boolean isWhole(SetResponse response) {
+  private static boolean allSucceeded(SetResponse response) {
     ObjectNode json = response.json("", "");
     return List.of("notCreated", "notUpdated", "notDestroyed").stream()
         .allMatch(name -> json.path(name).isNull());
@@ -86,7 +86,7 @@ final class SieveScriptSet implements JmapMethod {
 
   private static CompletionStage<Void> create(
       String creationId, ObjectNode wanted, SetResponse response, JmapCallContext context) {
-    return tried(
+    return tryChange(
         () -> {
           ObjectNode object = JmapJson.object().put("name", "").put("isActive", false);
           object.setAll(PatchObject.withoutUnchanged(object, wanted));
@@ -94,7 +94,7 @@ final class SieveScriptSet implements JmapMethod {
           return SieveScriptBlobReader.read(context, text(object, "blobId"))
               .thenCompose(
                   text -> {
-                    requireReadable(text);
+                    requireValid(text);
                     return context
                         .ports()
                         .scripts()
@@ -102,14 +102,14 @@ final class SieveScriptSet implements JmapMethod {
                             context.account(),
                             all -> {
                               String name = object.path("name").asText();
-                              String given = name.isEmpty() ? unused(all) : name;
+                              String given = name.isEmpty() ? unusedName(all) : name;
                               requireUnused(all, given);
                               return all.put(given, text);
                             });
                   })
               .thenAccept(
                   after -> {
-                    // The newest is the last.
+                    // The new script is the last in the list.
                     SieveScript script = after.all().get(after.all().size() - 1);
                     response.created(creationId, SieveScriptObjects.json(script));
                   });
@@ -117,7 +117,7 @@ final class SieveScriptSet implements JmapMethod {
         error -> response.notCreated(creationId, error));
   }
 
-  private static String unused(SieveScripts all) {
+  private static String unusedName(SieveScripts all) {
     int number = 1;
     while (all.find("Script " + number).isPresent()) {
       number++;
@@ -137,17 +137,17 @@ final class SieveScriptSet implements JmapMethod {
             });
   }
 
-  private static void requireReadable(String text) {
+  private static void requireValid(String text) {
     SieveScriptObjects.validate(text)
         .ifPresent(
-            fault -> {
-              throw new SetErrorException(fault);
+            error -> {
+              throw new SetErrorException(error);
             });
   }
 
   private static CompletionStage<Void> update(
       String id, ObjectNode patch, SetResponse response, JmapCallContext context) {
-    return tried(
+    return tryChange(
         () ->
             context
                 .ports()
@@ -155,7 +155,7 @@ final class SieveScriptSet implements JmapMethod {
                 .all(context.account())
                 .thenCompose(
                     now -> {
-                      ObjectNode old = SieveScriptObjects.json(there(now, id));
+                      ObjectNode old = SieveScriptObjects.json(requireScript(now, id));
                       ObjectNode changes = PatchObject.withoutUnchanged(old, patch);
                       ObjectNode wanted = PatchObject.apply(old, changes);
                       check(changes, wanted);
@@ -165,12 +165,12 @@ final class SieveScriptSet implements JmapMethod {
                       return SieveScriptBlobReader.read(context, text(wanted, "blobId"))
                           .thenCompose(
                               text -> {
-                                requireReadable(text);
+                                requireValid(text);
                                 return change(
                                     context,
                                     all -> {
                                       SieveScripts named = renamed(all, id, wanted);
-                                      return named.put(there(named, id).name(), text);
+                                      return named.put(requireScript(named, id).name(), text);
                                     });
                               });
                     })
@@ -178,12 +178,12 @@ final class SieveScriptSet implements JmapMethod {
         error -> response.notUpdated(id, error));
   }
 
-  private static SieveScript there(SieveScripts all, String id) {
+  private static SieveScript requireScript(SieveScripts all, String id) {
     return SieveScriptObjects.find(all, id).orElseThrow(SetErrorException::notFound);
   }
 
   private static SieveScripts renamed(SieveScripts all, String id, ObjectNode wanted) {
-    String before = there(all, id).name();
+    String before = requireScript(all, id).name();
     String name = text(wanted, "name");
     if (!before.equals(name)) {
       requireUnused(all, name);
@@ -198,22 +198,22 @@ final class SieveScriptSet implements JmapMethod {
 
   private static CompletionStage<Void> destroy(
       String id, SetResponse response, JmapCallContext context) {
-    return tried(
+    return tryChange(
         () ->
-            change(context, all -> all.delete(there(all, id).name()))
+            change(context, all -> all.delete(requireScript(all, id).name()))
                 .thenAccept(done -> response.destroyed(id)),
         error -> response.notDestroyed(id, error));
   }
 
-  /** What a client may not set, or not so. */
-  private static void check(ObjectNode said, ObjectNode wanted) {
-    for (String name : (Iterable<String>) said::fieldNames) {
+  /** Rejects properties that a client may not set, and invalid values. */
+  private static void check(ObjectNode clientProperties, ObjectNode wanted) {
+    for (String name : (Iterable<String>) clientProperties::fieldNames) {
       if (!List.of("name", "blobId", "isActive").contains(name)) {
         throw SetErrorException.invalid("this property cannot be set", name);
       }
     }
     text(wanted, "name");
-    if (said.path("isActive").asBoolean()) {
+    if (clientProperties.path("isActive").asBoolean()) {
       throw SetErrorException.invalid(
           "use onSuccessActivateScript to activate a script", "isActive");
     }
@@ -226,13 +226,13 @@ final class SieveScriptSet implements JmapMethod {
     return object.path(name).textValue();
   }
 
-  /** What one object fails with is its own; the others go on. */
-  private static CompletionStage<Void> tried(
-      Supplier<CompletionStage<Void>> attempt, Consumer<SetError> refuse) {
+  /** Runs the change for one object and reports its failure without affecting the others. */
+  private static CompletionStage<Void> tryChange(
+      Supplier<CompletionStage<Void>> attempt, Consumer<SetError> onError) {
     return DONE.thenCompose(start -> attempt.get())
         .exceptionally(
             failure -> {
-              refuse.accept(error(failure));
+              onError.accept(error(failure));
               return null;
             });
   }
@@ -247,7 +247,7 @@ final class SieveScriptSet implements JmapMethod {
     };
   }
 
-  /** Whichever is active before, and after, is told with it. */
+  /** Activates or deactivates a script, and reports every script whose {@code isActive} changed. */
   private static CompletionStage<Void> activate(
       Optional<String> activated,
       boolean isDeactivated,
@@ -273,11 +273,11 @@ final class SieveScriptSet implements JmapMethod {
                               .flatMap(script -> SieveScriptObjects.find(all, script.id()))
                               .map(script -> all.activate(script.name()))
                               .orElseGet(all::deactivate))
-                  .thenAccept(after -> tell(before, after, call, response, context));
+                  .thenAccept(after -> reportActivation(before, after, call, response, context));
             });
   }
 
-  private static void tell(
+  private static void reportActivation(
       SieveScripts before,
       SieveScripts after,
       SetArguments call,

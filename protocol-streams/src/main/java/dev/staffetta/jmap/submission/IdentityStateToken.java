@@ -14,25 +14,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of the identities as clients hold it, a few bytes for each. Changes can be computed
- * from any state, so the server keeps no record of what each client was told.
+ * The state of the identities as clients hold it, a few bytes per identity. Changes can be computed
+ * from any state, so the server keeps no per-client state.
  *
- * @param hashes of the identities, by their ids
+ * @param hashes a hash of each identity, by id
  */
 record IdentityStateToken(SortedMap<String, Integer> hashes) {
-  private static final byte KIND = 1;
+  private static final byte STATE_KIND = 1;
 
-  /** Of more, only whether they are others is known. */
+  /**
+   * With more identities than this, the state is a single hash, from which no changes can be
+   * computed.
+   */
   private static final int MAX_IDENTITIES = 500;
 
-  private static final BaseEncoding TEXT = BaseEncoding.base64Url().omitPadding();
+  private static final BaseEncoding BASE64_URL = BaseEncoding.base64Url().omitPadding();
   private static final BaseEncoding HEX = BaseEncoding.base16().lowerCase();
 
   /**
-   * What happened.
+   * The changes since a state.
    *
-   * @param state after these changes
-   * @param hasMore whether there are others after them
+   * @param state the state after these changes
+   * @param hasMore whether more changes follow
    */
   record Changes(
       IdentityStateToken state,
@@ -49,12 +52,12 @@ record IdentityStateToken(SortedMap<String, Integer> hashes) {
     return new IdentityStateToken(hashes);
   }
 
-  /** Reads what a client holds; empty: nothing can be told of it. */
+  /** Parses a client's state string; empty if changes cannot be computed from it. */
   static Optional<IdentityStateToken> read(String text) {
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(TEXT.decode(text));
+      ByteBuffer bytes = ByteBuffer.wrap(BASE64_URL.decode(text));
       SortedMap<String, Integer> hashes = new TreeMap<>();
-      if (bytes.get() != KIND) {
+      if (bytes.get() != STATE_KIND) {
         return Optional.empty();
       }
       while (bytes.hasRemaining()) {
@@ -68,54 +71,54 @@ record IdentityStateToken(SortedMap<String, Integer> hashes) {
     }
   }
 
-  /** As clients hold it. */
+  /** Encodes the token as the state string for clients. */
   String text() {
     if (hashes.size() > MAX_IDENTITIES) {
       return "I" + Hashing.sha256().hashUnencodedChars(hashes.toString()).toString();
     }
     ByteBuffer bytes = ByteBuffer.allocate(1 + hashes.size() * (1 + 16 + Integer.BYTES));
-    bytes.put(KIND);
+    bytes.put(STATE_KIND);
     hashes.forEach(
         (id, hash) -> {
           byte[] plain = HEX.decode(id.substring(1));
           bytes.put((byte) plain.length).put(plain).putInt(hash);
         });
-    return TEXT.encode(bytes.array(), 0, bytes.position());
+    return BASE64_URL.encode(bytes.array(), 0, bytes.position());
   }
 
   /**
-   * What happened since.
+   * The changes since an earlier state.
    *
-   * @param most ids in the answer
+   * @param maxChanges the maximum number of ids to report
    */
-  Changes changesSince(IdentityStateToken before, int most) {
-    SortedMap<String, Integer> told = new TreeMap<>(before.hashes);
+  Changes changesSince(IdentityStateToken before, int maxChanges) {
+    SortedMap<String, Integer> clientHashes = new TreeMap<>(before.hashes);
     Changes changes =
         new Changes(
-            new IdentityStateToken(told),
+            new IdentityStateToken(clientHashes),
             false,
             new ArrayList<>(),
             new ArrayList<>(),
             new ArrayList<>());
-    int left = most;
+    int remaining = maxChanges;
     for (String id : before.hashes.keySet()) {
-      if (left > 0 && !hashes.containsKey(id)) {
+      if (remaining > 0 && !hashes.containsKey(id)) {
         changes.destroyed().add(id);
-        told.remove(id);
-        left--;
+        clientHashes.remove(id);
+        remaining--;
       }
     }
     for (Map.Entry<String, Integer> now : hashes.entrySet()) {
-      Integer was = before.hashes.get(now.getKey());
-      if (left > 0 && !now.getValue().equals(was)) {
-        (was == null ? changes.created() : changes.updated()).add(now.getKey());
-        told.put(now.getKey(), now.getValue());
-        left--;
+      Integer oldHash = before.hashes.get(now.getKey());
+      if (remaining > 0 && !now.getValue().equals(oldHash)) {
+        (oldHash == null ? changes.created() : changes.updated()).add(now.getKey());
+        clientHashes.put(now.getKey(), now.getValue());
+        remaining--;
       }
     }
     return new Changes(
         changes.state(),
-        !told.equals(hashes),
+        !clientHashes.equals(hashes),
         changes.created(),
         changes.updated(),
         changes.destroyed());

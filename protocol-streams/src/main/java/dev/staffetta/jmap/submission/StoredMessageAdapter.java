@@ -25,6 +25,6 @@ record StoredMessageAdapter(
 
   @Override
   public void release() {
-    // Nothing was taken for it.
+    // The adapter holds no resources.
   }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
 public enum SubmissionCapability implements JmapCapability {
   SUBMISSION;
 
-  /** How long a mail may wait to be sent. */
+  /** The maximum delay of a scheduled send. */
   static final Duration MAX_DELAYED_SEND = Duration.ofDays(30);
 
   @Override

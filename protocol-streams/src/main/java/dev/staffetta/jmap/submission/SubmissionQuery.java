@@ -44,7 +44,7 @@ final class SubmissionQuery implements JmapMethod {
                         context, log.state(), true, findIds(log, call.filter(), call.sort()))));
   }
 
-  /** Ids of what the filter lets through, sorted. */
+  /** The sorted ids of the submissions that match the filter. */
   static List<String> findIds(
       SubmissionLog log, Optional<ObjectNode> filter, List<ObjectNode> sort) {
     Predicate<ObjectNode> wanted =

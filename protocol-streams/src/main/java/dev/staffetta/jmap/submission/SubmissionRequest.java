@@ -28,15 +28,14 @@ import java.util.stream.Stream;
  * The sender, recipients and send time of an email, as given by the client or taken from its header
  * (RFC 8621 7).
  *
- * @param recipients each once
- * @param parameters of the sender, by upper-case name
+ * @param parameters the MAIL FROM parameters, by upper-case name
  */
 record SubmissionRequest(
     MailAddress sender,
     Set<MailAddress> recipients,
     Instant sendAt,
     Map<String, String> parameters) {
-  /** What is wrong with what a client wants sent. */
+  /** Rejects a submission with a {@link SetError}. */
   static final class InvalidSubmissionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -53,13 +52,13 @@ record SubmissionRequest(
   }
 
   /**
-   * Reads it; fails with {@link InvalidSubmissionException}.
+   * Parses a submission; throws {@link InvalidSubmissionException}.
    *
-   * @param identity whose address is the sender where the client names none
+   * @param identity supplies the sender if the client gives no envelope
    */
   static SubmissionRequest read(
-      ObjectNode wanted, ObjectNode identity, MessageEnvelope mail, Instant now) {
-    JsonNode envelope = wanted.path("envelope");
+      ObjectNode creation, ObjectNode identity, MessageEnvelope mail, Instant now) {
+    JsonNode envelope = creation.path("envelope");
     if (envelope.isMissingNode() || envelope.isNull()) {
       return new SubmissionRequest(
           address(identity.path("email").asText()), addressees(mail), now, Map.of());
@@ -78,7 +77,7 @@ record SubmissionRequest(
         parameters);
   }
 
-  /** Everybody whom the header names. */
+  /** The recipients in the To, Cc and Bcc fields. */
   private static Set<MailAddress> addressees(MessageEnvelope mail) {
     return recipients(
         Stream.of(mail.to(), mail.cc(), mail.bcc())
@@ -92,17 +91,19 @@ record SubmissionRequest(
     return new MailAddress(address.mailbox().orElse(""), address.host().orElse("")).toString();
   }
 
-  /** Each once; those that are no addresses are all named (RFC 8621 7.5). */
+  /**
+   * Parses the recipients without duplicates. The error lists all invalid addresses (RFC 8621 7.5).
+   */
   private static Set<MailAddress> recipients(List<String> texts) {
     if (texts.isEmpty()) {
       throw new InvalidSubmissionException(
           new SetError("noRecipients", "the message has no recipients"));
     }
-    List<String> wrong =
+    List<String> invalidAddresses =
         texts.stream().filter(text -> DirectSubmission.address(text).isEmpty()).toList();
-    if (!wrong.isEmpty()) {
+    if (!invalidAddresses.isEmpty()) {
       ObjectNode details = JmapJson.object();
-      details.set("invalidRecipients", JmapJson.strings(wrong));
+      details.set("invalidRecipients", JmapJson.strings(invalidAddresses));
       throw new InvalidSubmissionException(
           new SetError("invalidRecipients", "some recipients are not valid addresses", details));
     }
@@ -120,7 +121,7 @@ record SubmissionRequest(
                         "'" + text + "' is not a valid address", List.of("envelope"))));
   }
 
-  /** RFC 4865 3: HOLDFOR seconds, or HOLDUNTIL a time. */
+  /** The send time: after HOLDFOR seconds, or at the HOLDUNTIL time (RFC 4865 3). */
   private static Instant sendAt(Map<String, String> parameters, Instant now) {
     if (parameters.size() > 1) {
       throw new InvalidSubmissionException(invalid("HOLDFOR and HOLDUNTIL exclude each other"));
@@ -163,15 +164,15 @@ record SubmissionRequest(
     return parameters;
   }
 
-  private static SetError invalid(String why) {
-    return SetError.invalidProperties(why, List.of("envelope"));
+  private static SetError invalid(String description) {
+    return SetError.invalidProperties(description, List.of("envelope"));
   }
 
   List<MailAddress> to() {
     return new ArrayList<>(recipients);
   }
 
-  /** The envelope as it is noted. */
+  /** The Envelope object to store with the submission. */
   ObjectNode envelope() {
     ObjectNode envelope = JmapJson.object();
     ObjectNode from =
@@ -184,10 +185,10 @@ record SubmissionRequest(
     return envelope;
   }
 
-  /** Finds the identity that is to be used. */
+  /** Looks up the identity that a submission names. */
   static ObjectNode identity(
-      ObjectNode wanted, SenderIdentities identities, JmapCallContext context) {
-    String id = context.created().resolveOrKeep(wanted.path("identityId").asText());
+      ObjectNode creation, SenderIdentities identities, JmapCallContext context) {
+    String id = context.created().resolveOrKeep(creation.path("identityId").asText());
     return Optional.ofNullable(identities.all().get(id))
         .orElseThrow(
             () ->

@@ -24,11 +24,13 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What differs for a submission that a user makes in a team's account. */
+/** The special handling of a submission that a user makes in a team's account. */
 final class TeamSubmission {
   private static final Logger LOG = LoggerFactory.getLogger(TeamSubmission.class);
 
-  /** The member of a stored submission with the user's key; clients never see it. */
+  /**
+   * The property of a stored submission that holds the user's account key; clients never see it.
+   */
   static final String SENT_BY = "sentBy";
 
   private TeamSubmission() {}
@@ -40,7 +42,10 @@ final class TeamSubmission {
     }
   }
 
-  /** Submission by whoever made this one, whose grant is checked at that moment. */
+  /**
+   * The submission port acting for the user who made this submission, whose grant is checked when
+   * sending.
+   */
   static CompletionStage<DirectSubmission> submitter(JmapPorts ports, ObjectNode submission) {
     return submission.has(SENT_BY)
         ? ports
@@ -60,11 +65,12 @@ final class TeamSubmission {
   }
 
   /**
-   * Puts a sent email into the team's Sent folder, unless it is there. Never fails, since the email
-   * has been sent.
+   * Files a sent email into the team's Sent folder, unless it is already there. Never fails, since
+   * the email has been sent.
    *
    * @param ports not limited to the user's rights: a read-only member's mail is filed too
-   * @param willBeDestroyed whether the copy must be an email of its own to survive
+   * @param willBeDestroyed whether the original will be destroyed, so that the copy must be a
+   *     separate email
    */
   static CompletionStage<Void> fileCopy(
       JmapPorts ports, AccountId team, ObjectNode submission, boolean willBeDestroyed) {
@@ -104,7 +110,9 @@ final class TeamSubmission {
         .min(Comparator.naturalOrder());
   }
 
-  /** It stays the same email, so a client that moves it there later makes no second one. */
+  /**
+   * Adds the same email to Sent, so that a client that later moves it there creates no duplicate.
+   */
   private static CompletionStage<Void> addTo(
       MailboxId sent, StoredMessageAdapter message, JmapPorts ports) {
     return ports
@@ -114,7 +122,7 @@ final class TeamSubmission {
             found ->
                 found.mails().stream()
                     .flatMap(email -> email.places().stream())
-                    .noneMatch(place -> place.mailbox() == sent.number()))
+                    .noneMatch(location -> location.mailbox() == sent.number()))
         .thenCombine(
             ports.directory().hasRoom(sent.account(), message.size()),
             (isMissing, hasRoom) -> {

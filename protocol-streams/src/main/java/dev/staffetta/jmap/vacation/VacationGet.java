@@ -32,11 +32,11 @@ final class VacationGet implements JmapMethod {
         .absence()
         .settings(context.account())
         .thenApply(
-            notice ->
+            settings ->
                 JmapMethodResult.of(
                     call.response(
                         context,
-                        VacationResponse.state(notice),
-                        Map.of(VacationResponse.ID, VacationResponse.json(notice)))));
+                        VacationResponse.state(settings),
+                        Map.of(VacationResponse.ID, VacationResponse.json(settings)))));
   }
 }

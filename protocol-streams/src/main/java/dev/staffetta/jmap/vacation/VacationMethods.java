@@ -12,7 +12,7 @@ public final class VacationMethods {
 
   private VacationMethods() {}
 
-  /** Of the one object that there is. */
+  /** The state string of the account's VacationResponse. */
   public static CompletionStage<String> state(AccountId account, JmapPorts ports) {
     return ports.absence().settings(account).thenApply(VacationResponse::state);
   }

@@ -21,51 +21,51 @@ final class VacationResponse {
 
   private VacationResponse() {}
 
-  static ObjectNode json(VacationSettings notice) {
+  static ObjectNode json(VacationSettings settings) {
     return JmapJson.object()
         .put("id", ID)
-        .put("isEnabled", notice.isEnabled())
-        .put("fromDate", notice.from().map(Instant::toString).orElse(null))
-        .put("toDate", notice.until().map(Instant::toString).orElse(null))
-        .put("subject", notice.subject().orElse(null))
-        .put("textBody", notice.text().orElse(null))
-        .put("htmlBody", notice.html().orElse(null));
+        .put("isEnabled", settings.isEnabled())
+        .put("fromDate", settings.from().map(Instant::toString).orElse(null))
+        .put("toDate", settings.until().map(Instant::toString).orElse(null))
+        .put("subject", settings.subject().orElse(null))
+        .put("textBody", settings.text().orElse(null))
+        .put("htmlBody", settings.html().orElse(null));
   }
 
-  static String state(VacationSettings notice) {
-    return Hashing.sha256().hashBytes(JmapJson.write(json(notice))).toString().substring(0, 16);
+  static String state(VacationSettings settings) {
+    return Hashing.sha256().hashBytes(JmapJson.write(json(settings))).toString().substring(0, 16);
   }
 
-  /** As a client wants it; fails with {@link SetErrorException}. */
+  /** Applies a client's patch; throws {@link SetErrorException} if it is invalid. */
   static VacationSettings applyPatch(VacationSettings before, ObjectNode patch) {
     ObjectNode old = json(before);
-    ObjectNode wanted;
+    ObjectNode patched;
     try {
-      wanted = PatchObject.apply(old, PatchObject.withoutUnchanged(old, patch));
+      patched = PatchObject.apply(old, PatchObject.withoutUnchanged(old, patch));
     } catch (PatchObject.InvalidPatchException e) {
       throw new SetErrorException(e.error());
     }
     List<String> unknown =
-        wanted.properties().stream()
+        patched.properties().stream()
             .map(each -> each.getKey())
             .filter(name -> !PROPERTIES.contains(name))
             .toList();
     if (!unknown.isEmpty()) {
       throw SetErrorException.invalid("unknown property", unknown.toArray(String[]::new));
     }
-    if (!wanted.path("id").asText().equals(ID)) {
+    if (!patched.path("id").asText().equals(ID)) {
       throw SetErrorException.invalid("this property cannot be changed", "id");
     }
-    if (!wanted.path("isEnabled").isBoolean()) {
+    if (!patched.path("isEnabled").isBoolean()) {
       throw SetErrorException.invalid("must be true or false", "isEnabled");
     }
     return new VacationSettings(
-        wanted.path("isEnabled").booleanValue(),
-        date(wanted, "fromDate"),
-        date(wanted, "toDate"),
-        text(wanted, "subject"),
-        text(wanted, "textBody"),
-        text(wanted, "htmlBody"));
+        patched.path("isEnabled").booleanValue(),
+        date(patched, "fromDate"),
+        date(patched, "toDate"),
+        text(patched, "subject"),
+        text(patched, "textBody"),
+        text(patched, "htmlBody"));
   }
 
   private static Optional<String> text(ObjectNode object, String name) {
@@ -76,7 +76,7 @@ final class VacationResponse {
     return Optional.ofNullable(value.textValue());
   }
 
-  /** RFC 8620 1.4, UTCDate. */
+  /** Parses a UTCDate (RFC 8620 1.4). */
   private static Optional<Instant> date(ObjectNode object, String name) {
     return text(object, name)
         .map(
@@ -86,7 +86,7 @@ final class VacationResponse {
                   return Instant.parse(text);
                 }
               } catch (DateTimeParseException e) {
-                // The same answer.
+                // Fall through to the error below.
               }
               throw SetErrorException.invalid("must be a date such as 2026-01-02T03:04:05Z", name);
             });

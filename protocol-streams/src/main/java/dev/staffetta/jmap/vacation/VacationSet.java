@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code VacationResponse/set} (RFC 8621 8.2). */
 final class VacationSet implements JmapMethod {
-  private static final SetError SINGLETON =
+  private static final SetError SINGLETON_ERROR =
       new SetError("singleton", "VacationResponse is a singleton and can only be updated");
 
   @Override
@@ -41,13 +41,15 @@ final class VacationSet implements JmapMethod {
         .thenCompose(
             before -> {
               call.checkState(VacationResponse.state(before));
-              call.create().keySet().forEach(id -> response.notCreated(id, SINGLETON));
+              call.create().keySet().forEach(id -> response.notCreated(id, SINGLETON_ERROR));
               call.destroy()
                   .forEach(
                       id ->
                           response.notDestroyed(
                               id,
-                              id.equals(VacationResponse.ID) ? SINGLETON : SetError.notFound()));
+                              id.equals(VacationResponse.ID)
+                                  ? SINGLETON_ERROR
+                                  : SetError.notFound()));
               call.update().keySet().stream()
                   .filter(id -> !id.equals(VacationResponse.ID))
                   .forEach(id -> response.notUpdated(id, SetError.notFound()));
@@ -67,7 +69,7 @@ final class VacationSet implements JmapMethod {
     return context
         .ports()
         .absence()
-        .change(context.account(), notice -> VacationResponse.applyPatch(notice, patch))
+        .change(context.account(), settings -> VacationResponse.applyPatch(settings, patch))
         .thenApply(
             after -> {
               response.updated(VacationResponse.ID);

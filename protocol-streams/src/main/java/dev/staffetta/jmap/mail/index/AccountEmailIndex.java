@@ -49,36 +49,41 @@ import org.apache.pekko.stream.Materializer;
  * about 50 bytes per email, and 50 more for its references. Thread-safe.
  */
 public final class AccountEmailIndex {
-  /** A mailbox that was deleted may need so long to let its messages go. */
+  /** How long to wait for a deleted mailbox to finish expunging its messages. */
   private static final Duration MAILBOX_DELETION_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  /** Each takes a few bytes per email, and is rebuilt in one pass over the rows. */
+  /**
+   * The number of restricted indexes cached. Each takes a few bytes per email and is rebuilt in one
+   * pass over the rows.
+   */
   private static final int MAX_RESTRICTED_INDEXES = 16;
 
-  private final EmailMetadataStore memory;
-  private final EmailQueryExecutor finder;
-  private final Executor work;
-  private final Supplier<MailboxScanner> newLook;
-  private final AtomicReference<ScanState> last;
-  private final ScanCoalescer<ScanState> looks;
+  private final EmailMetadataStore metadataStore;
+  private final EmailQueryExecutor queryExecutor;
+  private final Executor executor;
+  private final Supplier<MailboxScanner> scannerFactory;
+  private final AtomicReference<ScanState> lastScan;
+  private final ScanCoalescer<ScanState> scans;
   private final Predicate<Long> isReadable;
-  private final Cache<Set<Long>, AccountEmailIndex> restricted =
+  private final Cache<Set<Long>, AccountEmailIndex> restrictedIndexes =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_RESTRICTED_INDEXES).build();
 
-  /** What was found last. */
-  private final AtomicReference<CachedQueryResult> inOrder =
+  /** The result of the most recent query. */
+  private final AtomicReference<CachedQueryResult> cachedResult =
       new AtomicReference<>(CachedQueryResult.EMPTY);
 
-  /** What the last look came to, and who looks next: he knows by what mails find their threads. */
+  /**
+   * The result of the last scan, with the scanner for the next one, which holds the thread links.
+   */
   private record ScanState(
-      MailboxScanner look, AccountEmailSnapshot mails, EmailDeliveryState delivery) {}
+      MailboxScanner scanner, AccountEmailSnapshot snapshot, EmailDeliveryState delivery) {}
 
   /**
-   * What an index asks.
+   * The dependencies of an index.
    *
-   * @param work where it may reckon for some hundredths of a second
+   * @param work runs CPU-bound tasks of up to tens of milliseconds
    */
   public record IndexEnvironment(
       Folders folders,
@@ -89,90 +94,101 @@ public final class AccountEmailIndex {
       Materializer materializer,
       Executor work) {}
 
-  public AccountEmailIndex(AccountId account, EmailMetadataStore memory, IndexEnvironment around) {
-    this.memory = memory;
-    this.work = around.work();
-    this.finder =
+  public AccountEmailIndex(
+      AccountId account, EmailMetadataStore metadataStore, IndexEnvironment environment) {
+    this.metadataStore = metadataStore;
+    this.executor = environment.work();
+    this.queryExecutor =
         new EmailQueryExecutor(
-            account, around.texts(), around.contents(), around.materializer(), around.work());
-    this.newLook =
+            account,
+            environment.texts(),
+            environment.contents(),
+            environment.materializer(),
+            environment.work());
+    this.scannerFactory =
         () ->
             new MailboxScanner(
                 account,
-                around.folders(),
-                around.mailboxes(),
-                memory,
+                environment.folders(),
+                environment.mailboxes(),
+                metadataStore,
                 new ThreadAssigner(
-                    memory, new ThreadKeyReader(account, around.contents(), around.materializer())),
-                around.materializer());
-    this.last = new AtomicReference<>(nothing());
-    this.looks = new ScanCoalescer<>(() -> look(around.room()), around.work());
+                    metadataStore,
+                    new ThreadKeyReader(
+                        account, environment.contents(), environment.materializer())),
+                environment.materializer());
+    this.lastScan = new AtomicReference<>(emptyState());
+    this.scans = new ScanCoalescer<>(() -> scan(environment.room()), environment.work());
     this.isReadable = mailbox -> true;
   }
 
   /** An index that scans nothing itself, but filters the snapshots of another. */
   private AccountEmailIndex(AccountEmailIndex whole, Set<Long> readable) {
-    this.memory = whole.memory;
-    this.work = whole.work;
-    this.finder = whole.finder;
-    this.newLook = whole.newLook;
-    this.last = new AtomicReference<>(nothing());
-    this.looks =
+    this.metadataStore = whole.metadataStore;
+    this.executor = whole.executor;
+    this.queryExecutor = whole.queryExecutor;
+    this.scannerFactory = whole.scannerFactory;
+    this.lastScan = new AtomicReference<>(emptyState());
+    this.scans =
         new ScanCoalescer<>(
             () ->
                 whole
-                    .now()
+                    .currentSnapshot()
                     .thenApplyAsync(
-                        all -> advance(last.get(), all.restrictedTo(readable, last.get().mails())),
-                        whole.work),
-            work);
+                        all ->
+                            advance(
+                                lastScan.get(),
+                                all.restrictedTo(readable, lastScan.get().snapshot())),
+                        whole.executor),
+            executor);
     this.isReadable = whole.isReadable.and(readable::contains);
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#restrictedTo}. */
   public AccountEmailIndex restrictedTo(Set<Long> mailboxes) {
-    return restricted
+    return restrictedIndexes
         .asMap()
         .computeIfAbsent(Set.copyOf(mailboxes), readable -> new AccountEmailIndex(this, readable));
   }
 
   private ScanState advance(ScanState known, AccountEmailSnapshot now) {
-    ScanState next = new ScanState(known.look(), now, known.delivery().next(known.mails(), now));
-    last.set(next);
+    ScanState next =
+        new ScanState(known.scanner(), now, known.delivery().next(known.snapshot(), now));
+    lastScan.set(next);
     return next;
   }
 
-  private ScanState nothing() {
-    return new ScanState(newLook.get(), AccountEmailSnapshot.EMPTY, EmailDeliveryState.NONE);
+  private ScanState emptyState() {
+    return new ScanState(scannerFactory.get(), AccountEmailSnapshot.EMPTY, EmailDeliveryState.NONE);
   }
 
-  private CompletionStage<ScanState> look(IndexMemoryLimiter room) {
-    ScanState known = last.get();
+  private CompletionStage<ScanState> scan(IndexMemoryLimiter memoryLimiter) {
+    ScanState known = lastScan.get();
     return known
-        .look()
-        .scan(known.mails())
+        .scanner()
+        .scan(known.snapshot())
         .thenApply(
             now -> {
               ScanState next = advance(known, now);
-              room.recordUse(this, now.rows().size());
+              memoryLimiter.recordUse(this, now.rows().size());
               return next;
             });
   }
 
-  /** Gives its memory away; who asks next has it made again. */
+  /** Drops the index data to free memory; the next request rebuilds it. */
   void evict() {
-    last.set(nothing());
-    inOrder.set(CachedQueryResult.EMPTY);
-    restricted.invalidateAll();
+    lastScan.set(emptyState());
+    cachedResult.set(CachedQueryResult.EMPTY);
+    restrictedIndexes.invalidateAll();
   }
 
-  private CompletionStage<AccountEmailSnapshot> now() {
-    return looks.next().thenApply(ScanState::mails);
+  private CompletionStage<AccountEmailSnapshot> currentSnapshot() {
+    return scans.next().thenApply(ScanState::snapshot);
   }
 
   /** As {@link ChangeFeed#versions}; it does not build the index. */
   public CompletionStage<ChangeFeed.Versions> versions(List<Long> mailboxes) {
-    return memory
+    return metadataStore
         .versions(mailboxes)
         .thenApply(
             now ->
@@ -180,22 +196,22 @@ public final class AccountEmailIndex {
                     now.account(), mailboxes.stream().map(now.mailboxes()::get).toList()));
   }
 
-  /** How the account stands. */
+  /** The current states of the account's emails, mailboxes and deliveries. */
   public CompletionStage<AccountStates> states() {
-    return looks
+    return scans
         .next()
         .thenApplyAsync(
             now ->
                 new AccountStates(
-                    now.mails().state(),
-                    MailboxStateCodec.of(now.mails()).list().state(),
+                    now.snapshot().state(),
+                    MailboxStateCodec.of(now.snapshot()).list().state(),
                     now.delivery().state()),
-            work);
+            executor);
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#emails}. */
   public CompletionStage<EmailList> mails(List<ContentId> ids) {
-    return now()
+    return currentSnapshot()
         .thenApply(
             now ->
                 new EmailList(
@@ -208,7 +224,7 @@ public final class AccountEmailIndex {
 
   /** As {@link dev.staffetta.ports.EmailIndex#threads}. */
   public CompletionStage<ThreadList> threads(List<Long> ids) {
-    return now()
+    return currentSnapshot()
         .thenApplyAsync(
             now -> {
               Map<Long, List<VisibleEmail>> members = members(now, new HashSet<>(ids));
@@ -219,7 +235,7 @@ public final class AccountEmailIndex {
                       .map(id -> new EmailThread(id, oldestFirst(members.get(id))))
                       .toList());
             },
-            work);
+            executor);
   }
 
   private static Map<Long, List<VisibleEmail>> members(
@@ -233,7 +249,7 @@ public final class AccountEmailIndex {
                     .ifPresent(
                         mail ->
                             members
-                                .computeIfAbsent(row.thread(), unmet -> new ArrayList<>())
+                                .computeIfAbsent(row.thread(), key -> new ArrayList<>())
                                 .add(mail));
               }
             });
@@ -251,35 +267,38 @@ public final class AccountEmailIndex {
 
   /** As {@link dev.staffetta.ports.EmailIndex#folders}. */
   public CompletionStage<FolderList> folders() {
-    return now().thenApplyAsync(now -> MailboxStateCodec.of(now).list(), work);
+    return currentSnapshot().thenApplyAsync(now -> MailboxStateCodec.of(now).list(), executor);
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#folderChanges}. */
-  public CompletionStage<FolderChanges> folderChanges(String since, int most) {
-    return now().thenApplyAsync(now -> MailboxStateCodec.of(now).changesSince(since, most), work);
+  public CompletionStage<FolderChanges> folderChanges(String since, int maxChanges) {
+    return currentSnapshot()
+        .thenApplyAsync(now -> MailboxStateCodec.of(now).changesSince(since, maxChanges), executor);
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#changes}. */
-  public CompletionStage<EmailChangeList> changes(String since, int most) {
-    return since(since).thenApplyAsync(changes -> changes.emailChanges(most), work);
+  public CompletionStage<EmailChangeList> changes(String since, int maxChanges) {
+    return since(since).thenApplyAsync(changes -> changes.emailChanges(maxChanges), executor);
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#threadChanges}. */
-  public CompletionStage<ThreadChanges> threadChanges(String since, int most) {
+  public CompletionStage<ThreadChanges> threadChanges(String since, int maxChanges) {
     return since(since)
         .thenCompose(
             changes ->
-                gone(changes.withoutRow())
-                    .thenApplyAsync(gone -> changes.threadChanges(gone, most), work));
+                loadThreadIds(changes.withoutRow())
+                    .thenApplyAsync(gone -> changes.threadChanges(gone, maxChanges), executor));
   }
 
-  private CompletionStage<Map<ContentId, Long>> gone(List<ContentId> mails) {
-    return memory
+  private CompletionStage<Map<ContentId, Long>> loadThreadIds(List<ContentId> mails) {
+    return metadataStore
         .threads(mails)
         .thenApply(
             known -> {
               Map<ContentId, Long> threads = new HashMap<>();
-              known.forEach(one -> one.ifPresent(it -> threads.put(it.mail(), it.thread())));
+              known.forEach(
+                  assignment ->
+                      assignment.ifPresent(found -> threads.put(found.mail(), found.thread())));
               return threads;
             });
   }
@@ -291,20 +310,20 @@ public final class AccountEmailIndex {
   }
 
   private CompletionStage<EmailChangesCalculator> since(EmailStateToken since, long deadline) {
-    return now()
+    return currentSnapshot()
         .thenCompose(
             now ->
-                passages(now, since.since())
+                loadVisibilityChanges(now, since.since())
                     .thenCompose(
-                        passages -> {
+                        visibilityChanges -> {
                           EmailVisibilityHistory history =
-                              new EmailVisibilityHistory(now, since.since(), passages);
-                          if (passages.keySet().stream().allMatch(history::isComplete)) {
+                              new EmailVisibilityHistory(now, since.since(), visibilityChanges);
+                          if (visibilityChanges.keySet().stream().allMatch(history::isComplete)) {
                             return CompletableFuture.completedStage(
                                 new EmailChangesCalculator(now, history, since));
                           }
                           boolean isDeleted =
-                              passages.keySet().stream()
+                              visibilityChanges.keySet().stream()
                                   .filter(mailbox -> !history.isComplete(mailbox))
                                   .allMatch(mailbox -> !now.mailboxes().containsKey(mailbox));
                           if (!isDeleted || System.nanoTime() - deadline > 0) {
@@ -313,13 +332,13 @@ public final class AccountEmailIndex {
                           return CompletableFuture.supplyAsync(
                                   () -> since(since, deadline),
                                   CompletableFuture.delayedExecutor(
-                                      RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, work))
+                                      RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, executor))
                               .thenCompose(stage -> stage);
                         }));
   }
 
-  /** Of all mailboxes that do not stand as they did then. */
-  private CompletionStage<Map<Long, List<VisibilityChange>>> passages(
+  /** Loads the visibility changes of all mailboxes whose position differs from {@code then}. */
+  private CompletionStage<Map<Long, List<VisibilityChange>>> loadVisibilityChanges(
       AccountEmailSnapshot now, AccountPosition then) {
     // A state is the client's input, and the history of an unreadable mailbox must stay hidden.
     if (then.incarnation() != now.moment().incarnation()
@@ -339,68 +358,70 @@ public final class AccountEmailIndex {
       }
       all =
           all.thenCombine(
-              memory.visibilityChanges(mailbox, before.modseq()),
-              (map, passages) -> {
-                map.put(mailbox, upTo(now, mailbox, passages));
+              metadataStore.visibilityChanges(mailbox, before.modseq()),
+              (map, visibilityChanges) -> {
+                map.put(mailbox, upTo(now, mailbox, visibilityChanges));
                 return map;
               });
     }
     return all;
   }
 
-  /** Without what has happened since the mailbox was looked at. */
+  /** Drops the changes that happened after the mailbox was scanned. */
   private static List<VisibilityChange> upTo(
-      AccountEmailSnapshot now, long mailbox, List<VisibilityChange> passages) {
+      AccountEmailSnapshot now, long mailbox, List<VisibilityChange> visibilityChanges) {
     return now.mailboxes().containsKey(mailbox)
-        ? passages.stream()
-            .filter(passage -> passage.modseq() <= now.moment().of(mailbox).modseq())
+        ? visibilityChanges.stream()
+            .filter(change -> change.modseq() <= now.moment().of(mailbox).modseq())
             .toList()
-        : passages;
+        : visibilityChanges;
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#find}. */
   public CompletionStage<QueryResult> find(EmailSearchQuery query, Window window) {
-    return now().thenCompose(now -> inOrder(now, query)).thenApply(all -> all.slice(window));
+    return currentSnapshot()
+        .thenCompose(now -> sortedResult(now, query))
+        .thenApply(all -> all.slice(window));
   }
 
-  private CompletionStage<CachedQueryResult> inOrder(
+  private CompletionStage<CachedQueryResult> sortedResult(
       AccountEmailSnapshot now, EmailSearchQuery query) {
-    CachedQueryResult before = inOrder.get();
+    CachedQueryResult before = cachedResult.get();
     return before.isValidFor(now, query)
         ? CompletableFuture.completedStage(before)
-        : finder
+        : queryExecutor
             .find(now, query)
             .thenApply(
                 found -> {
                   CachedQueryResult all = CachedQueryResult.of(now, query, found);
-                  inOrder.set(all);
+                  cachedResult.set(all);
                   return all;
                 });
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#findChanges}. */
   public CompletionStage<QueryDelta> findChanges(
-      EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
+      EmailSearchQuery query, String since, Optional<ContentId> upTo, int maxChanges) {
     return since(since)
         .thenCompose(
             changes ->
-                gone(changes.withoutRow())
+                loadThreadIds(changes.withoutRow())
                     .thenCompose(
                         gone ->
-                            finder
+                            queryExecutor
                                 .find(
                                     changes.now(),
                                     new EmailSearchQuery(query.filter(), query.orders(), false))
                                 .thenApplyAsync(
                                     all ->
                                         new QueryResultChanges(changes, gone, query, all)
-                                            .report(upTo, most),
-                                    work)));
+                                            .report(upTo, maxChanges),
+                                    executor)));
   }
 
   /** As {@link dev.staffetta.ports.EmailIndex#threadsOf}. */
   public CompletionStage<List<Long>> threadsOf(List<ContentId> messages) {
-    return now()
+    return currentSnapshot()
         .thenApply(
             now ->
                 messages.stream()

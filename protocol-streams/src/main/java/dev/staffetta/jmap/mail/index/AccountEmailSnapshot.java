@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * A snapshot of all emails of an account. Immutable; message tables are shared with the mailboxes.
  */
 final class AccountEmailSnapshot {
-  /** Before anything was looked at. */
+  /** The snapshot before the first scan. */
   static final AccountEmailSnapshot EMPTY =
       new AccountEmailSnapshot(
           new Versions(-1, Map.of()),
@@ -40,11 +40,11 @@ final class AccountEmailSnapshot {
   private final FolderTree tree;
   private final SortedMap<Long, MailboxEntry> mailboxes;
   private final EmailRowTable rows;
-  private final AccountPosition moment;
+  private final AccountPosition position;
   private final Supplier<Map<Long, Counts>> counts =
       Suppliers.memoize(() -> new MailboxCountsCalculator(this).counts());
 
-  /** A mailbox and how it stands. */
+  /** A mailbox's view and its position. */
   record MailboxEntry(MailboxView view, MailboxPosition standing) {
     static MailboxEntry of(MailboxView view) {
       return new MailboxEntry(
@@ -55,7 +55,9 @@ final class AccountEmailSnapshot {
   }
 
   /**
-   * @param mailboxes by their numbers
+   * Creates a snapshot.
+   *
+   * @param mailboxes by mailbox number
    */
   AccountEmailSnapshot(
       Versions versions,
@@ -75,14 +77,14 @@ final class AccountEmailSnapshot {
     this.tree = tree;
     this.mailboxes = mailboxes;
     this.rows = rows;
-    SortedMap<Long, MailboxPosition> standings = new TreeMap<>();
+    SortedMap<Long, MailboxPosition> positions = new TreeMap<>();
     mailboxes.forEach(
-        (number, known) -> {
-          if (known.view().uidNext() > 1) {
-            standings.put(number, known.standing());
+        (number, entry) -> {
+          if (entry.view().uidNext() > 1) {
+            positions.put(number, entry.standing());
           }
         });
-    this.moment = new AccountPosition(incarnation, standings);
+    this.position = new AccountPosition(incarnation, positions);
   }
 
   private static long incarnation(Map<Long, MailboxEntry> mailboxes) {
@@ -91,7 +93,7 @@ final class AccountEmailSnapshot {
   }
 
   /**
-   * The snapshot without the messages of other mailboxes.
+   * The snapshot restricted to the messages of the readable mailboxes.
    *
    * @param previous the last result for the same mailboxes, which is reused if they are unchanged
    */
@@ -99,12 +101,12 @@ final class AccountEmailSnapshot {
     SortedMap<Long, MailboxEntry> kept = new TreeMap<>(mailboxes);
     kept.keySet().retainAll(readable);
     AccountEmailSnapshot withOldRows =
-        new AccountEmailSnapshot(versions, tree, kept, previous.rows, moment.incarnation());
-    if (withOldRows.moment.equals(previous.moment)) {
+        new AccountEmailSnapshot(versions, tree, kept, previous.rows, position.incarnation());
+    if (withOldRows.position.equals(previous.position)) {
       return tree.equals(previous.tree) ? previous : withOldRows;
     }
     return new AccountEmailSnapshot(
-        versions, tree, kept, rows.restrictedTo(readable), moment.incarnation());
+        versions, tree, kept, rows.restrictedTo(readable), position.incarnation());
   }
 
   Versions versions() {
@@ -124,25 +126,25 @@ final class AccountEmailSnapshot {
   }
 
   AccountPosition moment() {
-    return moment;
+    return position;
   }
 
-  /** As clients get it. */
+  /** The state string for clients. */
   String state() {
-    return EmailStateToken.of(moment).text();
+    return EmailStateToken.of(position).text();
   }
 
-  /** How much the mailboxes have, by their numbers. */
+  /** The email and thread counts by mailbox number. */
   Map<Long, Counts> counts() {
     return counts.get();
   }
 
-  /** A message, if it is there and can be seen. */
+  /** The message with this UID, if it exists and lacks \Deleted. */
   private Optional<Message> visible(long mailbox, long uid) {
-    MailboxEntry known = mailboxes.get(mailbox);
-    return known == null
+    MailboxEntry entry = mailboxes.get(mailbox);
+    return entry == null
         ? Optional.empty()
-        : known
+        : entry
             .view()
             .messages()
             .find(uid)
@@ -153,42 +155,44 @@ final class AccountEmailSnapshot {
     return visible(mailbox, uid).isPresent();
   }
 
-  /** What is seen of a mail; empty: nothing. */
+  /** The visible copies of an email; empty if there are none. */
   Optional<VisibleEmail> visible(EmailRow row) {
     if (row.size() == 1) {
       return visible(row.mailbox(0), row.uid(0)).map(message -> VisibleEmail.of(row, message));
     }
     List<Message> copies = new ArrayList<>(row.size());
-    List<MessageLocation> places = new ArrayList<>(row.size());
+    List<MessageLocation> locations = new ArrayList<>(row.size());
     for (int i = 0; i < row.size(); i++) {
       Optional<Message> copy = visible(row.mailbox(i), row.uid(i));
       if (copy.isPresent()) {
         copies.add(copy.get());
-        places.add(new MessageLocation(row.mailbox(i), row.uid(i)));
+        locations.add(new MessageLocation(row.mailbox(i), row.uid(i)));
       }
     }
-    return copies.isEmpty() ? Optional.empty() : Optional.of(VisibleEmail.of(row, copies, places));
+    return copies.isEmpty()
+        ? Optional.empty()
+        : Optional.of(VisibleEmail.of(row, copies, locations));
   }
 
   Optional<VisibleEmail> visible(ContentId id) {
     return rows.find(id).flatMap(this::visible);
   }
 
-  /** All mails that are seen, oldest ids first. */
+  /** Visits all visible emails, oldest ids first. */
   void forEachVisible(Consumer<VisibleEmail> action) {
     rows.forEach(row -> visible(row).ifPresent(action));
   }
 
-  /** How many messages with lower UIDs are without \Deleted. */
+  /** The number of messages below {@code uidNext} without \Deleted. */
   static long countVisibleBelow(MailboxView view, long uidNext) {
-    long seen = 0;
+    long visibleCount = 0;
     for (MessageSegment segment : view.messages().segments()) {
       for (int i = 0; i < segment.size() && segment.uid(i) < uidNext; i++) {
         if ((segment.flags(i) & SystemFlags.DELETED) == 0) {
-          seen++;
+          visibleCount++;
         }
       }
     }
-    return seen;
+    return visibleCount;
   }
 }

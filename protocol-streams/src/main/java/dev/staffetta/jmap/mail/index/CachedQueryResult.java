@@ -13,10 +13,10 @@ import java.util.List;
  * after another, so an index caches the last result. Only the order is stored; the rows belong to
  * the index.
  *
- * @param mails among which they were found
+ * @param mails the snapshot that was queried
  */
 record CachedQueryResult(AccountEmailSnapshot mails, EmailSearchQuery query, List<EmailRow> rows) {
-  /** Before anybody has asked. */
+  /** The cache content before the first query. */
   static final CachedQueryResult EMPTY =
       new CachedQueryResult(
           AccountEmailSnapshot.EMPTY,
@@ -28,9 +28,9 @@ record CachedQueryResult(AccountEmailSnapshot mails, EmailSearchQuery query, Lis
     return new CachedQueryResult(mails, query, found.stream().map(VisibleEmail::row).toList());
   }
 
-  /** Whether a query finds the same once more. */
-  boolean isValidFor(AccountEmailSnapshot now, EmailSearchQuery asked) {
-    return mails == now && query.equals(asked);
+  /** Whether this result is for the same snapshot and query. */
+  boolean isValidFor(AccountEmailSnapshot snapshot, EmailSearchQuery requested) {
+    return mails == snapshot && query.equals(requested);
   }
 
   QueryResult slice(Window window) {

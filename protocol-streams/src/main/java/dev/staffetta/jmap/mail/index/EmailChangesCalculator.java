@@ -22,13 +22,13 @@ import java.util.TreeMap;
  * made in the meantime follow after all of those.
  */
 final class EmailChangesCalculator {
-  private final AccountEmailSnapshot now;
+  private final AccountEmailSnapshot snapshot;
   private final EmailVisibilityHistory history;
-  private final AccountPosition from;
-  private final AccountPosition until;
+  private final AccountPosition fromPosition;
+  private final AccountPosition untilPosition;
   private final Optional<Paging> paging;
 
-  /** What became of one. */
+  /** The net change to an email or thread. */
   private enum ChangeKind {
     CREATED,
     UPDATED,
@@ -37,74 +37,73 @@ final class EmailChangesCalculator {
   }
 
   EmailChangesCalculator(
-      AccountEmailSnapshot now, EmailVisibilityHistory history, EmailStateToken since) {
-    this.now = now;
+      AccountEmailSnapshot snapshot, EmailVisibilityHistory history, EmailStateToken since) {
+    this.snapshot = snapshot;
     this.history = history;
-    this.from = since.since();
-    this.until = since.paging().map(Paging::until).orElse(now.moment());
+    this.fromPosition = since.since();
+    this.untilPosition = since.paging().map(Paging::until).orElse(snapshot.moment());
     this.paging = since.paging();
   }
 
   AccountEmailSnapshot now() {
-    return now;
+    return snapshot;
   }
 
-  /** All mails that something happened to. */
+  /** The ids of all emails with any change since the client's state. */
   Set<ContentId> touched() {
     return history.touched();
   }
 
-  private static ChangeKind fate(boolean wasThere, boolean isThere, boolean isChanged) {
-    if (wasThere != isThere) {
-      return isThere ? ChangeKind.CREATED : ChangeKind.DESTROYED;
+  private static ChangeKind changeKind(boolean wasVisible, boolean isVisible, boolean isChanged) {
+    if (wasVisible != isVisible) {
+      return isVisible ? ChangeKind.CREATED : ChangeKind.DESTROYED;
     }
-    return isThere && isChanged ? ChangeKind.UPDATED : ChangeKind.NONE;
+    return isVisible && isChanged ? ChangeKind.UPDATED : ChangeKind.NONE;
   }
 
-  private ChangeKind fate(ContentId mail) {
-    return fate(
-        history.wasVisible(mail, from),
-        history.wasVisible(mail, until),
-        history.wasChanged(mail, from, until));
+  private ChangeKind changeKind(ContentId mail) {
+    return changeKind(
+        history.wasVisible(mail, fromPosition),
+        history.wasVisible(mail, untilPosition),
+        history.wasChanged(mail, fromPosition, untilPosition));
   }
 
-  /** Of mails. */
-  EmailChangeList emailChanges(int most) {
-    NavigableSet<ContentId> left = history.touched().descendingSet();
+  /** One page of changes to emails. */
+  EmailChangeList emailChanges(int maxChanges) {
+    NavigableSet<ContentId> remaining = history.touched().descendingSet();
     if (paging.isPresent()) {
-      left = left.tailSet(paging.get().last(), false);
+      remaining = remaining.tailSet(paging.get().last(), false);
     }
-    ChangesPage<ContentId> told = new ChangesPage<>(most);
-    for (ContentId mail : left) {
-      if (!told.add(mail, fate(mail))) {
+    ChangesPage<ContentId> page = new ChangesPage<>(maxChanges);
+    for (ContentId mail : remaining) {
+      if (!page.add(mail, changeKind(mail))) {
         break;
       }
     }
     return new EmailChangeList(
-        state(told.continuationPoint().map(last -> last)),
-        hasMore(told.continuationPoint().isPresent()),
-        told.created,
-        told.updated,
-        told.destroyed);
+        state(page.continuationPoint().map(last -> last)),
+        hasMore(page.continuationPoint().isPresent()),
+        page.created,
+        page.updated,
+        page.destroyed);
   }
 
   /**
-   * Of threads: they change when mails come or go.
+   * One page of changes to threads, which change when emails are created or destroyed.
    *
-   * @param gone the threads of mails that are no more
+   * @param threadsOfDestroyed the thread ids of destroyed emails
    */
-  ThreadChanges threadChanges(Map<ContentId, Long> gone, int most) {
+  ThreadChanges threadChanges(Map<ContentId, Long> threadsOfDestroyed, int maxChanges) {
     Map<Long, Set<ContentId>> changed = new TreeMap<>();
     for (ContentId mail : history.touched()) {
-      ChangeKind fate = fate(mail);
-      if (fate == ChangeKind.CREATED || fate == ChangeKind.DESTROYED) {
-        threadOf(mail, gone)
-            .ifPresent(
-                thread -> changed.computeIfAbsent(thread, unmet -> new HashSet<>()).add(mail));
+      ChangeKind change = changeKind(mail);
+      if (change == ChangeKind.CREATED || change == ChangeKind.DESTROYED) {
+        threadOf(mail, threadsOfDestroyed)
+            .ifPresent(thread -> changed.computeIfAbsent(thread, key -> new HashSet<>()).add(mail));
       }
     }
     Map<Long, Set<ContentId>> members = members(changed.keySet());
-    ChangesPage<Long> told = new ChangesPage<>(most);
+    ChangesPage<Long> page = new ChangesPage<>(maxChanges);
     for (Map.Entry<Long, Set<ContentId>> entry : changed.entrySet()) {
       long thread = entry.getKey();
       if (paging.isPresent() && Long.compare(thread, paging.get().last().high()) <= 0) {
@@ -112,90 +111,94 @@ final class EmailChangesCalculator {
       }
       Set<ContentId> all = new HashSet<>(entry.getValue());
       all.addAll(members.getOrDefault(thread, Set.of()));
-      boolean wasThere = all.stream().anyMatch(mail -> history.wasVisible(mail, from));
-      boolean isThere = all.stream().anyMatch(mail -> history.wasVisible(mail, until));
-      if (!told.add(thread, fate(wasThere, isThere, true))) {
+      boolean wasVisible = all.stream().anyMatch(mail -> history.wasVisible(mail, fromPosition));
+      boolean isVisible = all.stream().anyMatch(mail -> history.wasVisible(mail, untilPosition));
+      if (!page.add(thread, changeKind(wasVisible, isVisible, true))) {
         break;
       }
     }
     return new ThreadChanges(
-        state(told.continuationPoint().map(last -> new ContentId(last, 0))),
-        hasMore(told.continuationPoint().isPresent()),
-        told.created,
-        told.updated,
-        told.destroyed);
+        state(page.continuationPoint().map(last -> new ContentId(last, 0))),
+        hasMore(page.continuationPoint().isPresent()),
+        page.created,
+        page.updated,
+        page.destroyed);
   }
 
-  /** Mails that went since the client was told, and so may be in no row any more. */
+  /** The changed emails that no longer have a row because they were destroyed. */
   List<ContentId> withoutRow() {
-    return history.touched().stream().filter(mail -> now.rows().find(mail).isEmpty()).toList();
+    return history.touched().stream().filter(mail -> snapshot.rows().find(mail).isEmpty()).toList();
   }
 
-  private Optional<Long> threadOf(ContentId mail, Map<ContentId, Long> gone) {
-    return now.rows()
+  private Optional<Long> threadOf(ContentId mail, Map<ContentId, Long> threadsOfDestroyed) {
+    return snapshot
+        .rows()
         .find(mail)
         .map(EmailRow::thread)
-        .or(() -> Optional.ofNullable(gone.get(mail)));
+        .or(() -> Optional.ofNullable(threadsOfDestroyed.get(mail)));
   }
 
   private Map<Long, Set<ContentId>> members(Collection<Long> threads) {
     Map<Long, Set<ContentId>> members = new HashMap<>();
-    now.rows()
+    snapshot
+        .rows()
         .forEach(
             row -> {
               if (threads.contains(row.thread())) {
-                members.computeIfAbsent(row.thread(), unmet -> new HashSet<>()).add(row.id());
+                members.computeIfAbsent(row.thread(), key -> new HashSet<>()).add(row.id());
               }
             });
     return members;
   }
 
-  /** Where the client stands now. */
-  private String state(Optional<ContentId> cut) {
-    return cut.map(last -> new EmailStateToken(from, Optional.of(new Paging(until, last))))
-        .orElseGet(() -> EmailStateToken.of(until))
+  /** The new state for the client, which includes the paging position if the page was truncated. */
+  private String state(Optional<ContentId> lastReported) {
+    return lastReported
+        .map(
+            last -> new EmailStateToken(fromPosition, Optional.of(new Paging(untilPosition, last))))
+        .orElseGet(() -> EmailStateToken.of(untilPosition))
         .text();
   }
 
-  private boolean hasMore(boolean isCut) {
-    return isCut || !until.equals(now.moment());
+  private boolean hasMore(boolean isTruncated) {
+    return isTruncated || !untilPosition.equals(snapshot.moment());
   }
 
-  /** What fits one answer. */
+  /** The changes that fit into one response. */
   private static final class ChangesPage<T> {
-    private final int most;
+    private final int maxChanges;
     private final List<T> created = new ArrayList<>();
     private final List<T> updated = new ArrayList<>();
     private final List<T> destroyed = new ArrayList<>();
-    private Optional<T> last = Optional.empty();
-    private boolean isCut;
+    private Optional<T> lastAdded = Optional.empty();
+    private boolean isTruncated;
 
-    ChangesPage(int most) {
-      this.most = most;
+    ChangesPage(int maxChanges) {
+      this.maxChanges = maxChanges;
     }
 
-    /** Whether there was room. */
-    boolean add(T one, ChangeKind fate) {
-      if (fate == ChangeKind.NONE) {
+    /** Adds a change; returns false if the page is full. */
+    boolean add(T id, ChangeKind change) {
+      if (change == ChangeKind.NONE) {
         return true;
       }
-      if (created.size() + updated.size() + destroyed.size() == most) {
-        isCut = true;
+      if (created.size() + updated.size() + destroyed.size() == maxChanges) {
+        isTruncated = true;
         return false;
       }
-      switch (fate) {
-        case CREATED -> created.add(one);
-        case UPDATED -> updated.add(one);
-        case DESTROYED -> destroyed.add(one);
-        case NONE -> throw new IllegalStateException("no change recorded for " + one);
+      switch (change) {
+        case CREATED -> created.add(id);
+        case UPDATED -> updated.add(id);
+        case DESTROYED -> destroyed.add(id);
+        case NONE -> throw new IllegalStateException("no change recorded for " + id);
       }
-      last = Optional.of(one);
+      lastAdded = Optional.of(id);
       return true;
     }
 
-    /** The last that was told, if there are more. */
+    /** The last id reported, if more changes remain. */
     Optional<T> continuationPoint() {
-      return isCut ? last : Optional.empty();
+      return isTruncated ? lastAdded : Optional.empty();
     }
   }
 }

@@ -18,20 +18,20 @@ import java.util.stream.IntStream;
 record EmailDeliveryState(String state) {
   static final EmailDeliveryState NONE = new EmailDeliveryState("");
 
-  /** The last one now. */
+  /** The delivery state after a scan; it changes only if a new email has arrived. */
   EmailDeliveryState next(AccountEmailSnapshot before, AccountEmailSnapshot now) {
     return before == AccountEmailSnapshot.EMPTY || hasNew(before, now) ? at(now.moment()) : this;
   }
 
-  private static EmailDeliveryState at(AccountPosition moment) {
-    StringBuilder came = new StringBuilder().append(moment.incarnation());
-    moment
+  private static EmailDeliveryState at(AccountPosition position) {
+    StringBuilder text = new StringBuilder().append(position.incarnation());
+    position
         .mailboxes()
         .forEach(
-            (mailbox, standing) ->
-                came.append(' ').append(mailbox).append(' ').append(standing.uidNext()));
+            (mailbox, mailboxPosition) ->
+                text.append(' ').append(mailbox).append(' ').append(mailboxPosition.uidNext()));
     return new EmailDeliveryState(
-        Hashing.sha256().hashString(came, StandardCharsets.UTF_8).toString().substring(0, 16));
+        Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 16));
   }
 
   private static boolean hasNew(AccountEmailSnapshot before, AccountEmailSnapshot now) {

@@ -36,47 +36,50 @@ import java.util.function.Predicate;
  * for one query.
  */
 final class EmailFilterMatcher {
-  private final List<FilterStep> tests = new ArrayList<>();
+  private final List<FilterStep> steps = new ArrayList<>();
 
-  /** What an index may know before anything is read, and what it does know. */
-  private final List<SearchTerm> sought = new ArrayList<>();
+  /** The terms to look up in the text index before any email is read. */
+  private final List<SearchTerm> indexQueries = new ArrayList<>();
 
-  private List<IndexMatches> known = List.of();
+  private List<IndexMatches> indexResults = List.of();
 
-  /** What must be looked for in contents, by the place of its term. */
-  private final Map<Integer, SearchKey> inContents = new HashMap<>();
+  /** The searches that need message content, by the index of their filter term. */
+  private final Map<Integer, SearchKey> contentSearches = new HashMap<>();
 
-  /** In which contents it was found. */
-  private final Map<Integer, Set<ContentId>> found = new HashMap<>();
+  /** The emails that matched each content search, by term index. */
+  private final Map<Integer, Set<ContentId>> contentMatches = new HashMap<>();
 
   private final MatchOutcome[] stack;
 
-  /** One term: a condition, or how many answers before it it combines, and how. */
-  private record FilterStep(Condition condition, int count, boolean isOfAny, boolean isNegated) {
+  /**
+   * One filter term: a condition or, if {@code count} is not negative, an operator on that many
+   * preceding results.
+   */
+  private record FilterStep(Condition condition, int count, boolean isOr, boolean isNegated) {
     static FilterStep of(Condition condition) {
       return new FilterStep(condition, -1, false, false);
     }
   }
 
-  /** Whether a mail meets it, as far as it is known. */
+  /** Tests an email as far as the available data allows. */
   private interface Condition {
     MatchOutcome evaluate(VisibleEmail mail, EmailSearchText text);
   }
 
   EmailFilterMatcher(EmailQueryFilter filter, ThreadKeywordCache threads) {
     for (Term term : filter.terms()) {
-      tests.add(test(term, threads));
+      steps.add(compile(term, threads));
     }
-    this.stack = new MatchOutcome[tests.size() + 1];
+    this.stack = new MatchOutcome[steps.size() + 1];
   }
 
-  private FilterStep test(Term term, ThreadKeywordCache threads) {
+  private FilterStep compile(Term term, ThreadKeywordCache threads) {
     if (term instanceof All all) {
-      return new FilterStep(EmailFilterMatcher::nothing, all.count(), false, false);
+      return new FilterStep(EmailFilterMatcher::unusedCondition, all.count(), false, false);
     } else if (term instanceof Any any) {
-      return new FilterStep(EmailFilterMatcher::nothing, any.count(), true, false);
+      return new FilterStep(EmailFilterMatcher::unusedCondition, any.count(), true, false);
     } else if (term instanceof None none) {
-      return new FilterStep(EmailFilterMatcher::nothing, none.count(), true, true);
+      return new FilterStep(EmailFilterMatcher::unusedCondition, none.count(), true, true);
     } else if (term instanceof InMailbox in) {
       return FilterStep.of((mail, text) -> MatchOutcome.of(mail.isIn(in.mailbox())));
     } else if (term instanceof InMailboxOtherThan other) {
@@ -118,33 +121,36 @@ final class EmailFilterMatcher {
     return FilterStep.of(text((HasText) term));
   }
 
-  private static MatchOutcome nothing(VisibleEmail mail, EmailSearchText text) {
+  private static MatchOutcome unusedCondition(VisibleEmail mail, EmailSearchText text) {
     throw new IllegalStateException("a filter operator is not a condition");
   }
 
   /**
-   * What an index knows, and else another condition.
+   * A condition that uses the text index where it is conclusive, and falls back to another
+   * condition.
    *
-   * @param isProof whether a mail that has the text there surely matches
+   * @param isConclusive whether an index hit alone proves a match
    */
   private Condition setIndexResults(
-      Set<TextField> where, String text, boolean isProof, Condition otherwise) {
-    int number = sought.size();
-    sought.add(new SearchTerm(where, text));
+      Set<TextField> where, String text, boolean isConclusive, Condition fallback) {
+    int number = indexQueries.size();
+    indexQueries.add(new SearchTerm(where, text));
     return (mail, read) -> {
       MatchResult has =
-          known.isEmpty() ? MatchResult.UNKNOWN : known.get(number).of(mail.row().id());
-      return has == MatchResult.UNKNOWN || (has == MatchResult.YES && !isProof)
-          ? otherwise.evaluate(mail, read)
+          indexResults.isEmpty()
+              ? MatchResult.UNKNOWN
+              : indexResults.get(number).of(mail.row().id());
+      return has == MatchResult.UNKNOWN || (has == MatchResult.YES && !isConclusive)
+          ? fallback.evaluate(mail, read)
           : MatchOutcome.of(has == MatchResult.YES);
     };
   }
 
   private Condition text(HasText term) {
-    return setIndexResults(places(term.where()), term.text(), true, readText(term));
+    return setIndexResults(indexFields(term.where()), term.text(), true, readText(term));
   }
 
-  private static Set<TextField> places(EmailQueryFilter.TextLocation where) {
+  private static Set<TextField> indexFields(EmailQueryFilter.TextLocation where) {
     return switch (where) {
       case FROM -> Set.of(TextField.FROM);
       case TO -> Set.of(TextField.TO);
@@ -181,7 +187,7 @@ final class EmailFilterMatcher {
     };
   }
 
-  /** Whether the texts of a mail that was read have something. */
+  /** A test on an email's loaded search text. */
   private interface TextCondition {
     boolean matches(VisibleEmail mail, EmailSearchText text);
   }
@@ -191,10 +197,10 @@ final class EmailFilterMatcher {
         text.isRead() ? MatchOutcome.of(condition.matches(mail, text)) : MatchOutcome.UNKNOWN;
   }
 
-  /** In the content, unless the texts have it already. */
+  /** A condition that searches the content, unless the search text already matches. */
   private Condition inContent(SearchKey key, TextCondition earlier) {
-    int place = tests.size();
-    inContents.put(place, key);
+    int termIndex = steps.size();
+    contentSearches.put(termIndex, key);
     return (mail, text) -> {
       if (!text.isRead()) {
         return MatchOutcome.UNKNOWN;
@@ -202,53 +208,56 @@ final class EmailFilterMatcher {
       if (earlier.matches(mail, text)) {
         return MatchOutcome.YES;
       }
-      return Optional.ofNullable(found.get(place))
+      return Optional.ofNullable(contentMatches.get(termIndex))
           .map(mails -> MatchOutcome.of(mails.contains(mail.row().id())))
           .orElse(MatchOutcome.UNKNOWN);
     };
   }
 
-  /** What to ask an index of texts for. */
+  /** The terms to look up in the text index. */
   List<SearchTerm> indexQueries() {
-    return sought;
+    return indexQueries;
   }
 
-  /** The index knows this of what was sought. */
-  void setIndexResults(List<IndexMatches> answers) {
-    known = answers;
-  }
-
-  /** What has to be looked for in contents, each with the number by which to tell of it. */
-  Map<Integer, SearchKey> contentSearches() {
-    return inContents;
-  }
-
-  /** Something was found in these contents, and in no others. */
-  void setContentMatches(int number, Set<ContentId> mails) {
-    found.put(number, mails);
+  /** Supplies the text index's results for {@link #indexQueries}. */
+  void setIndexResults(List<IndexMatches> results) {
+    indexResults = results;
   }
 
   /**
-   * Whether a mail matches.
+   * The searches to run on message contents, each with the number under which to report its
+   * matches.
+   */
+  Map<Integer, SearchKey> contentSearches() {
+    return contentSearches;
+  }
+
+  /** Supplies the complete set of emails that matched a content search. */
+  void setContentMatches(int number, Set<ContentId> mails) {
+    contentMatches.put(number, mails);
+  }
+
+  /**
+   * Evaluates the filter for an email.
    *
-   * @param text {@link EmailSearchText#UNREAD} as long as it was not read
+   * @param text {@link EmailSearchText#UNREAD} if it has not been loaded
    */
   MatchOutcome evaluate(VisibleEmail mail, EmailSearchText text) {
     int size = 0;
-    for (FilterStep test : tests) {
-      if (test.count() < 0) {
-        stack[size++] = test.condition().evaluate(mail, text);
+    for (FilterStep step : steps) {
+      if (step.count() < 0) {
+        stack[size++] = step.condition().evaluate(mail, text);
       } else {
-        size -= test.count();
-        MatchOutcome combined = combined(size, test.count(), test.isOfAny());
-        stack[size++] = test.isNegated() ? combined.not() : combined;
+        size -= step.count();
+        MatchOutcome combined = combined(size, step.count(), step.isOr());
+        stack[size++] = step.isNegated() ? combined.not() : combined;
       }
     }
     return stack[size - 1];
   }
 
-  private MatchOutcome combined(int from, int count, boolean isOfAny) {
-    MatchOutcome decisive = MatchOutcome.of(isOfAny);
+  private MatchOutcome combined(int from, int count, boolean isOr) {
+    MatchOutcome decisive = MatchOutcome.of(isOr);
     MatchOutcome combined = decisive.not();
     for (int i = from; i < from + count; i++) {
       if (stack[i] == decisive) {

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  */
 record EmailLocationDiff(
     SortedMap<Long, MailboxEntry> before, SortedMap<Long, MailboxEntry> after) {
-  /** Messages that are put into rows in one go. */
+  /** The number of messages added to the row table in one batch. */
   static final int BATCH_SIZE = 10_000;
 
-  /** A mail at a place. */
+  /** An email at one of its locations. */
   record LocatedEmail(ContentId mail, MessageLocation place) {}
 
   Stream<LocatedEmail> added() {
@@ -40,8 +40,8 @@ record EmailLocationDiff(
   }
 
   private static MessageTable table(SortedMap<Long, MailboxEntry> mailboxes, long mailbox) {
-    MailboxEntry known = mailboxes.get(mailbox);
-    return known == null ? MessageTable.EMPTY : known.view().messages();
+    MailboxEntry entry = mailboxes.get(mailbox);
+    return entry == null ? MessageTable.EMPTY : entry.view().messages();
   }
 
   private static Stream<LocatedEmail> onlyIn(long mailbox, MessageTable table, MessageTable other) {
@@ -64,29 +64,30 @@ record EmailLocationDiff(
   }
 
   /**
-   * Rows without some places.
+   * Returns the rows with some locations removed.
    *
-   * @param lost is given those mails that have no place left
+   * @param orphaned receives the emails that have no location left
    */
   static EmailRowTable without(
-      EmailRowTable rows, Collection<LocatedEmail> gone, Set<ContentId> lost) {
-    SortedMap<ContentId, List<MessageLocation>> left = new TreeMap<>();
-    for (LocatedEmail placed : gone) {
-      rows.find(placed.mail())
+      EmailRowTable rows, Collection<LocatedEmail> removed, Set<ContentId> orphaned) {
+    SortedMap<ContentId, List<MessageLocation>> remaining = new TreeMap<>();
+    for (LocatedEmail located : removed) {
+      rows.find(located.mail())
           .ifPresent(
               row ->
-                  left.computeIfAbsent(placed.mail(), mail -> new ArrayList<>(row.locations()))
-                      .remove(placed.place()));
+                  remaining
+                      .computeIfAbsent(located.mail(), mail -> new ArrayList<>(row.locations()))
+                      .remove(located.place()));
     }
     SortedMap<ContentId, Optional<EmailRow>> changes = new TreeMap<>();
-    left.forEach(
-        (mail, places) -> {
-          if (places.isEmpty()) {
-            lost.add(mail);
+    remaining.forEach(
+        (mail, locations) -> {
+          if (locations.isEmpty()) {
+            orphaned.add(mail);
             changes.put(mail, Optional.empty());
           } else {
             long thread = rows.find(mail).orElseThrow().thread();
-            changes.put(mail, Optional.of(EmailRow.of(mail, thread, places)));
+            changes.put(mail, Optional.of(EmailRow.of(mail, thread, locations)));
           }
         });
     return rows.with(changes);

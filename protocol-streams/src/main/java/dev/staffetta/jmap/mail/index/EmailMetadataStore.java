@@ -13,9 +13,9 @@ import org.apache.pekko.Done;
 /** Stores the data about an account's emails that is kept outside its mailboxes. */
 public interface EmailMetadataStore {
   /**
-   * A mail's thread, once and for all.
+   * The permanent assignment of an email to a thread.
    *
-   * @param links hashes of identifiers by which others may find into the thread
+   * @param links hashes of the identifiers by which other emails may join the thread
    */
   record ThreadAssignment(ContentId mail, long thread, List<Long> links) {
     public ThreadAssignment {
@@ -24,10 +24,10 @@ public interface EmailMetadataStore {
   }
 
   /**
-   * How often things were changed: what has the same number as before is the same.
+   * Change counters: an equal version means that nothing has changed.
    *
-   * @param account its folder tree with it
-   * @param mailboxes by their numbers
+   * @param account the version of the account, including its folder tree
+   * @param mailboxes by mailbox number
    */
   record Versions(long account, Map<Long, Long> mailboxes) {
     public Versions {
@@ -35,21 +35,18 @@ public interface EmailMetadataStore {
     }
   }
 
-  /**
-   * The versions of now: no lower than those of any change that was answered to anybody before the
-   * call.
-   */
+  /** The current versions, which reflect at least every change acknowledged before this call. */
   CompletionStage<Versions> versions(Collection<Long> mailboxes);
 
-  /** Tells all mails whose threads are known, in any order. */
-  CompletionStage<Done> threads(Consumer<ThreadAssignment> known);
+  /** Passes all stored thread assignments to the consumer, in any order. */
+  CompletionStage<Done> threads(Consumer<ThreadAssignment> consumer);
 
-  /** The threads of some mails, as far as they are known, in the order asked for. */
+  /** The stored thread assignments of the given emails, in the same order. */
   CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails);
 
-  /** Keeps threads; done when no node's death can undo it. */
+  /** Stores thread assignments; completes once they would survive the loss of a node. */
   CompletionStage<Done> saveThreads(List<ThreadAssignment> threads);
 
-  /** What went out of sight in a mailbox, or came back, after a modseq; in that order. */
+  /** The visibility changes in a mailbox after a modseq, in modseq order. */
   CompletionStage<List<VisibilityChange>> visibilityChanges(long mailbox, long sinceModseq);
 }

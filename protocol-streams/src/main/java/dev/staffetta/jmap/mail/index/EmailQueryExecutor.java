@@ -32,49 +32,49 @@ import org.apache.pekko.stream.Materializer;
  * header texts of the undecided emails, and finally the contents of those still undecided.
  */
 final class EmailQueryExecutor {
-  /** So few mails are read sooner than an index is asked. */
+  /** With fewer emails than this, reading them is faster than querying the text index. */
   private static final int INDEX_THRESHOLD = 200;
 
   private final AccountId account;
-  private final EmailSearchTextCache texts;
+  private final EmailSearchTextCache searchTextCache;
   private final ContentStore contents;
   private final Materializer materializer;
 
-  /** Where mails are looked through: a hundred thousand take some hundredths of a second. */
-  private final Executor work;
+  /** Runs filtering and sorting, which take tens of milliseconds for 100,000 emails. */
+  private final Executor executor;
 
   EmailQueryExecutor(
       AccountId account,
-      EmailSearchTextCache texts,
+      EmailSearchTextCache searchTextCache,
       ContentStore contents,
       Materializer materializer,
-      Executor work) {
+      Executor executor) {
     this.account = account;
-    this.texts = texts;
+    this.searchTextCache = searchTextCache;
     this.contents = contents;
     this.materializer = materializer;
-    this.work = work;
+    this.executor = executor;
   }
 
-  /** The whole list. */
+  /** Returns all matching emails, sorted. */
   CompletionStage<List<VisibleEmail>> find(AccountEmailSnapshot mails, EmailSearchQuery query) {
     ThreadKeywordCache threads = new ThreadKeywordCache(mails);
-    EmailFilterMatcher matching = new EmailFilterMatcher(query.filter(), threads);
+    EmailFilterMatcher matcher = new EmailFilterMatcher(query.filter(), threads);
     TextIndex index = mails.rows().size() < INDEX_THRESHOLD ? TextIndex.EMPTY : contents.texts();
     return index
-        .find(account, matching.indexQueries())
+        .find(account, matcher.indexQueries())
         .thenApplyAsync(
             known -> {
-              matching.setIndexResults(known);
-              return byMailboxes(mails, matching);
+              matcher.setIndexResults(known);
+              return filterByMailboxData(mails, matcher);
             },
-            work)
-        .thenCompose(some -> byTexts(some, matching))
-        .thenCompose(some -> byContents(some, matching))
+            executor)
+        .thenCompose(candidates -> filterBySearchText(candidates, matcher))
+        .thenCompose(candidates -> filterByContent(candidates, matcher))
         .thenCompose(
             found ->
                 EmailSorter.needsHeadings(query.orders())
-                    ? headed(index, found)
+                    ? withSortFields(index, found)
                     : CompletableFuture.completedStage(found))
         .thenApplyAsync(
             found -> {
@@ -84,16 +84,16 @@ final class EmailQueryExecutor {
                       .toList();
               return query.isCollapsed() ? collapseThreads(sorted) : sorted;
             },
-            work);
+            executor);
   }
 
-  /** The first of each thread. */
+  /** Keeps only the first email of each thread. */
   static List<VisibleEmail> collapseThreads(List<VisibleEmail> sorted) {
-    Set<Long> met = Sets.newHashSetWithExpectedSize(sorted.size());
-    return sorted.stream().filter(mail -> met.add(mail.row().thread())).toList();
+    Set<Long> seenThreads = Sets.newHashSetWithExpectedSize(sorted.size());
+    return sorted.stream().filter(mail -> seenThreads.add(mail.row().thread())).toList();
   }
 
-  /** Where a mail is in a list; below 0: nowhere. */
+  /** The index of an email in a list; negative if it is absent. */
   static int indexOf(List<VisibleEmail> all, ContentId id) {
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).row().compareTo(id) == 0) {
@@ -103,51 +103,54 @@ final class EmailQueryExecutor {
     return -1;
   }
 
-  /** Those that match, or may match. */
-  private static List<EmailCandidate> byMailboxes(
-      AccountEmailSnapshot mails, EmailFilterMatcher matching) {
+  /** The emails that match or may match, judging by the mailbox data and the text index. */
+  private static List<EmailCandidate> filterByMailboxData(
+      AccountEmailSnapshot mails, EmailFilterMatcher matcher) {
     List<EmailCandidate> found = new ArrayList<>();
     mails.forEachVisible(
         mail -> {
-          MatchOutcome answer = matching.evaluate(mail, EmailSearchText.UNREAD);
-          if (answer != MatchOutcome.NO) {
-            found.add(EmailCandidate.of(mail, answer == MatchOutcome.YES));
+          MatchOutcome outcome = matcher.evaluate(mail, EmailSearchText.UNREAD);
+          if (outcome != MatchOutcome.NO) {
+            found.add(EmailCandidate.of(mail, outcome == MatchOutcome.YES));
           }
         });
     return found;
   }
 
-  private CompletionStage<List<EmailCandidate>> byTexts(
-      List<EmailCandidate> some, EmailFilterMatcher matching) {
-    List<ContentId> open =
-        some.stream().filter(one -> !one.isCertain()).map(EmailCandidate::id).toList();
-    if (open.isEmpty()) {
-      return CompletableFuture.completedStage(some);
+  private CompletionStage<List<EmailCandidate>> filterBySearchText(
+      List<EmailCandidate> candidates, EmailFilterMatcher matcher) {
+    List<ContentId> undecided =
+        candidates.stream()
+            .filter(candidate -> !candidate.isCertain())
+            .map(EmailCandidate::id)
+            .toList();
+    if (undecided.isEmpty()) {
+      return CompletableFuture.completedStage(candidates);
     }
-    return texts
-        .load(account, open)
+    return searchTextCache
+        .load(account, undecided)
         .thenApplyAsync(
             read -> {
               Iterator<EmailSearchText> next = read.iterator();
-              List<EmailCandidate> left = new ArrayList<>();
-              for (EmailCandidate one : some) {
-                if (one.isCertain()) {
-                  left.add(one);
+              List<EmailCandidate> remaining = new ArrayList<>();
+              for (EmailCandidate candidate : candidates) {
+                if (candidate.isCertain()) {
+                  remaining.add(candidate);
                 } else {
                   EmailSearchText text = next.next();
-                  MatchOutcome answer = matching.evaluate(one.mail(), text);
-                  if (answer != MatchOutcome.NO) {
-                    left.add(one.with(text, answer == MatchOutcome.YES));
+                  MatchOutcome outcome = matcher.evaluate(candidate.mail(), text);
+                  if (outcome != MatchOutcome.NO) {
+                    remaining.add(candidate.with(text, outcome == MatchOutcome.YES));
                   }
                 }
               }
-              return left;
+              return remaining;
             },
-            work);
+            executor);
   }
 
-  /** With what they are ordered by. */
-  private CompletionStage<List<EmailCandidate>> headed(
+  /** Adds the sort fields to the candidates. */
+  private CompletionStage<List<EmailCandidate>> withSortFields(
       TextIndex index, List<EmailCandidate> found) {
     return index
         .sortFields(account, found.stream().map(EmailCandidate::id).toList())
@@ -159,54 +162,56 @@ final class EmailQueryExecutor {
                   unknown.add(found.get(i).id());
                 }
               }
-              return texts
+              return searchTextCache
                   .load(account, unknown)
                   .thenApplyAsync(
                       read -> {
                         Iterator<EmailSearchText> next = read.iterator();
-                        List<EmailCandidate> headed = new ArrayList<>(found.size());
+                        List<EmailCandidate> withFields = new ArrayList<>(found.size());
                         for (int i = 0; i < found.size(); i++) {
-                          headed.add(
+                          withFields.add(
                               found
                                   .get(i)
                                   .with(known.get(i).orElseGet(() -> next.next().heading())));
                         }
-                        return headed;
+                        return withFields;
                       },
-                      work);
+                      executor);
             });
   }
 
-  private CompletionStage<List<EmailCandidate>> byContents(
-      List<EmailCandidate> some, EmailFilterMatcher matching) {
-    List<EmailCandidate> open = some.stream().filter(one -> !one.isCertain()).toList();
-    if (open.isEmpty()) {
-      return CompletableFuture.completedStage(some);
+  private CompletionStage<List<EmailCandidate>> filterByContent(
+      List<EmailCandidate> candidates, EmailFilterMatcher matcher) {
+    List<EmailCandidate> undecided =
+        candidates.stream().filter(candidate -> !candidate.isCertain()).toList();
+    if (undecided.isEmpty()) {
+      return CompletableFuture.completedStage(candidates);
     }
-    MessageTable table = table(open);
+    MessageTable table = table(undecided);
     MessageSearcher search = new MessageSearcher(contents, materializer);
     CompletionStage<Void> searched = CompletableFuture.completedStage(null);
-    for (Map.Entry<Integer, SearchKey> wanted : matching.contentSearches().entrySet()) {
+    for (Map.Entry<Integer, SearchKey> wanted : matcher.contentSearches().entrySet()) {
       searched =
           searched
               .thenCompose(done -> search.search(request(table, wanted.getValue())))
               .thenAccept(
                   uids ->
-                      matching.setContentMatches(
+                      matcher.setContentMatches(
                           wanted.getKey(),
                           table.stream(uids).map(Message::content).collect(Collectors.toSet())));
     }
     return searched.thenApply(
         done ->
-            some.stream()
+            candidates.stream()
                 .filter(
-                    one ->
-                        one.isCertain()
-                            || matching.evaluate(one.mail(), one.text()) == MatchOutcome.YES)
+                    candidate ->
+                        candidate.isCertain()
+                            || matcher.evaluate(candidate.mail(), candidate.text())
+                                == MatchOutcome.YES)
                 .toList());
   }
 
-  /** Mails as if they were a mailbox's messages, in which a search can look. */
+  /** Presents emails as a message table, so that the message searcher can scan them. */
   private static MessageTable table(List<EmailCandidate> mails) {
     List<Message> rows = new ArrayList<>(mails.size());
     for (EmailCandidate found : mails) {
@@ -223,7 +228,7 @@ final class EmailQueryExecutor {
         account, table, table, RecentMessages.NONE, UidSet.EMPTY, key, Instant.EPOCH);
   }
 
-  /** The threads of these mails. */
+  /** The thread ids of the given emails. */
   static Set<Long> threads(AccountEmailSnapshot mails, Set<ContentId> ids) {
     return ids.stream()
         .flatMap(id -> mails.rows().find(id).stream())

@@ -13,80 +13,85 @@ import java.util.Set;
  * About 50 bytes, so that all emails of an account fit in memory. Immutable.
  */
 final class EmailRow {
-  private static final long[] NOWHERE = {};
+  private static final long[] NO_LOCATIONS = {};
 
-  private final long high;
-  private final long low;
-  private final long thread;
+  private final long idHigh;
+  private final long idLow;
+  private final long threadId;
 
-  /** The first place: mailbox number and UID, half of the long each. */
-  private final long place;
+  /**
+   * The first location, packed: the mailbox number in the high half and the UID in the low half.
+   */
+  private final long firstLocation;
 
-  private final long[] others;
+  private final long[] otherLocations;
 
-  private EmailRow(ContentId id, long thread, long place, long[] others) {
-    this.high = id.high();
-    this.low = id.low();
-    this.thread = thread;
-    this.place = place;
-    this.others = others;
+  private EmailRow(ContentId id, long threadId, long firstLocation, long[] otherLocations) {
+    this.idHigh = id.high();
+    this.idLow = id.low();
+    this.threadId = threadId;
+    this.firstLocation = firstLocation;
+    this.otherLocations = otherLocations;
   }
 
   /**
-   * A mail.
+   * Creates a row.
    *
-   * @param places at least one
+   * @param locations at least one
    */
-  static EmailRow of(ContentId id, long thread, List<MessageLocation> places) {
-    long[] all = places.stream().mapToLong(EmailRow::packed).sorted().toArray();
+  static EmailRow of(ContentId id, long threadId, List<MessageLocation> locations) {
+    long[] all = locations.stream().mapToLong(EmailRow::packed).sorted().toArray();
     return new EmailRow(
-        id, thread, all[0], all.length == 1 ? NOWHERE : Arrays.copyOfRange(all, 1, all.length));
+        id,
+        threadId,
+        all[0],
+        all.length == 1 ? NO_LOCATIONS : Arrays.copyOfRange(all, 1, all.length));
   }
 
-  private static long packed(MessageLocation place) {
-    return place.mailbox() << Integer.SIZE | place.uid();
+  private static long packed(MessageLocation location) {
+    return location.mailbox() << Integer.SIZE | location.uid();
   }
 
-  private static MessageLocation place(long packed) {
+  private static MessageLocation unpack(long packed) {
     return new MessageLocation(packed >>> Integer.SIZE, packed & 0xFFFF_FFFFL);
   }
 
   ContentId id() {
-    return new ContentId(high, low);
+    return new ContentId(idHigh, idLow);
   }
 
   long thread() {
-    return thread;
+    return threadId;
   }
 
-  /** How many places there are. */
+  /** The number of locations. */
   int size() {
-    return 1 + others.length;
+    return 1 + otherLocations.length;
   }
 
-  /** The number of the mailbox of a place, from 0. */
+  /** The mailbox number of the location at a 0-based index. */
   long mailbox(int index) {
     return packed(index) >>> Integer.SIZE;
   }
 
-  /** The UID of a place. */
+  /** The UID of the location at a 0-based index. */
   long uid(int index) {
     return packed(index) & 0xFFFF_FFFFL;
   }
 
   private long packed(int index) {
-    return index == 0 ? place : others[index - 1];
+    return index == 0 ? firstLocation : otherLocations[index - 1];
   }
 
   List<MessageLocation> locations() {
     List<MessageLocation> all = new ArrayList<>(size());
     for (int i = 0; i < size(); i++) {
-      all.add(place(packed(i)));
+      all.add(unpack(packed(i)));
     }
     return all;
   }
 
-  /** Whether it lies in a mailbox. */
+  /** Whether the email has a location in the mailbox. */
   boolean isIn(long mailbox) {
     for (int i = 0; i < size(); i++) {
       if (mailbox(i) == mailbox) {
@@ -96,19 +101,19 @@ final class EmailRow {
     return false;
   }
 
-  /** With its locations in these mailboxes only; empty if it has none there. */
+  /** This row with only its locations in the given mailboxes; empty if it has none there. */
   Optional<EmailRow> restrictedTo(Set<Long> mailboxes) {
     if (size() == 1) {
       return mailboxes.contains(mailbox(0)) ? Optional.of(this) : Optional.empty();
     }
     List<MessageLocation> kept = locations();
     kept.removeIf(location -> !mailboxes.contains(location.mailbox()));
-    return kept.isEmpty() ? Optional.empty() : Optional.of(of(id(), thread, kept));
+    return kept.isEmpty() ? Optional.empty() : Optional.of(of(id(), threadId, kept));
   }
 
-  /** As ids are ordered. */
+  /** Compares this row's id with another, in {@link ContentId} order. */
   int compareTo(ContentId id) {
-    int byHigh = Long.compareUnsigned(high, id.high());
-    return byHigh != 0 ? byHigh : Long.compareUnsigned(low, id.low());
+    int byHigh = Long.compareUnsigned(idHigh, id.high());
+    return byHigh != 0 ? byHigh : Long.compareUnsigned(idLow, id.low());
   }
 }

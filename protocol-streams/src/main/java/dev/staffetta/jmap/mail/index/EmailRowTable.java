@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 final class EmailRowTable {
   static final EmailRowTable NONE = new EmailRowTable(List.of());
 
-  /** Mails in a full piece. */
+  /** The number of rows in a full segment. */
   private static final int SEGMENT_CAPACITY = 512;
 
-  private final EmailRow[][] pieces;
+  private final EmailRow[][] segments;
   private final int size;
 
-  private EmailRowTable(List<EmailRow[]> pieces) {
-    this.pieces = pieces.toArray(EmailRow[][]::new);
-    this.size = pieces.stream().mapToInt(piece -> piece.length).sum();
+  private EmailRowTable(List<EmailRow[]> segments) {
+    this.segments = segments.toArray(EmailRow[][]::new);
+    this.size = segments.stream().mapToInt(segment -> segment.length).sum();
   }
 
   int size() {
@@ -33,8 +33,8 @@ final class EmailRowTable {
   }
 
   void forEach(Consumer<EmailRow> action) {
-    for (EmailRow[] piece : pieces) {
-      for (EmailRow row : piece) {
+    for (EmailRow[] segment : segments) {
+      for (EmailRow row : segment) {
         action.accept(row);
       }
     }
@@ -42,26 +42,26 @@ final class EmailRowTable {
 
   Optional<EmailRow> find(ContentId id) {
     int low = 0;
-    int high = pieces.length - 1;
+    int high = segments.length - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (pieces[middle][0].compareTo(id) <= 0) {
+      if (segments[middle][0].compareTo(id) <= 0) {
         low = middle;
       } else {
         high = middle - 1;
       }
     }
-    return pieces.length == 0 ? Optional.empty() : find(pieces[low], id);
+    return segments.length == 0 ? Optional.empty() : find(segments[low], id);
   }
 
-  private static Optional<EmailRow> find(EmailRow[] piece, ContentId id) {
+  private static Optional<EmailRow> find(EmailRow[] segment, ContentId id) {
     int low = 0;
-    int high = piece.length - 1;
+    int high = segment.length - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      int order = piece[middle].compareTo(id);
+      int order = segment[middle].compareTo(id);
       if (order == 0) {
-        return Optional.of(piece[middle]);
+        return Optional.of(segment[middle]);
       }
       if (order < 0) {
         low = middle + 1;
@@ -76,8 +76,8 @@ final class EmailRowTable {
   EmailRowTable restrictedTo(Set<Long> mailboxes) {
     List<EmailRow[]> result = new ArrayList<>();
     List<EmailRow> kept = new ArrayList<>(SEGMENT_CAPACITY);
-    for (EmailRow[] piece : pieces) {
-      for (EmailRow row : piece) {
+    for (EmailRow[] segment : segments) {
+      for (EmailRow row : segment) {
         row.restrictedTo(mailboxes).ifPresent(kept::add);
       }
       if (!kept.isEmpty()) {
@@ -88,45 +88,46 @@ final class EmailRowTable {
     return new EmailRowTable(result);
   }
 
-  /** With other rows for some ids; empty: without one. */
+  /** Returns a table with rows added or replaced; an empty value removes the row. */
   EmailRowTable with(SortedMap<ContentId, Optional<EmailRow>> changes) {
     if (changes.isEmpty()) {
       return this;
     }
-    List<EmailRow[]> result = new ArrayList<>(pieces.length + 1);
-    SortedMap<ContentId, Optional<EmailRow>> left = changes;
-    for (int i = 0; i < pieces.length; i++) {
-      boolean isLast = i + 1 == pieces.length;
-      SortedMap<ContentId, Optional<EmailRow>> here =
-          isLast ? left : left.headMap(pieces[i + 1][0].id());
-      if (here.isEmpty()) {
-        result.add(pieces[i]);
+    List<EmailRow[]> result = new ArrayList<>(segments.length + 1);
+    SortedMap<ContentId, Optional<EmailRow>> remaining = changes;
+    for (int i = 0; i < segments.length; i++) {
+      boolean isLast = i + 1 == segments.length;
+      SortedMap<ContentId, Optional<EmailRow>> segmentChanges =
+          isLast ? remaining : remaining.headMap(segments[i + 1][0].id());
+      if (segmentChanges.isEmpty()) {
+        result.add(segments[i]);
       } else {
-        merge(pieces[i], here, result);
+        merge(segments[i], segmentChanges, result);
       }
-      left = isLast ? Collections.emptySortedMap() : left.tailMap(pieces[i + 1][0].id());
+      remaining =
+          isLast ? Collections.emptySortedMap() : remaining.tailMap(segments[i + 1][0].id());
     }
-    if (pieces.length == 0) {
+    if (segments.length == 0) {
       merge(new EmailRow[0], changes, result);
     }
     return new EmailRowTable(result);
   }
 
   private static void merge(
-      EmailRow[] piece, Map<ContentId, Optional<EmailRow>> changes, List<EmailRow[]> into) {
-    List<EmailRow> merged = new ArrayList<>(piece.length + changes.size());
+      EmailRow[] segment, Map<ContentId, Optional<EmailRow>> changes, List<EmailRow[]> into) {
+    List<EmailRow> merged = new ArrayList<>(segment.length + changes.size());
     int next = 0;
     for (Map.Entry<ContentId, Optional<EmailRow>> change : changes.entrySet()) {
-      while (next < piece.length && piece[next].compareTo(change.getKey()) < 0) {
-        merged.add(piece[next++]);
+      while (next < segment.length && segment[next].compareTo(change.getKey()) < 0) {
+        merged.add(segment[next++]);
       }
-      if (next < piece.length && piece[next].compareTo(change.getKey()) == 0) {
+      if (next < segment.length && segment[next].compareTo(change.getKey()) == 0) {
         next++;
       }
       change.getValue().ifPresent(merged::add);
     }
-    while (next < piece.length) {
-      merged.add(piece[next++]);
+    while (next < segment.length) {
+      merged.add(segment[next++]);
     }
     for (int from = 0; from < merged.size(); from += SEGMENT_CAPACITY) {
       into.add(

@@ -17,13 +17,13 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * The text by which an email is searched and sorted, in addition to what the mailboxes know about
- * it. Texts are folded ({@link CaseFolder}) and truncated, since the addresses of a list's thousand
- * recipients are of no use.
+ * The text by which an email is searched and sorted, in addition to its mailbox data. Texts are
+ * folded ({@link CaseFolder}) and truncated, since the addresses of a list's thousand recipients
+ * are of no use.
  *
- * @param fileNames of all parts, also within attached messages
- * @param sentAt in seconds since 1970
- * @param isRead whether the rest says anything
+ * @param fileNames of all parts, including those in attached messages
+ * @param sentAt in epoch seconds
+ * @param isRead whether the text has been loaded; if not, the other fields are meaningless
  */
 public record EmailSearchText(
     String from,
@@ -35,11 +35,11 @@ public record EmailSearchText(
     Optional<Long> sentAt,
     boolean hasAttachment,
     boolean isRead) {
-  /** Nothing was read of the mail. */
+  /** The placeholder for an email whose text has not been loaded. */
   static final EmailSearchText UNREAD =
       new EmailSearchText("", "", "", "", "", "", Optional.empty(), false, false);
 
-  /** Nothing can be read of it any more. */
+  /** The text of an email whose content no longer exists. */
   static final EmailSearchText LOST =
       new EmailSearchText("", "", "", "", "", "", Optional.empty(), false, true);
 
@@ -48,10 +48,10 @@ public record EmailSearchText(
   /** Enough for several hundred attachments. */
   private static final int MAX_FILE_NAMES_LENGTH = 16_000;
 
-  /** Of an object with nine fields, its texts, and its place in a map. */
-  private static final int OVERHEAD = 250;
+  /** The memory overhead of the record, its strings and its map entry. */
+  private static final int OVERHEAD_BYTES = 250;
 
-  /** Of a mail that was read. */
+  /** Extracts the search text from a message summary. */
   public static EmailSearchText of(MessageSummary summary) {
     MessageEnvelope envelope = summary.envelope();
     return new EmailSearchText(
@@ -92,11 +92,11 @@ public record EmailSearchText(
             addresses.stream()
                 .filter(address -> !address.isGroupMark())
                 .limit(MAX_TEXT_LENGTH / 10)
-                .map(EmailSearchText::shown)
+                .map(EmailSearchText::format)
                 .collect(Collectors.joining(", ")));
   }
 
-  private static String shown(HeaderAddress address) {
+  private static String format(HeaderAddress address) {
     return address.name().map(EncodedWords::decode).map(name -> name + " ").orElse("")
         + "<"
         + EncodedWords.decode(address.mailbox().orElse(""))
@@ -105,13 +105,13 @@ public record EmailSearchText(
         + ">";
   }
 
-  /** Whether the subject may be longer than what is here. */
+  /** Whether the subject may have been truncated. */
   public boolean isSubjectTruncated() {
-    // Folding can make one char of two, as of bold letters that are characters of their own.
+    // Folding can turn two chars into one, as with mathematical bold letters.
     return subject.length() >= MAX_TEXT_LENGTH / 2;
   }
 
-  /** By what the mail is ordered. */
+  /** The fields by which the email is sorted. */
   public SortFields heading() {
     return new SortFields(first(from), first(to), BaseSubject.ofText(subject).text(), date());
   }
@@ -135,8 +135,8 @@ public record EmailSearchText(
     return end < 0 ? addresses : addresses.substring(1, end);
   }
 
-  /** About how much memory it takes, in bytes. */
+  /** The approximate memory used, in bytes. */
   int estimatedBytes() {
-    return OVERHEAD + fields().stream().mapToInt(String::length).sum();
+    return OVERHEAD_BYTES + fields().stream().mapToInt(String::length).sum();
   }
 }

@@ -30,42 +30,46 @@ public final class EmailSearchTextCache {
 
   private final ContentStore contents;
   private final Materializer materializer;
-  private final long mostBytes;
-  private final Cache<AccountId, AccountCacheEntry> known;
+  private final long maxBytes;
+  private final Cache<AccountId, AccountCacheEntry> entriesByAccount;
 
   /**
-   * Those of an account, which is searched as a whole: so they come and go together.
+   * The texts of one account. An account is searched as a whole, so they are cached and evicted
+   * together.
    *
-   * @param bytes that they take
+   * @param bytes their estimated memory use
    */
-  private record AccountCacheEntry(Map<ContentId, EmailSearchText> byMail, AtomicLong bytes) {}
+  private record AccountCacheEntry(
+      Map<ContentId, EmailSearchText> textsByEmail, AtomicLong bytes) {}
 
   /**
-   * @param mostBytes of memory, half of it for one account
+   * Creates a cache.
+   *
+   * @param maxBytes the memory limit; one account may use half of it
    */
-  public EmailSearchTextCache(ContentStore contents, Materializer materializer, long mostBytes) {
+  public EmailSearchTextCache(ContentStore contents, Materializer materializer, long maxBytes) {
     this.contents = contents;
     this.materializer = materializer;
-    this.mostBytes = mostBytes;
-    this.known =
+    this.maxBytes = maxBytes;
+    this.entriesByAccount =
         CacheBuilder.newBuilder()
-            .maximumWeight(mostBytes)
+            .maximumWeight(maxBytes)
             .concurrencyLevel(1)
             .weigher(
                 (AccountId account, AccountCacheEntry texts) ->
                     Ints.saturatedCast(texts.bytes().get()))
-            // Of mails that are gone there may be so many that there is no room for others.
+            // Expire entries, so that texts of deleted emails cannot crowd out the others.
             .expireAfterWrite(Duration.ofHours(1))
             .build();
   }
 
-  /** The texts of mails, in their order. */
+  /** Returns the search texts of the emails, in the same order. */
   CompletionStage<List<EmailSearchText>> load(AccountId account, List<ContentId> mails) {
     List<EmailSearchText> texts = new ArrayList<>(mails.size());
     List<ContentId> unread = new ArrayList<>();
-    AccountCacheEntry here = here(account);
+    AccountCacheEntry entry = entryOf(account);
     for (ContentId mail : mails) {
-      EmailSearchText text = here.byMail().get(mail);
+      EmailSearchText text = entry.textsByEmail().get(mail);
       texts.add(text == null ? EmailSearchText.UNREAD : text);
       if (text == null) {
         unread.add(mail);
@@ -73,14 +77,14 @@ public final class EmailSearchTextCache {
     }
     return Source.from(unread)
         .grouped(BATCH_SIZE)
-        .mapAsync(MAX_CONCURRENT_BATCHES, some -> read(account, some, here))
-        .mapConcat(some -> some)
+        .mapAsync(MAX_CONCURRENT_BATCHES, batch -> read(account, batch, entry))
+        .mapConcat(batch -> batch)
         .runWith(Sink.seq(), materializer)
         .thenApply(
             read -> {
               if (!read.isEmpty()) {
-                // Their weight is another.
-                known.put(account, here);
+                // Put the entry again, so that the cache recomputes its weight.
+                entriesByAccount.put(account, entry);
               }
               Iterator<EmailSearchText> next = read.iterator();
               texts.replaceAll(text -> text.isRead() ? text : next.next());
@@ -89,30 +93,31 @@ public final class EmailSearchTextCache {
   }
 
   private CompletionStage<List<EmailSearchText>> read(
-      AccountId account, List<ContentId> mails, AccountCacheEntry here) {
+      AccountId account, List<ContentId> mails, AccountCacheEntry entry) {
     return new EmailSummaryReader(contents, account)
         .read(
             mails,
-            (some, summaries) -> {
-              List<EmailSearchText> texts = new ArrayList<>(some.size());
-              for (int i = 0; i < some.size(); i++) {
+            (batch, summaries) -> {
+              List<EmailSearchText> texts = new ArrayList<>(batch.size());
+              for (int i = 0; i < batch.size(); i++) {
                 texts.add(summaries.get(i).map(EmailSearchText::of).orElse(EmailSearchText.LOST));
-                remember(some.get(i), texts.get(i), here);
+                remember(batch.get(i), texts.get(i), entry);
               }
               return CompletableFuture.completedStage(texts);
             });
   }
 
-  private AccountCacheEntry here(AccountId account) {
-    AccountCacheEntry there = known.getIfPresent(account);
-    return there == null
+  private AccountCacheEntry entryOf(AccountId account) {
+    AccountCacheEntry cached = entriesByAccount.getIfPresent(account);
+    return cached == null
         ? new AccountCacheEntry(new ConcurrentHashMap<>(), new AtomicLong())
-        : there;
+        : cached;
   }
 
-  private void remember(ContentId mail, EmailSearchText text, AccountCacheEntry here) {
-    if (here.bytes().get() < mostBytes / 2 && here.byMail().putIfAbsent(mail, text) == null) {
-      here.bytes().addAndGet(text.estimatedBytes());
+  private void remember(ContentId mail, EmailSearchText text, AccountCacheEntry entry) {
+    if (entry.bytes().get() < maxBytes / 2
+        && entry.textsByEmail().putIfAbsent(mail, text) == null) {
+      entry.bytes().addAndGet(text.estimatedBytes());
     }
   }
 }

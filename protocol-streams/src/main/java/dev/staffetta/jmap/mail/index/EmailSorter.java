@@ -13,11 +13,11 @@ import java.util.Set;
 
 /** Sorts emails in the order that a query asks for (RFC 8621 4.4.2). */
 final class EmailSorter {
-  private static final Set<SortProperty> OF_HEADING =
+  private static final Set<SortProperty> HEADER_SORT_PROPERTIES =
       EnumSet.of(SortProperty.FROM, SortProperty.TO, SortProperty.SUBJECT, SortProperty.SENT_AT);
-  private static final SortFields NO_HEADING = new SortFields("", "", "", OptionalLong.empty());
+  private static final SortFields NO_SORT_FIELDS = new SortFields("", "", "", OptionalLong.empty());
 
-  /** The newest first, and of those that came in the same second one order for ever. */
+  /** Newest first; ties within a second are broken by id, so the order is stable. */
   private static final Comparator<EmailCandidate> NEWEST_FIRST =
       Comparator.comparingLong(EmailCandidate::receivedAt)
           .thenComparing(found -> found.mail().row().id())
@@ -26,11 +26,11 @@ final class EmailSorter {
   private EmailSorter() {}
 
   /**
-   * A mail that was found, or may be.
+   * An email that matches or may match.
    *
-   * @param text if it was read
-   * @param heading if it was asked for
-   * @param receivedAt in seconds since 1970
+   * @param text the search text, if loaded
+   * @param heading the sort fields, if loaded
+   * @param receivedAt in epoch seconds
    */
   record EmailCandidate(
       VisibleEmail mail,
@@ -40,15 +40,16 @@ final class EmailSorter {
       boolean isCertain) {
     static EmailCandidate of(VisibleEmail mail, boolean isCertain) {
       long receivedAt = mail.message().internalDate().getEpochSecond();
-      return new EmailCandidate(mail, EmailSearchText.UNREAD, NO_HEADING, receivedAt, isCertain);
+      return new EmailCandidate(
+          mail, EmailSearchText.UNREAD, NO_SORT_FIELDS, receivedAt, isCertain);
     }
 
     EmailCandidate with(EmailSearchText read, boolean isCertainNow) {
       return new EmailCandidate(mail, read, heading, receivedAt, isCertainNow);
     }
 
-    EmailCandidate with(SortFields known) {
-      return new EmailCandidate(mail, text, known, receivedAt, isCertain);
+    EmailCandidate with(SortFields fields) {
+      return new EmailCandidate(mail, text, fields, receivedAt, isCertain);
     }
 
     ContentId id() {
@@ -56,9 +57,9 @@ final class EmailSorter {
     }
   }
 
-  /** Whether an order looks at headings. */
+  /** Whether any sort criterion needs header fields. */
   static boolean needsHeadings(List<Order> orders) {
-    return orders.stream().anyMatch(order -> OF_HEADING.contains(order.by()));
+    return orders.stream().anyMatch(order -> HEADER_SORT_PROPERTIES.contains(order.by()));
   }
 
   static List<EmailCandidate> sorted(

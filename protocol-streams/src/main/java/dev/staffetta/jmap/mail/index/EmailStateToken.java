@@ -13,24 +13,23 @@ import java.util.TreeMap;
 
 /**
  * The state of an account's emails as clients hold it: the position of each mailbox at one moment.
- * Any node can compute the changes since from it, so the server keeps no record of what each client
- * was told.
+ * Any node can compute the later changes from it, so the server keeps no per-client state.
  *
- * @param since how the mailboxes stood
- * @param paging a client was told of some changes since, not yet of all
+ * @param since the positions of the mailboxes
+ * @param paging present if the client has received only some of the changes since then
  */
 record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
-  private static final byte WHOLE = 1;
-  private static final byte PAGED = 2;
+  private static final byte KIND_COMPLETE = 1;
+  private static final byte KIND_PAGED = 2;
 
-  /** A mailbox has at most some 40 bytes here, and an account 5000 of them. */
+  /** The length limit of a state string: about 40 bytes per mailbox, for up to 5,000 mailboxes. */
   private static final int MAX_STATE_LENGTH = 400_000;
 
   /**
-   * How all mailboxes stood.
+   * The positions of all mailboxes of an account.
    *
-   * @param incarnation the INBOX's UIDVALIDITY: a later account of the name has another
-   * @param mailboxes by number; what never had a message is left out
+   * @param incarnation the INBOX's incarnation, which differs for a later account of the same name
+   * @param mailboxes by number; mailboxes that never had a message are omitted
    */
   record AccountPosition(long incarnation, SortedMap<Long, MailboxPosition> mailboxes) {
     AccountPosition {
@@ -43,30 +42,30 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
   }
 
   /**
-   * How a mailbox stood.
+   * The position of one mailbox in its history.
    *
-   * @param seen how many messages were without \Deleted
+   * @param seen the number of messages without \Deleted
    */
   record MailboxPosition(long modseq, long uidNext, long seen) {
     static final MailboxPosition UNUSED = new MailboxPosition(0, 1, 0);
   }
 
   /**
-   * How far a client was told.
+   * The progress of a client that is paging through changes.
    *
-   * @param until which moment it is being told of
-   * @param last of what was told, from the newest on
+   * @param until the position up to which changes are being reported
+   * @param last the last id reported; emails are reported newest first
    */
   record Paging(AccountPosition until, ContentId last) {}
 
-  static EmailStateToken of(AccountPosition moment) {
-    return new EmailStateToken(moment, Optional.empty());
+  static EmailStateToken of(AccountPosition position) {
+    return new EmailStateToken(position, Optional.empty());
   }
 
-  /** As clients have it. */
+  /** Encodes the token as the state string for clients. */
   String text() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.write(paging.isPresent() ? PAGED : WHOLE);
+    bytes.write(paging.isPresent() ? KIND_PAGED : KIND_COMPLETE);
     write(bytes, since);
     paging.ifPresent(
         part -> {
@@ -80,11 +79,11 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
     return BaseEncoding.base64Url().omitPadding().encode(bytes.toByteArray());
   }
 
-  private static void write(ByteArrayOutputStream to, AccountPosition moment) {
-    VarintCodec.write(to, moment.incarnation());
-    VarintCodec.write(to, moment.mailboxes().size());
+  private static void write(ByteArrayOutputStream to, AccountPosition position) {
+    VarintCodec.write(to, position.incarnation());
+    VarintCodec.write(to, position.mailboxes().size());
     long last = 0;
-    for (Map.Entry<Long, MailboxPosition> entry : moment.mailboxes().entrySet()) {
+    for (Map.Entry<Long, MailboxPosition> entry : position.mailboxes().entrySet()) {
       VarintCodec.write(to, entry.getKey() - last);
       last = entry.getKey();
       VarintCodec.write(to, entry.getValue().modseq());
@@ -93,7 +92,7 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
     }
   }
 
-  /** Reads what a client holds; what is no state is refused. */
+  /** Parses a state string from a client; refuses an invalid one. */
   static EmailStateToken read(String text) {
     try {
       if (text.length() > MAX_STATE_LENGTH) {
@@ -101,22 +100,22 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
       }
       ByteBuffer bytes = ByteBuffer.wrap(BaseEncoding.base64Url().omitPadding().decode(text));
       byte kind = bytes.get();
-      if (kind != WHOLE && kind != PAGED) {
+      if (kind != KIND_COMPLETE && kind != KIND_PAGED) {
         throw unknownStateRefusal();
       }
-      AccountPosition since = moment(bytes);
+      AccountPosition since = readPosition(bytes);
       Optional<Paging> paging =
-          kind == WHOLE
+          kind == KIND_COMPLETE
               ? Optional.empty()
               : Optional.of(
-                  new Paging(moment(bytes), new ContentId(bytes.getLong(), bytes.getLong())));
+                  new Paging(readPosition(bytes), new ContentId(bytes.getLong(), bytes.getLong())));
       return new EmailStateToken(since, paging);
     } catch (IllegalArgumentException | java.nio.BufferUnderflowException e) {
       throw unknownStateRefusal();
     }
   }
 
-  private static AccountPosition moment(ByteBuffer bytes) {
+  private static AccountPosition readPosition(ByteBuffer bytes) {
     long incarnation = VarintCodec.read(bytes);
     long count = VarintCodec.read(bytes);
     SortedMap<Long, MailboxPosition> mailboxes = new TreeMap<>();
@@ -131,7 +130,7 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
     return new AccountPosition(incarnation, mailboxes);
   }
 
-  /** The answer to a state that says nothing, or nothing any more. */
+  /** The refusal for a state that is invalid or too old. */
   static Refusal unknownStateRefusal() {
     return new Refusal(
         Refusal.Code.NONEXISTENT, "changes since this state cannot be calculated: resynchronize");

@@ -21,92 +21,106 @@ import java.util.TreeSet;
  * and the visibility changes since the first of those moments.
  */
 final class EmailVisibilityHistory {
-  private final AccountEmailSnapshot now;
-  private final AccountPosition first;
+  private final AccountEmailSnapshot snapshot;
+  private final AccountPosition startPosition;
 
-  /** By mailbox and UID, in the order of time. */
-  private final Map<MessageLocation, List<VisibilityChange>> passages = new HashMap<>();
+  /** The visibility changes of each location, in chronological order. */
+  private final Map<MessageLocation, List<VisibilityChange>> visibilityChanges = new HashMap<>();
 
-  /** The same places, by mailbox. */
-  private final Map<Long, Set<MessageLocation>> passedIn = new HashMap<>();
+  /** The locations with visibility changes, by mailbox number. */
+  private final Map<Long, Set<MessageLocation>> changedLocationsByMailbox = new HashMap<>();
 
-  /** Where mails were that are there no more, or are out of sight, with all others that passed. */
-  private final Map<ContentId, Set<MessageLocation>> passedPlaces = new HashMap<>();
+  /** The locations with visibility changes, by email; includes locations that no longer exist. */
+  private final Map<ContentId, Set<MessageLocation>> changedLocationsByEmail = new HashMap<>();
 
   /**
-   * @param passages of each mailbox since it stood as {@code first} says, in their order
+   * Creates a history.
+   *
+   * @param visibilityChanges each mailbox's visibility changes since position {@code
+   *     startPosition}, in order
    */
   EmailVisibilityHistory(
-      AccountEmailSnapshot now, AccountPosition first, Map<Long, List<VisibilityChange>> passages) {
-    this.now = now;
-    this.first = first;
-    passages.forEach(
+      AccountEmailSnapshot snapshot,
+      AccountPosition startPosition,
+      Map<Long, List<VisibilityChange>> visibilityChanges) {
+    this.snapshot = snapshot;
+    this.startPosition = startPosition;
+    visibilityChanges.forEach(
         (mailbox, all) ->
             all.forEach(
-                passage -> {
-                  MessageLocation place = new MessageLocation(mailbox, passage.uid());
-                  this.passages.computeIfAbsent(place, unmet -> new ArrayList<>(1)).add(passage);
-                  passedIn.computeIfAbsent(mailbox, unmet -> new HashSet<>()).add(place);
-                  passedPlaces
-                      .computeIfAbsent(passage.content(), unmet -> new HashSet<>())
-                      .add(place);
+                change -> {
+                  MessageLocation location = new MessageLocation(mailbox, change.uid());
+                  this.visibilityChanges
+                      .computeIfAbsent(location, key -> new ArrayList<>(1))
+                      .add(change);
+                  changedLocationsByMailbox
+                      .computeIfAbsent(mailbox, key -> new HashSet<>())
+                      .add(location);
+                  changedLocationsByEmail
+                      .computeIfAbsent(change.content(), key -> new HashSet<>())
+                      .add(location);
                 }));
   }
 
   /**
-   * Whether all that was seen in a mailbox at the first moment is accounted for. It is not when
-   * what passed is forgotten, or a mailbox that was deleted still lets its messages go.
+   * Whether all messages visible in a mailbox at the start position are accounted for. False if the
+   * changes have expired, or if a deleted mailbox is still expunging its messages.
    */
   boolean isComplete(long mailbox) {
-    MailboxPosition then = first.of(mailbox);
-    long seen =
-        now.mailboxes().containsKey(mailbox)
+    MailboxPosition then = startPosition.of(mailbox);
+    long visibleCount =
+        snapshot.mailboxes().containsKey(mailbox)
             ? AccountEmailSnapshot.countVisibleBelow(
-                now.mailboxes().get(mailbox).view(), then.uidNext())
+                snapshot.mailboxes().get(mailbox).view(), then.uidNext())
             : 0;
-    for (MessageLocation place : passedIn.getOrDefault(mailbox, Set.of())) {
-      if (place.uid() < then.uidNext()) {
-        seen += (wasVisible(place, first) ? 1 : 0) - (now.isVisible(mailbox, place.uid()) ? 1 : 0);
+    for (MessageLocation location : changedLocationsByMailbox.getOrDefault(mailbox, Set.of())) {
+      if (location.uid() < then.uidNext()) {
+        visibleCount +=
+            (wasVisible(location, startPosition) ? 1 : 0)
+                - (snapshot.isVisible(mailbox, location.uid()) ? 1 : 0);
       }
     }
-    return seen == then.seen();
+    return visibleCount == then.seen();
   }
 
-  /** Whether a message could be seen at a moment, which is not before the first. */
-  private boolean wasVisible(MessageLocation place, AccountPosition moment) {
-    MailboxPosition then = moment.of(place.mailbox());
-    if (place.uid() >= then.uidNext()) {
+  /** Whether a message was visible at a position, which must not precede the start position. */
+  private boolean wasVisible(MessageLocation location, AccountPosition position) {
+    MailboxPosition then = position.of(location.mailbox());
+    if (location.uid() >= then.uidNext()) {
       return false;
     }
-    for (VisibilityChange passage : passages.getOrDefault(place, List.of())) {
-      if (passage.modseq() > then.modseq()) {
-        // What happened to it next tells how it was.
-        return passage.isGone();
+    for (VisibilityChange change : visibilityChanges.getOrDefault(location, List.of())) {
+      if (change.modseq() > then.modseq()) {
+        // The next change reveals the earlier state: a message that was then hidden had been
+        // visible.
+        return change.isGone();
       }
     }
-    return now.isVisible(place.mailbox(), place.uid());
+    return snapshot.isVisible(location.mailbox(), location.uid());
   }
 
-  /** Whether a mail could be seen anywhere at a moment. */
-  boolean wasVisible(ContentId mail, AccountPosition moment) {
-    return places(mail).stream().anyMatch(place -> wasVisible(place, moment));
+  /** Whether an email was visible in any mailbox at a position. */
+  boolean wasVisible(ContentId mail, AccountPosition position) {
+    return locationsOf(mail).stream().anyMatch(location -> wasVisible(location, position));
   }
 
-  private Set<MessageLocation> places(ContentId mail) {
-    Set<MessageLocation> places = new HashSet<>(passedPlaces.getOrDefault(mail, Set.of()));
-    now.rows().find(mail).ifPresent(row -> places.addAll(row.locations()));
-    return places;
+  private Set<MessageLocation> locationsOf(ContentId mail) {
+    Set<MessageLocation> locations =
+        new HashSet<>(changedLocationsByEmail.getOrDefault(mail, Set.of()));
+    snapshot.rows().find(mail).ifPresent(row -> locations.addAll(row.locations()));
+    return locations;
   }
 
-  /** All mails that something happened to since the first moment. */
+  /** The ids of all emails with any change since the start position. */
   NavigableSet<ContentId> touched() {
-    NavigableSet<ContentId> touched = new TreeSet<>(passedPlaces.keySet());
-    now.mailboxes()
+    NavigableSet<ContentId> touched = new TreeSet<>(changedLocationsByEmail.keySet());
+    snapshot
+        .mailboxes()
         .forEach(
-            (number, known) -> {
-              MailboxPosition then = first.of(number);
-              if (known.standing().modseq() > then.modseq()) {
-                for (MessageSegment segment : known.view().messages().segments()) {
+            (number, entry) -> {
+              MailboxPosition then = startPosition.of(number);
+              if (entry.standing().modseq() > then.modseq()) {
+                for (MessageSegment segment : entry.view().messages().segments()) {
                   for (int i = 0; i < segment.size(); i++) {
                     if (segment.modseq(i) > then.modseq()) {
                       touched.add(segment.get(i).content());
@@ -118,25 +132,26 @@ final class EmailVisibilityHistory {
     return touched;
   }
 
-  /** Whether a mail that could be seen before and after was changed between two moments. */
+  /** Whether an email that was visible at both positions changed between them. */
   boolean wasChanged(ContentId mail, AccountPosition from, AccountPosition until) {
-    for (MessageLocation place : places(mail)) {
-      MailboxPosition before = from.of(place.mailbox());
-      MailboxPosition after = until.of(place.mailbox());
-      if (wasVisible(place, from) != wasVisible(place, until)) {
+    for (MessageLocation location : locationsOf(mail)) {
+      MailboxPosition before = from.of(location.mailbox());
+      MailboxPosition after = until.of(location.mailbox());
+      if (wasVisible(location, from) != wasVisible(location, until)) {
         return true;
       }
       long modseq =
-          now.mailboxes().containsKey(place.mailbox())
-              ? now.mailboxes()
-                  .get(place.mailbox())
+          snapshot.mailboxes().containsKey(location.mailbox())
+              ? snapshot
+                  .mailboxes()
+                  .get(location.mailbox())
                   .view()
                   .messages()
-                  .find(place.uid())
+                  .find(location.uid())
                   .map(Message::modseq)
                   .orElse(0L)
               : 0;
-      if (modseq > before.modseq() && modseq <= after.modseq() && wasVisible(place, until)) {
+      if (modseq > before.modseq() && modseq <= after.modseq() && wasVisible(location, until)) {
         return true;
       }
     }

@@ -10,40 +10,42 @@ import com.google.common.primitives.Ints;
  * indexes drop their data and rebuild it on the next request. Thread-safe.
  */
 public final class IndexMemoryLimiter {
-  /** Of an account with no mail: tables of mailboxes, and the index itself. */
+  /** The memory of an index without emails: the mailbox tables and the index itself. */
   private static final int BYTES_PER_INDEX = 10_000;
 
-  /** Its row, its line in the mailbox's table, and by what others find its thread. */
+  /** The memory per email: its row, its entry in the mailbox's table, and its thread links. */
   private static final int BYTES_PER_EMAIL = 250;
 
-  private final long mostBytes;
-  private final Cache<AccountEmailIndex, Integer> inUse;
+  private final long maxBytes;
+  private final Cache<AccountEmailIndex, Integer> bytesByIndex;
 
   /**
-   * @param mostBytes of memory; an index that takes more than half of it counts as half, so that it
-   *     is not made anew for each question
+   * Creates a limiter.
+   *
+   * @param maxBytes the memory limit; a single index counts as at most half of it, so that it is
+   *     not rebuilt for every request
    */
-  public IndexMemoryLimiter(long mostBytes) {
-    this.mostBytes = mostBytes;
-    this.inUse =
+  public IndexMemoryLimiter(long maxBytes) {
+    this.maxBytes = maxBytes;
+    this.bytesByIndex =
         CacheBuilder.newBuilder()
             .weakKeys()
             .concurrencyLevel(1)
-            .maximumWeight(mostBytes)
+            .maximumWeight(maxBytes)
             .weigher((AccountEmailIndex index, Integer bytes) -> bytes)
-            .removalListener(IndexMemoryLimiter::left)
+            .removalListener(IndexMemoryLimiter::onRemoval)
             .build();
   }
 
-  private static void left(RemovalNotification<AccountEmailIndex, Integer> removal) {
+  private static void onRemoval(RemovalNotification<AccountEmailIndex, Integer> removal) {
     if (removal.wasEvicted() && removal.getKey() != null) {
       removal.getKey().evict();
     }
   }
 
-  /** An index was asked, and knows so many mails now. */
-  void recordUse(AccountEmailIndex index, int mails) {
-    long bytes = BYTES_PER_INDEX + (long) mails * BYTES_PER_EMAIL;
-    inUse.put(index, Ints.saturatedCast(Math.min(bytes, mostBytes / 2)));
+  /** Records that an index was used and how many emails it now holds. */
+  void recordUse(AccountEmailIndex index, int emailCount) {
+    long bytes = BYTES_PER_INDEX + (long) emailCount * BYTES_PER_EMAIL;
+    bytesByIndex.put(index, Ints.saturatedCast(Math.min(bytes, maxBytes / 2)));
   }
 }

@@ -12,50 +12,50 @@ import java.util.Optional;
 
 /** Counts the emails and threads of all mailboxes in one pass (RFC 8621 2). Used once. */
 final class MailboxCountsCalculator {
-  private final AccountEmailSnapshot mails;
+  private final AccountEmailSnapshot snapshot;
   private final Map<Long, Tally> tallies = new HashMap<>();
 
-  /** Threads with something unread that is not in the bin alone. */
-  private final ImmutableLongArray.Builder unread = ImmutableLongArray.builder();
+  /** The threads with an unread email outside Trash. */
+  private final ImmutableLongArray.Builder unreadThreadIds = ImmutableLongArray.builder();
 
-  /** Threads with something unread in the bin. */
-  private final ImmutableLongArray.Builder unreadInBin = ImmutableLongArray.builder();
+  /** The threads with an unread email in Trash. */
+  private final ImmutableLongArray.Builder unreadThreadIdsInTrash = ImmutableLongArray.builder();
 
-  /** Of one mailbox. */
+  /** The counts for one mailbox. */
   private static final class Tally {
-    private int mails;
-    private int unread;
+    private int emailCount;
+    private int unreadCount;
 
-    /** Of each mail its own. */
-    private final ImmutableLongArray.Builder threads = ImmutableLongArray.builder();
+    /** The thread id of each email, with duplicates. */
+    private final ImmutableLongArray.Builder threadIds = ImmutableLongArray.builder();
   }
 
-  MailboxCountsCalculator(AccountEmailSnapshot mails) {
-    this.mails = mails;
+  MailboxCountsCalculator(AccountEmailSnapshot snapshot) {
+    this.snapshot = snapshot;
   }
 
-  /** By the mailboxes' numbers. */
+  /** The counts by mailbox number. */
   Map<Long, Counts> counts() {
-    long bin = bin(mails.tree());
-    mails.forEachVisible(mail -> count(mail, bin));
-    long[] unreadThreads = distinct(unread);
-    long[] unreadThreadsInBin = distinct(unreadInBin);
+    long trash = trashMailbox(snapshot.tree());
+    snapshot.forEachVisible(mail -> count(mail, trash));
+    long[] unreadThreads = distinct(unreadThreadIds);
+    long[] unreadThreadsInTrash = distinct(unreadThreadIdsInTrash);
     Map<Long, Counts> counts = new HashMap<>();
     tallies.forEach(
         (mailbox, tally) -> {
-          long[] threads = distinct(tally.threads);
+          long[] threads = distinct(tally.threadIds);
           counts.put(
               mailbox,
               new Counts(
-                  tally.mails,
-                  tally.unread,
+                  tally.emailCount,
+                  tally.unreadCount,
                   threads.length,
-                  common(threads, mailbox == bin ? unreadThreadsInBin : unreadThreads)));
+                  common(threads, mailbox == trash ? unreadThreadsInTrash : unreadThreads)));
         });
     return counts;
   }
 
-  private static long bin(FolderTree tree) {
+  private static long trashMailbox(FolderTree tree) {
     return tree.folders().values().stream()
         .filter(folder -> folder.use().equals(Optional.of(SpecialUse.TRASH)))
         .flatMap(folder -> folder.mailbox().stream())
@@ -64,21 +64,21 @@ final class MailboxCountsCalculator {
         .orElse(0);
   }
 
-  private void count(VisibleEmail mail, long bin) {
+  private void count(VisibleEmail mail, long trash) {
     long thread = mail.row().thread();
     boolean isUnread = mail.isUnread();
     for (long mailbox : mail.mailboxes()) {
-      Tally tally = tallies.computeIfAbsent(mailbox, unmet -> new Tally());
-      tally.mails++;
-      tally.threads.add(thread);
+      Tally tally = tallies.computeIfAbsent(mailbox, key -> new Tally());
+      tally.emailCount++;
+      tally.threadIds.add(thread);
       if (isUnread) {
-        tally.unread++;
-        (mailbox == bin ? unreadInBin : unread).add(thread);
+        tally.unreadCount++;
+        (mailbox == trash ? unreadThreadIdsInTrash : unreadThreadIds).add(thread);
       }
     }
   }
 
-  /** Each once, ascending. */
+  /** Sorts the values and removes duplicates. */
   private static long[] distinct(ImmutableLongArray.Builder values) {
     long[] all = values.build().toArray();
     Arrays.sort(all);
@@ -91,7 +91,7 @@ final class MailboxCountsCalculator {
     return Arrays.copyOf(all, count);
   }
 
-  /** How many numbers are in both, each ascending. */
+  /** The number of values common to two ascending arrays. */
   private static int common(long[] one, long[] other) {
     int count = 0;
     int i = 0;

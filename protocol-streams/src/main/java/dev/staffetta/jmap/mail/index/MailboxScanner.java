@@ -33,48 +33,51 @@ import org.apache.pekko.stream.javadsl.Source;
  * scan is repeated until nothing has changed in between.
  */
 final class MailboxScanner {
-  /** Mailboxes that are asked at the same time. */
+  /** The number of mailboxes queried concurrently. */
   private static final int MAX_CONCURRENT_MAILBOXES = 16;
 
-  /** In an account that never rests what is missing so often is gone. */
+  /**
+   * In an account that changes constantly, an email still missing after this many passes is
+   * considered gone.
+   */
   private static final int MAX_PASSES = 8;
 
   private final AccountId account;
   private final Folders folders;
   private final Mailboxes mailboxes;
-  private final EmailMetadataStore memory;
-  private final ThreadAssigner threading;
+  private final EmailMetadataStore metadataStore;
+  private final ThreadAssigner threadAssigner;
   private final Materializer materializer;
 
   MailboxScanner(
       AccountId account,
       Folders folders,
       Mailboxes mailboxes,
-      EmailMetadataStore memory,
-      ThreadAssigner threading,
+      EmailMetadataStore metadataStore,
+      ThreadAssigner threadAssigner,
       Materializer materializer) {
     this.account = account;
     this.folders = folders;
     this.mailboxes = mailboxes;
-    this.memory = memory;
-    this.threading = threading;
+    this.metadataStore = metadataStore;
+    this.threadAssigner = threadAssigner;
     this.materializer = materializer;
   }
 
-  /** How the mails stand, where they stood {@code before} at the last look. */
+  /** Scans for changes since the snapshot {@code before} and returns the new snapshot. */
   CompletionStage<AccountEmailSnapshot> scan(AccountEmailSnapshot before) {
     return pass(before, before, Set.of(), 1);
   }
 
   /**
-   * One pass.
+   * Runs one pass.
    *
-   * @param last how the mails stood at the pass before
-   * @param lost had a place before, and none then
+   * @param last the snapshot from the previous pass
+   * @param orphaned the emails that had lost their last location by the previous pass
    */
   private CompletionStage<AccountEmailSnapshot> pass(
-      AccountEmailSnapshot before, AccountEmailSnapshot last, Set<ContentId> lost, int number) {
-    return memory
+      AccountEmailSnapshot before, AccountEmailSnapshot last, Set<ContentId> orphaned, int number) {
+    return metadataStore
         .versions(last.mailboxes().keySet())
         .thenCompose(
             versions ->
@@ -83,21 +86,21 @@ final class MailboxScanner {
                     : tree(last, versions)
                         .thenCompose(
                             tree ->
-                                standing(tree, last, versions)
+                                loadEntries(tree, last, versions)
                                     .thenCompose(
-                                        known -> with(before, last, tree, known, versions)))
-                        .thenCompose(after -> confirm(before, after, lost, number)));
+                                        known -> applyChanges(before, last, tree, known, versions)))
+                        .thenCompose(after -> confirm(before, after, orphaned, number)));
   }
 
   private CompletionStage<AccountEmailSnapshot> confirm(
-      AccountEmailSnapshot before, PassResult after, Set<ContentId> lost, int number) {
-    Set<ContentId> missing = new HashSet<>(lost);
-    missing.addAll(after.lost());
-    missing.removeIf(mail -> after.mails().rows().find(mail).isPresent());
+      AccountEmailSnapshot before, PassResult after, Set<ContentId> orphaned, int number) {
+    Set<ContentId> missing = new HashSet<>(orphaned);
+    missing.addAll(after.orphaned());
+    missing.removeIf(mail -> after.snapshot().rows().find(mail).isPresent());
     boolean isFirst = before == AccountEmailSnapshot.EMPTY && number == 1;
     return number < MAX_PASSES && (isFirst || !missing.isEmpty())
-        ? pass(before, after.mails(), missing, number + 1)
-        : CompletableFuture.completedStage(after.mails());
+        ? pass(before, after.snapshot(), missing, number + 1)
+        : CompletableFuture.completedStage(after.snapshot());
   }
 
   private CompletionStage<FolderTree> tree(
@@ -107,10 +110,10 @@ final class MailboxScanner {
         : folders.tree(account);
   }
 
-  /** All mailboxes of the tree; one that is deleted meanwhile is left out. */
-  private CompletionStage<SortedMap<Long, MailboxEntry>> standing(
+  /** The entries of all mailboxes in the tree, omitting any that were deleted in the meantime. */
+  private CompletionStage<SortedMap<Long, MailboxEntry>> loadEntries(
       FolderTree tree, AccountEmailSnapshot last, Versions versions) {
-    SortedMap<Long, MailboxEntry> standing = new TreeMap<>();
+    SortedMap<Long, MailboxEntry> entries = new TreeMap<>();
     List<MailboxId> changed = new ArrayList<>();
     tree.folders().values().stream()
         .flatMap(folder -> folder.mailbox().stream())
@@ -121,7 +124,7 @@ final class MailboxScanner {
               if (known != null
                   && version != null
                   && version.equals(last.versions().mailboxes().get(id.number()))) {
-                standing.put(id.number(), known);
+                entries.put(id.number(), known);
               } else {
                 changed.add(id);
               }
@@ -133,8 +136,8 @@ final class MailboxScanner {
         .runWith(Sink.seq(), materializer)
         .thenApply(
             all -> {
-              all.forEach(known -> standing.put(known.view().id().number(), known));
-              return standing;
+              all.forEach(known -> entries.put(known.view().id().number(), known));
+              return entries;
             });
   }
 
@@ -152,20 +155,20 @@ final class MailboxScanner {
   }
 
   /**
-   * What a pass came to.
+   * The result of a pass.
    *
-   * @param lost mails that have no place any more
+   * @param orphaned the emails that no longer have a location
    */
-  private record PassResult(AccountEmailSnapshot mails, Set<ContentId> lost) {}
+  private record PassResult(AccountEmailSnapshot snapshot, Set<ContentId> orphaned) {}
 
-  private CompletionStage<PassResult> with(
+  private CompletionStage<PassResult> applyChanges(
       AccountEmailSnapshot before,
       AccountEmailSnapshot last,
       FolderTree tree,
-      SortedMap<Long, MailboxEntry> standing,
+      SortedMap<Long, MailboxEntry> entries,
       Versions versions) {
-    EmailLocationDiff changes = new EmailLocationDiff(last.mailboxes(), standing);
-    return threading
+    EmailLocationDiff changes = new EmailLocationDiff(last.mailboxes(), entries);
+    return threadAssigner
         .prepare(last == AccountEmailSnapshot.EMPTY)
         .thenCompose(
             ready ->
@@ -173,14 +176,16 @@ final class MailboxScanner {
                     .grouped(EmailLocationDiff.BATCH_SIZE)
                     .runWith(
                         Sink.foldAsync(
-                            last.rows(), (rows, some) -> threading.add(rows, before.rows(), some)),
+                            last.rows(),
+                            (rows, batch) -> threadAssigner.add(rows, before.rows(), batch)),
                         materializer))
         .thenApply(
             rows -> {
-              Set<ContentId> lost = new HashSet<>();
-              EmailRowTable left =
-                  EmailLocationDiff.without(rows, changes.removed().toList(), lost);
-              return new PassResult(new AccountEmailSnapshot(versions, tree, standing, left), lost);
+              Set<ContentId> orphaned = new HashSet<>();
+              EmailRowTable remaining =
+                  EmailLocationDiff.without(rows, changes.removed().toList(), orphaned);
+              return new PassResult(
+                  new AccountEmailSnapshot(versions, tree, entries, remaining), orphaned);
             });
   }
 }

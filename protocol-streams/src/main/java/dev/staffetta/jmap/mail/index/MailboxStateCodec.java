@@ -28,15 +28,15 @@ import java.util.TreeSet;
  * @param sharing by folder id, a text that changes with the folder's rights; absent if not shared
  */
 public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing) {
-  private static final byte KIND = 3;
+  private static final byte STATE_KIND = 3;
   private static final int MAX_STATE_LENGTH = 400_000;
 
-  /** What a folder was like: a hash of its name and the like, and its counts. */
+  /** A folder's past state: a hash of its name and other properties, and its counts. */
   private record FolderFingerprint(int properties, Counts counts) {}
 
-  static MailboxStateCodec of(AccountEmailSnapshot mails) {
+  static MailboxStateCodec of(AccountEmailSnapshot snapshot) {
     List<Folder> folders = new ArrayList<>();
-    FolderTree tree = mails.tree();
+    FolderTree tree = snapshot.tree();
     tree.folders()
         .forEach(
             (name, folder) -> {
@@ -48,12 +48,12 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
                       folder.use(),
                       folder.sortOrder(),
                       tree.subscriptions().contains(name),
-                      mails.counts().getOrDefault(id, Counts.NONE)));
+                      snapshot.counts().getOrDefault(id, Counts.NONE)));
             });
     return new MailboxStateCodec(folders, Map.of());
   }
 
-  /** Of a name that has no mailbox. */
+  /** The negative id of a name that has no mailbox. */
   private static long idOfName(String name) {
     long hash = Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asLong();
     return -1 - (hash & Long.MAX_VALUE >>> 1);
@@ -61,13 +61,13 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
 
   /** The folders with their state. */
   public FolderList list() {
-    return new FolderList(state(remembered()), folders);
+    return new FolderList(state(fingerprints()), folders);
   }
 
-  private static String state(Map<Long, FolderFingerprint> remembered) {
+  private static String state(Map<Long, FolderFingerprint> fingerprints) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.write(KIND);
-    remembered.forEach(
+    bytes.write(STATE_KIND);
+    fingerprints.forEach(
         (id, folder) -> {
           VarintCodec.write(bytes, id < 0 ? -id * 2 + 1 : id * 2);
           VarintCodec.write(bytes, Integer.toUnsignedLong(folder.properties()));
@@ -79,8 +79,8 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
     return BaseEncoding.base64Url().omitPadding().encode(bytes.toByteArray());
   }
 
-  private Map<Long, FolderFingerprint> remembered() {
-    Map<Long, FolderFingerprint> remembered = new TreeMap<>();
+  private Map<Long, FolderFingerprint> fingerprints() {
+    Map<Long, FolderFingerprint> fingerprints = new TreeMap<>();
     for (Folder folder : folders) {
       String properties =
           folder.name()
@@ -90,13 +90,13 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
               + folder.isSubscribed()
               + (folder.sortOrder().isPresent() ? "\0" + folder.sortOrder().getAsInt() : "")
               + (sharing.containsKey(folder.id()) ? "\0\0" + sharing.get(folder.id()) : "");
-      remembered.put(
+      fingerprints.put(
           folder.id(),
           new FolderFingerprint(
               Hashing.sha256().hashString(properties, StandardCharsets.UTF_8).asInt(),
               folder.counts()));
     }
-    return remembered;
+    return fingerprints;
   }
 
   private static Map<Long, FolderFingerprint> read(String state) {
@@ -105,17 +105,17 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
         throw EmailStateToken.unknownStateRefusal();
       }
       ByteBuffer bytes = ByteBuffer.wrap(BaseEncoding.base64Url().omitPadding().decode(state));
-      if (bytes.get() != KIND) {
+      if (bytes.get() != STATE_KIND) {
         throw EmailStateToken.unknownStateRefusal();
       }
-      Map<Long, FolderFingerprint> remembered = new TreeMap<>();
+      Map<Long, FolderFingerprint> fingerprints = new TreeMap<>();
       while (bytes.hasRemaining()) {
         long id = VarintCodec.read(bytes);
-        remembered.put(
+        fingerprints.put(
             (id & 1) == 0 ? id >>> 1 : -(id >>> 1),
             new FolderFingerprint((int) VarintCodec.read(bytes), counts(bytes)));
       }
-      return remembered;
+      return fingerprints;
     } catch (IllegalArgumentException | BufferUnderflowException e) {
       throw EmailStateToken.unknownStateRefusal();
     }
@@ -130,34 +130,35 @@ public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing)
   }
 
   /**
-   * What is otherwise than it was.
+   * The folder changes since a state.
    *
-   * @param most folders in the answer; what is left comes after the state that it has
+   * @param maxChanges the maximum number of folders to report; the rest follow from the returned
+   *     state
    */
-  public FolderChanges changesSince(String state, int most) {
-    Map<Long, FolderFingerprint> told = read(state);
-    Map<Long, FolderFingerprint> now = remembered();
-    SortedSet<Long> changed = new TreeSet<>(told.keySet());
+  public FolderChanges changesSince(String state, int maxChanges) {
+    Map<Long, FolderFingerprint> clientState = read(state);
+    Map<Long, FolderFingerprint> now = fingerprints();
+    SortedSet<Long> changed = new TreeSet<>(clientState.keySet());
     changed.addAll(now.keySet());
-    changed.removeIf(id -> Objects.equals(told.get(id), now.get(id)));
+    changed.removeIf(id -> Objects.equals(clientState.get(id), now.get(id)));
     List<Long> created = new ArrayList<>();
     List<Long> updated = new ArrayList<>();
     List<Long> destroyed = new ArrayList<>();
     boolean isOnlyCounts = true;
-    for (long id : changed.stream().limit(most).toList()) {
-      FolderFingerprint is = now.get(id);
-      if (is == null) {
+    for (long id : changed.stream().limit(maxChanges).toList()) {
+      FolderFingerprint current = now.get(id);
+      if (current == null) {
         destroyed.add(id);
-        told.remove(id);
+        clientState.remove(id);
         continue;
       }
-      FolderFingerprint was = told.put(id, is);
-      (was == null ? created : updated).add(id);
-      isOnlyCounts &= was == null || was.properties() == is.properties();
+      FolderFingerprint previous = clientState.put(id, current);
+      (previous == null ? created : updated).add(id);
+      isOnlyCounts &= previous == null || previous.properties() == current.properties();
     }
     return new FolderChanges(
-        state(told),
-        changed.size() > most,
+        state(clientState),
+        changed.size() > maxChanges,
         created,
         updated,
         destroyed,

@@ -12,10 +12,10 @@ import java.util.Set;
 
 /** Determines which data a query depends on. */
 final class QueryDependencies {
-  private static final Set<SortProperty> THREAD_TERMS =
+  private static final Set<SortProperty> THREAD_SORTS =
       EnumSet.of(SortProperty.ALL_IN_THREAD_HAVE_KEYWORD, SortProperty.SOME_IN_THREAD_HAVE_KEYWORD);
 
-  private static final Set<SortProperty> MUTABLE_TERMS =
+  private static final Set<SortProperty> MUTABLE_SORTS =
       EnumSet.of(
           SortProperty.KEYWORD,
           SortProperty.ALL_IN_THREAD_HAVE_KEYWORD,
@@ -23,16 +23,19 @@ final class QueryDependencies {
 
   private QueryDependencies() {}
 
-  /** Whether a mail's place in the list may depend on other mails of its thread. */
+  /**
+   * Whether an email's membership or position in the result may depend on other emails in its
+   * thread.
+   */
   static boolean dependsOnThreads(EmailSearchQuery query) {
     return query.filter().terms().stream().anyMatch(SomeInThread.class::isInstance)
-        || query.orders().stream().anyMatch(order -> THREAD_TERMS.contains(order.by()));
+        || query.orders().stream().anyMatch(order -> THREAD_SORTS.contains(order.by()));
   }
 
-  /** Whether it looks only at what never changes of a mail (RFC 8620 5.6, upToId). */
+  /** Whether the query uses only immutable email properties (RFC 8620 5.6, upToId). */
   static boolean isImmutable(EmailSearchQuery query) {
     return query.filter().terms().stream().noneMatch(QueryDependencies::mayChange)
-        && query.orders().stream().noneMatch(order -> MUTABLE_TERMS.contains(order.by()));
+        && query.orders().stream().noneMatch(order -> MUTABLE_SORTS.contains(order.by()));
   }
 
   private static boolean mayChange(Term term) {

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 /**
  * The changes to a query result that a client holds (RFC 8620 5.6).
  *
- * @param gone the threads of mails that are no more
- * @param matching all that match now in their order, several of a thread too
+ * @param gone the thread ids of destroyed emails
+ * @param matching all current matches in order, with threads not collapsed
  */
 record QueryResultChanges(
     EmailChangesCalculator changes,
@@ -24,13 +24,13 @@ record QueryResultChanges(
     EmailSearchQuery query,
     List<VisibleEmail> matching) {
   /**
-   * Refused when it is more than {@code most}. Behind {@code upTo} nobody asks, if mails stay in
-   * their order: else one from there may have come before it.
+   * Computes the delta; refused if it exceeds the limit. Additions after {@code upTo} are omitted
+   * only for an immutable query, since otherwise a later email may have moved before it.
    */
-  QueryDelta report(Optional<ContentId> upTo, int most) {
+  QueryDelta report(Optional<ContentId> upTo, int maxChanges) {
     List<VisibleEmail> all =
         query.isCollapsed() ? EmailQueryExecutor.collapseThreads(matching) : matching;
-    Set<ContentId> concerned = concerned();
+    Set<ContentId> affected = affectedEmails();
     List<AddedItem> added = new ArrayList<>();
     int end =
         upTo.filter(last -> QueryDependencies.isImmutable(query))
@@ -38,25 +38,25 @@ record QueryResultChanges(
             .filter(last -> last >= 0)
             .orElse(all.size());
     for (int i = 0; i < all.size() && i <= end; i++) {
-      if (concerned.contains(all.get(i).row().id())) {
+      if (affected.contains(all.get(i).row().id())) {
         added.add(new AddedItem(all.get(i).row().id(), i));
       }
     }
-    if (concerned.size() + added.size() > most) {
+    if (affected.size() + added.size() > maxChanges) {
       throw new Refusal(Refusal.Code.LIMIT, "too many changes: run the query again");
     }
-    return new QueryDelta(changes.now().state(), all.size(), new ArrayList<>(concerned), added);
+    return new QueryDelta(changes.now().state(), all.size(), new ArrayList<>(affected), added);
   }
 
   /**
-   * What may have come to the list, left it, or changed its place: what happened to a mail may
-   * concern others of its thread, which match with it or stand for it.
+   * The emails that may have entered, left or moved within the result. A change to one email can
+   * affect others in its thread, which match through it or represent the thread.
    */
-  private Set<ContentId> concerned() {
+  private Set<ContentId> affectedEmails() {
     Set<ContentId> touched = changes.touched();
-    Set<ContentId> concerned = new TreeSet<>(touched);
+    Set<ContentId> affected = new TreeSet<>(touched);
     if (!query.isCollapsed() && !QueryDependencies.dependsOnThreads(query)) {
-      return concerned;
+      return affected;
     }
     Set<Long> threads = EmailQueryExecutor.threads(changes.now(), touched);
     threads.addAll(gone.values());
@@ -67,17 +67,17 @@ record QueryResultChanges(
           .forEach(
               row -> {
                 if (threads.contains(row.thread())) {
-                  concerned.add(row.id());
+                  affected.add(row.id());
                 }
               });
-      return concerned;
+      return affected;
     }
     for (VisibleEmail mail : matching) {
-      // Of those that nothing happened to only the first can have stood for its thread.
+      // Of the unchanged emails, only the first can have represented its thread.
       if (!touched.contains(mail.row().id()) && threads.remove(mail.row().thread())) {
-        concerned.add(mail.row().id());
+        affected.add(mail.row().id());
       }
     }
-    return concerned;
+    return affected;
   }
 }

@@ -11,53 +11,56 @@ import java.util.function.Supplier;
  * a new caller must see, so callers that arrive during it share the next one. Thread-safe.
  */
 final class ScanCoalescer<T> {
-  private final Supplier<CompletionStage<T>> look;
+  private final Supplier<CompletionStage<T>> scan;
   private final Executor executor;
-  private boolean isLooking;
-  private Optional<CompletableFuture<T>> next = Optional.empty();
+  private boolean isScanning;
+  private Optional<CompletableFuture<T>> nextResult = Optional.empty();
 
   /**
-   * @param executor where each look begins that somebody waited for
+   * Creates a coalescer.
+   *
+   * @param executor starts each scan that callers had to wait for
    */
-  ScanCoalescer(Supplier<CompletionStage<T>> look, Executor executor) {
-    this.look = look;
+  ScanCoalescer(Supplier<CompletionStage<T>> scan, Executor executor) {
+    this.scan = scan;
     this.executor = executor;
   }
 
-  /** The outcome of a look that begins after this call. */
+  /** The result of a scan that starts after this call. */
   CompletionStage<T> next() {
-    CompletableFuture<T> mine;
+    CompletableFuture<T> result;
     synchronized (this) {
-      mine = next.orElseGet(CompletableFuture::new);
-      next = Optional.of(mine);
-      if (isLooking) {
-        return mine;
+      result = nextResult.orElseGet(CompletableFuture::new);
+      nextResult = Optional.of(result);
+      if (isScanning) {
+        return result;
       }
-      isLooking = true;
+      isScanning = true;
     }
     start();
-    return mine;
+    return result;
   }
 
   private void start() {
     CompletableFuture<T> round;
     synchronized (this) {
-      if (next.isEmpty()) {
-        isLooking = false;
+      if (nextResult.isEmpty()) {
+        isScanning = false;
         return;
       }
-      round = next.get();
-      next = Optional.empty();
+      round = nextResult.get();
+      nextResult = Optional.empty();
     }
-    CompletionStage<T> looked;
+    CompletionStage<T> scanned;
     try {
-      looked = look.get();
+      scanned = scan.get();
     } catch (RuntimeException e) {
-      looked = CompletableFuture.failedStage(e);
+      scanned = CompletableFuture.failedStage(e);
     }
-    looked.whenComplete(
+    scanned.whenComplete(
         (outcome, failure) -> {
-          // Those who wait for the next need not wait for what this one's do with their answer.
+          // Start the next scan first, so that its callers do not wait for the callbacks of this
+          // one.
           executor.execute(this::start);
           if (failure == null) {
             round.complete(outcome);

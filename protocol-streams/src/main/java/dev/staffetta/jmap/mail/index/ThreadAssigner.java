@@ -20,104 +20,104 @@ import org.apache.pekko.Done;
  * that no other node and no later scan decides differently. Used for one scan at a time.
  */
 final class ThreadAssigner {
-  private final EmailMetadataStore memory;
-  private final ThreadKeyReader reader;
+  private final EmailMetadataStore metadataStore;
+  private final ThreadKeyReader keyReader;
   private final ThreadLinkTable links = new ThreadLinkTable();
 
-  ThreadAssigner(EmailMetadataStore memory, ThreadKeyReader reader) {
-    this.memory = memory;
-    this.reader = reader;
+  ThreadAssigner(EmailMetadataStore metadataStore, ThreadKeyReader keyReader) {
+    this.metadataStore = metadataStore;
+    this.keyReader = keyReader;
   }
 
-  /** Learns, before the first look, by what earlier mails may be found. */
+  /** Loads the thread links of earlier emails before the first scan. */
   CompletionStage<Done> prepare(boolean isFirst) {
     if (!isFirst) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
     links.clear();
-    return memory.threads(this::link);
+    return metadataStore.threads(this::link);
   }
 
-  private void link(ThreadAssignment threaded) {
-    threaded.links().forEach(link -> links.putIfAbsent(link, threaded.thread()));
+  private void link(ThreadAssignment assignment) {
+    assignment.links().forEach(link -> links.putIfAbsent(link, assignment.thread()));
   }
 
   /**
-   * Rows with more places.
+   * Adds locations to the rows, assigning threads to new emails.
    *
-   * @param earlier may know mails that are on their way from one mailbox to another
+   * @param earlier older rows, which may still have emails that are moving between mailboxes
    */
   CompletionStage<EmailRowTable> add(
-      EmailRowTable rows, EmailRowTable earlier, List<LocatedEmail> come) {
-    SortedMap<ContentId, List<MessageLocation>> places = new TreeMap<>();
-    for (LocatedEmail placed : come) {
-      places
+      EmailRowTable rows, EmailRowTable earlier, List<LocatedEmail> added) {
+    SortedMap<ContentId, List<MessageLocation>> locations = new TreeMap<>();
+    for (LocatedEmail located : added) {
+      locations
           .computeIfAbsent(
-              placed.mail(),
+              located.mail(),
               mail -> new ArrayList<>(rows.find(mail).map(EmailRow::locations).orElse(List.of())))
-          .add(placed.place());
+          .add(located.place());
     }
     Map<ContentId, Long> threads = new HashMap<>();
-    List<ContentId> unmet = new ArrayList<>();
-    for (ContentId mail : places.keySet()) {
+    List<ContentId> unassigned = new ArrayList<>();
+    for (ContentId mail : locations.keySet()) {
       rows.find(mail)
           .or(() -> earlier.find(mail))
-          .ifPresentOrElse(row -> threads.put(mail, row.thread()), () -> unmet.add(mail));
+          .ifPresentOrElse(row -> threads.put(mail, row.thread()), () -> unassigned.add(mail));
     }
-    return recall(unmet, threads)
-        .thenCompose(this::join)
+    return loadAssignments(unassigned, threads)
+        .thenCompose(this::assign)
         .thenApply(
-            joined -> {
-              threads.putAll(joined);
+            assigned -> {
+              threads.putAll(assigned);
               SortedMap<ContentId, Optional<EmailRow>> changes = new TreeMap<>();
-              places.forEach(
+              locations.forEach(
                   (mail, all) ->
                       changes.put(mail, Optional.of(EmailRow.of(mail, threads.get(mail), all))));
               return rows.with(changes);
             });
   }
 
-  /** Those that are in no thread yet. */
-  private CompletionStage<List<ContentId>> recall(
-      List<ContentId> unmet, Map<ContentId, Long> threads) {
-    if (unmet.isEmpty()) {
+  /** Loads stored thread assignments into {@code threads} and returns the emails that have none. */
+  private CompletionStage<List<ContentId>> loadAssignments(
+      List<ContentId> unassigned, Map<ContentId, Long> threads) {
+    if (unassigned.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
-    return memory
-        .threads(unmet)
+    return metadataStore
+        .threads(unassigned)
         .thenApply(
             known -> {
               List<ContentId> unknown = new ArrayList<>();
-              for (int i = 0; i < unmet.size(); i++) {
+              for (int i = 0; i < unassigned.size(); i++) {
                 if (known.get(i).isPresent()) {
-                  threads.put(unmet.get(i), known.get(i).get().thread());
+                  threads.put(unassigned.get(i), known.get(i).get().thread());
                   link(known.get(i).get());
                 } else {
-                  unknown.add(unmet.get(i));
+                  unknown.add(unassigned.get(i));
                 }
               }
               return unknown;
             });
   }
 
-  /** Finds the threads of new mails; nobody is told of them before they are kept. */
-  private CompletionStage<Map<ContentId, Long>> join(List<ContentId> mails) {
+  /** Assigns threads to new emails. The assignments are stored before they are returned. */
+  private CompletionStage<Map<ContentId, Long>> assign(List<ContentId> mails) {
     if (mails.isEmpty()) {
       return CompletableFuture.completedStage(Map.of());
     }
-    return reader
+    return keyReader
         .read(mails)
         .thenCompose(
             keys -> {
-              List<ThreadAssignment> joined =
-                  keys.stream().map(one -> one.assignThread(links)).toList();
+              List<ThreadAssignment> assigned =
+                  keys.stream().map(each -> each.assignThread(links)).toList();
               Map<ContentId, Long> threads = new HashMap<>();
-              joined.forEach(one -> threads.put(one.mail(), one.thread()));
+              assigned.forEach(each -> threads.put(each.mail(), each.thread()));
               for (ContentId mail : mails) {
                 threads.computeIfAbsent(
                     mail, lost -> ThreadKeys.ofMissingContent(lost).assignThread(links).thread());
               }
-              return memory.saveThreads(joined).thenApply(done -> threads);
+              return metadataStore.saveThreads(assigned).thenApply(done -> threads);
             });
   }
 }

@@ -18,52 +18,52 @@ import org.apache.pekko.util.ByteString;
 
 /** Reads the keys by which new emails are assigned to threads. */
 final class ThreadKeyReader {
-  /** Mails whose headers are read in one go: some 200 KB. */
+  /** The number of emails whose headers are read in one request: about 200 KB. */
   private static final int BATCH_SIZE = 64;
 
   private static final int MAX_CONCURRENT_BATCHES = 2;
 
   private final AccountId account;
   private final ContentStore contents;
-  private final EmailSummaryReader summaries;
+  private final EmailSummaryReader summaryReader;
   private final Materializer materializer;
 
   ThreadKeyReader(AccountId account, ContentStore contents, Materializer materializer) {
     this.account = account;
     this.contents = contents;
-    this.summaries = new EmailSummaryReader(contents, account);
+    this.summaryReader = new EmailSummaryReader(contents, account);
     this.materializer = materializer;
   }
 
-  /** The keys of mails in their order; those whose contents are gone are left out. */
+  /** Returns the keys of the emails in order, omitting those whose content no longer exists. */
   CompletionStage<List<ThreadKeys>> read(List<ContentId> mails) {
     return Source.from(mails)
         .grouped(BATCH_SIZE)
-        .mapAsync(MAX_CONCURRENT_BATCHES, this::group)
+        .mapAsync(MAX_CONCURRENT_BATCHES, this::readBatch)
         .mapConcat(keys -> keys)
         .runWith(Sink.seq(), materializer);
   }
 
-  private CompletionStage<List<ThreadKeys>> group(List<ContentId> mails) {
-    return summaries.read(mails, this::keys);
+  private CompletionStage<List<ThreadKeys>> readBatch(List<ContentId> mails) {
+    return summaryReader.read(mails, this::keys);
   }
 
   private CompletionStage<List<ThreadKeys>> keys(
       List<ContentId> mails, List<Optional<MessageSummary>> summaries) {
-    List<ContentId> there = new ArrayList<>();
-    List<MessageSummary> known = new ArrayList<>();
+    List<ContentId> existingIds = new ArrayList<>();
+    List<MessageSummary> existingSummaries = new ArrayList<>();
     for (int i = 0; i < mails.size(); i++) {
       if (summaries.get(i).isPresent()) {
-        there.add(mails.get(i));
-        known.add(summaries.get(i).get());
+        existingIds.add(mails.get(i));
+        existingSummaries.add(summaries.get(i).get());
       }
     }
     return contents
-        .readSmall(account, headers(there, known))
-        .thenApply(headers -> keys(there, known, headers));
+        .readSmall(account, headers(existingIds, existingSummaries))
+        .thenApply(headers -> keys(existingIds, existingSummaries, headers));
   }
 
-  /** No summary has the References field. */
+  /** The header ranges to read, because a summary lacks the References field. */
   private static List<SmallRange> headers(List<ContentId> mails, List<MessageSummary> summaries) {
     List<SmallRange> headers = new ArrayList<>(mails.size());
     for (int i = 0; i < mails.size(); i++) {
@@ -91,7 +91,7 @@ final class ThreadKeyReader {
     HeaderFieldReader fields =
         new HeaderFieldReader(
             (name, value) -> {
-              // Of several the last one counts, as in the envelope.
+              // If there are several References fields, the last one wins, as in the envelope.
               if (name.equals("references")) {
                 found.clear();
                 found.add(value);

@@ -21,13 +21,13 @@ import java.util.regex.Pattern;
  * under the same subject (RFC 8621 3). Each key is a hash of both, so a reply with a different
  * subject starts a new thread. These hashes are stored, so their inputs must not change.
  *
- * @param mentioned all identifiers, of the mail itself first, then the one that it replies to, and
- *     so on up to where the thread began
- * @param legacy the same as earlier releases stored them, which knew only English reply prefixes;
- *     only looked up
+ * @param mentioned the keys of all identifiers: the email's own, then its parent's, and so on up to
+ *     the thread root
+ * @param legacy the keys as stored by earlier releases, which knew only English reply prefixes;
+ *     used only for lookups
  */
 record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
-  /** Kept of each mail: its own identifier, its parent's, and that of the thread's beginning. */
+  /** The keys stored per email: its own, its parent's and the thread root's. */
   private static final int MAX_LINKS = 3;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");
@@ -38,7 +38,9 @@ record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
   }
 
   /**
-   * @param references the value of the References field, empty if there is none
+   * Computes the keys of an email.
+   *
+   * @param references the value of the References field; empty if there is none
    */
   static ThreadKeys of(ContentId mail, MessageEnvelope envelope, String references) {
     String base = BaseSubject.of(envelope.subject().orElse("")).text();
@@ -69,7 +71,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
     return List.copyOf(mentioned);
   }
 
-  /** Of a mail whose content is gone: it is a thread of its own. */
+  /** The keys of an email whose content no longer exists; it forms its own thread. */
   static ThreadKeys ofMissingContent(ContentId mail) {
     return new ThreadKeys(mail, List.of(hash(mail.toString(), "")), List.of());
   }
@@ -79,7 +81,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
     return hash == 0 ? 1 : hash;
   }
 
-  /** Puts the mail into the thread of who mentions the same, or into a new one. */
+  /** Assigns the email to the thread of another email that shares a key, or to a new thread. */
   ThreadAssignment assignThread(ThreadLinkTable links) {
     long thread = mentioned.get(mentioned.size() - 1);
     for (long key : Iterables.concat(mentioned, legacy)) {

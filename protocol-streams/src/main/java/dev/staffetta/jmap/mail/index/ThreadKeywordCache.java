@@ -10,37 +10,41 @@ import java.util.Map;
  * once for each requested keyword. Used by one thread, for one query.
  */
 final class ThreadKeywordCache {
-  private final AccountEmailSnapshot mails;
-  private final Map<String, ThreadIdSet> known = new HashMap<>();
+  private final AccountEmailSnapshot snapshot;
+  private final Map<String, ThreadIdSet> threadsByKeyword = new HashMap<>();
 
-  /** Numbers of threads, ascending. */
+  /**
+   * The sorted ids of the threads in which some email has a keyword, and of those in which some
+   * email lacks it.
+   */
   private static final class ThreadIdSet {
-    private final long[] having;
-    private final long[] lacking;
+    private final long[] withKeyword;
+    private final long[] withoutKeyword;
 
-    ThreadIdSet(ImmutableLongArray having, ImmutableLongArray lacking) {
-      this.having = having.toArray();
-      this.lacking = lacking.toArray();
-      Arrays.sort(this.having);
-      Arrays.sort(this.lacking);
+    ThreadIdSet(ImmutableLongArray withKeyword, ImmutableLongArray withoutKeyword) {
+      this.withKeyword = withKeyword.toArray();
+      this.withoutKeyword = withoutKeyword.toArray();
+      Arrays.sort(this.withKeyword);
+      Arrays.sort(this.withoutKeyword);
     }
   }
 
-  ThreadKeywordCache(AccountEmailSnapshot mails) {
-    this.mails = mails;
+  ThreadKeywordCache(AccountEmailSnapshot snapshot) {
+    this.snapshot = snapshot;
   }
 
-  /** Whether some mail of a thread has a keyword, or, if it is not to be there, lacks it. */
-  boolean isInSome(long thread, String keyword, boolean isThere) {
-    ThreadIdSet threads = known.computeIfAbsent(keyword, this::count);
-    return Arrays.binarySearch(isThere ? threads.having : threads.lacking, thread) >= 0;
+  /** Whether some email of a thread has the keyword or, if the flag is false, lacks it. */
+  boolean isInSome(long thread, String keyword, boolean hasKeyword) {
+    ThreadIdSet threads = threadsByKeyword.computeIfAbsent(keyword, this::collect);
+    return Arrays.binarySearch(hasKeyword ? threads.withKeyword : threads.withoutKeyword, thread)
+        >= 0;
   }
 
-  private ThreadIdSet count(String keyword) {
-    ImmutableLongArray.Builder having = ImmutableLongArray.builder();
-    ImmutableLongArray.Builder lacking = ImmutableLongArray.builder();
-    mails.forEachVisible(
-        mail -> (mail.hasKeyword(keyword) ? having : lacking).add(mail.row().thread()));
-    return new ThreadIdSet(having.build(), lacking.build());
+  private ThreadIdSet collect(String keyword) {
+    ImmutableLongArray.Builder withKeyword = ImmutableLongArray.builder();
+    ImmutableLongArray.Builder withoutKeyword = ImmutableLongArray.builder();
+    snapshot.forEachVisible(
+        mail -> (mail.hasKeyword(keyword) ? withKeyword : withoutKeyword).add(mail.row().thread()));
+    return new ThreadIdSet(withKeyword.build(), withoutKeyword.build());
   }
 }

@@ -10,23 +10,23 @@ import java.util.OptionalLong;
 final class ThreadLinkTable {
   private static final int MIN_CAPACITY = 64;
 
-  /** Hashes of identifiers; 0: free. */
+  /** Hashes of identifiers; 0 marks a free slot. */
   private long[] keys = new long[MIN_CAPACITY];
 
-  private long[] threads = new long[MIN_CAPACITY];
+  private long[] threadIds = new long[MIN_CAPACITY];
   private int size;
 
   OptionalLong find(long key) {
     int slot = slot(key);
-    return keys[slot] == 0 ? OptionalLong.empty() : OptionalLong.of(threads[slot]);
+    return keys[slot] == 0 ? OptionalLong.empty() : OptionalLong.of(threadIds[slot]);
   }
 
-  /** The first who names an identifier decides. */
+  /** Maps a key to a thread, unless the key is already mapped. */
   void putIfAbsent(long key, long thread) {
     int slot = slot(key);
     if (keys[slot] == 0) {
       keys[slot] = key;
-      threads[slot] = thread;
+      threadIds[slot] = thread;
       size++;
       if (size * 3 > keys.length * 2) {
         grow();
@@ -36,19 +36,19 @@ final class ThreadLinkTable {
 
   private void grow() {
     long[] oldKeys = keys;
-    long[] oldThreads = threads;
+    long[] oldThreads = threadIds;
     keys = new long[oldKeys.length * 2];
-    threads = new long[oldKeys.length * 2];
+    threadIds = new long[oldKeys.length * 2];
     for (int i = 0; i < oldKeys.length; i++) {
       if (oldKeys[i] != 0) {
         int slot = slot(oldKeys[i]);
         keys[slot] = oldKeys[i];
-        threads[slot] = oldThreads[i];
+        threadIds[slot] = oldThreads[i];
       }
     }
   }
 
-  /** Where a key is, or would be. The keys are hashes already. */
+  /** The slot that holds a key, or the free slot for it. The keys are already hashes. */
   private int slot(long key) {
     int slot = Long.hashCode(key) & (keys.length - 1);
     while (keys[slot] != 0 && keys[slot] != key) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * without the reply and forward prefixes of mail clients in other languages.
  */
 final class ThreadSubject {
-  private static final String WORDS =
+  private static final String PREFIX_WORDS =
       String.join(
           "|",
           "re|fwd?|ext|external",
@@ -33,11 +33,11 @@ final class ThreadSubject {
   /**
    * A list tag, or a prefix with an optional counter: {@code AW:}, {@code Re(2):}, {@code Re^2:}.
    */
-  private static final Pattern LEADER =
+  private static final Pattern LEADING_TAG_OR_PREFIX =
       Pattern.compile(
           SPACE
               + "(?:\\[[^\\[\\]]*+\\]|(?<prefix>"
-              + WORDS
+              + PREFIX_WORDS
               + ")\\.?"
               + SPACE
               + "(?:\\[\\d++\\]|\\(\\d++\\)|[\\^*]\\d++)?"
@@ -49,10 +49,12 @@ final class ThreadSubject {
   private ThreadSubject() {}
 
   /**
-   * @param baseSubject as {@link BaseSubject} gives it
+   * Strips localized reply and forward prefixes.
+   *
+   * @param baseSubject as returned by {@link BaseSubject}
    */
   static String of(String baseSubject) {
-    Matcher leader = LEADER.matcher(baseSubject);
+    Matcher leader = LEADING_TAG_OR_PREFIX.matcher(baseSubject);
     int start = 0;
     while (leader.lookingAt()) {
       start = leader.group("prefix") == null ? start : leader.end();

@@ -8,15 +8,15 @@ final class VarintCodec {
   private VarintCodec() {}
 
   static void write(ByteArrayOutputStream to, long value) {
-    long left = value;
-    while ((left & ~0x7FL) != 0) {
-      to.write((int) (left & 0x7F) | 0x80);
-      left >>>= 7;
+    long remaining = value;
+    while ((remaining & ~0x7FL) != 0) {
+      to.write((int) (remaining & 0x7F) | 0x80);
+      remaining >>>= 7;
     }
-    to.write((int) left);
+    to.write((int) remaining);
   }
 
-  /** Throws IllegalArgumentException where there is none. */
+  /** Reads a varint; throws IllegalArgumentException if it is longer than 64 bits. */
   static long read(ByteBuffer from) {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {

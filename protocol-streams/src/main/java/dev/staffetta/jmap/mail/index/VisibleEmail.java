@@ -15,13 +15,13 @@ import java.util.Set;
 /**
  * An email as a JMAP client sees it: the merged view of its copies.
  *
- * @param message one of them
- * @param flags {@code \Seen} if all have it, each other if any has it, as Cyrus does
- * @param places of those that are seen, if not all are; else nothing
+ * @param message one of the copies
+ * @param flags {@code \Seen} if all copies have it, any other flag if some copy has it, as in Cyrus
+ * @param places the locations of the visible copies; empty means all locations of the row
  */
 record VisibleEmail(EmailRow row, Message message, FlagSet flags, List<MessageLocation> places) {
-  /** System flags that JMAP shows, by their bits (RFC 8621 4.1.1). */
-  private static final Map<String, Long> SYSTEM =
+  /** The bits of the system flags that JMAP shows, by keyword (RFC 8621 4.1.1). */
+  private static final Map<String, Long> FLAG_BITS_BY_KEYWORD =
       Map.of(
           "$seen", SystemFlags.SEEN,
           "$answered", SystemFlags.ANSWERED,
@@ -32,7 +32,7 @@ record VisibleEmail(EmailRow row, Message message, FlagSet flags, List<MessageLo
     return new VisibleEmail(row, only, only.flagSet(), List.of());
   }
 
-  /** Of several copies, one place each. */
+  /** Merges several copies, each with its location. */
   static VisibleEmail of(EmailRow row, List<Message> copies, List<MessageLocation> places) {
     long any = 0;
     long all = ~0L;
@@ -49,13 +49,13 @@ record VisibleEmail(EmailRow row, Message message, FlagSet flags, List<MessageLo
         places);
   }
 
-  /** Whether it is one that its reader has still to read (RFC 8621 2). */
+  /** Whether the email counts as unread: neither seen nor a draft (RFC 8621 2). */
   boolean isUnread() {
     return (flags.system() & (SystemFlags.SEEN | SystemFlags.DRAFT)) == 0;
   }
 
   boolean hasKeyword(String keyword) {
-    Long bit = SYSTEM.get(keyword);
+    Long bit = FLAG_BITS_BY_KEYWORD.get(keyword);
     return bit == null ? flags.keywords().contains(keyword) : (flags.system() & bit) != 0;
   }
 
@@ -63,15 +63,15 @@ record VisibleEmail(EmailRow row, Message message, FlagSet flags, List<MessageLo
     if (places.isEmpty()) {
       return row.isIn(mailbox);
     }
-    return places.stream().anyMatch(place -> place.mailbox() == mailbox);
+    return places.stream().anyMatch(location -> location.mailbox() == mailbox);
   }
 
-  /** Where it is seen. */
+  /** The locations of the visible copies. */
   List<MessageLocation> visibleLocations() {
     return places.isEmpty() ? row.locations() : places;
   }
 
-  /** The numbers of the mailboxes where it is seen, each once. */
+  /** The distinct numbers of the mailboxes in which the email is visible. */
   List<Long> mailboxes() {
     return places.isEmpty() && row.size() == 1
         ? List.of(row.mailbox(0))
@@ -80,7 +80,7 @@ record VisibleEmail(EmailRow row, Message message, FlagSet flags, List<MessageLo
 
   Email toEmail() {
     Set<String> keywords = new HashSet<>();
-    SYSTEM.forEach(
+    FLAG_BITS_BY_KEYWORD.forEach(
         (name, bit) -> {
           if ((flags.system() & bit) != 0) {
             keywords.add(name);
