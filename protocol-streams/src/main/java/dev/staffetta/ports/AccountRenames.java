@@ -9,10 +9,10 @@ public interface AccountRenames {
 
   /**
    * Gives an account another address, in any hosted domain, and makes its old one an alias. Its
-   * key, and so all that is stored of it, stays. Its open sessions end. A rename that was
-   * interrupted is completed in the background. Nothing happens if it has that address already.
+   * key, and so all its stored data, is unchanged. Its open sessions end. An interrupted rename is
+   * completed in the background. Does nothing if the account already has that address.
    *
-   * @param to free, or an alias that leads to nothing but the account
+   * @param to an unused address, or an alias whose only target is the account
    * @return the account with its new address
    */
   CompletionStage<AccountId> rename(AccountId account, MailAddress to);

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 public interface Accounts {
 
-  /** The text of the refusal that a suspended account gets for a right password. */
+  /** The text of the refusal that a suspended account gets for a correct password. */
   String SUSPENDED = LogoutReason.SUSPENDED.text();
 
   /** Whether a login was refused only because the account is suspended, which its user may know. */
@@ -26,45 +26,46 @@ public interface Accounts {
     return SUSPENDED.equals(refusal.getMessage());
   }
 
-  /** Whether the credentials were wrong, so that others might be accepted. */
+  /** Whether a login was refused for wrong credentials, so that other ones might be accepted. */
   static boolean isWrongCredentials(Refusal refusal) {
     return refusal.code() == Refusal.Code.NOPERM && !isSuspension(refusal);
   }
 
   /**
-   * Lets a session in that knows the password, and ends it when that is changed or the account
+   * Authenticates a session by password, and ends it when the password is changed or the account is
    * removed. Takes as long for an unknown user as for a wrong password.
    *
-   * @param user as the client sent it: an address
-   * @param client whose failures are counted
-   * @param end ends the session with a reason, at the earliest while its password is verified;
-   *     called from any thread, may be called twice
-   * @return {@link dev.staffetta.model.Refusal.Code#NOPERM} when user or password are wrong
+   * @param user the address as the client sent it
+   * @param client the address against which failed logins are counted
+   * @param endSession ends the session with a reason, possibly already during verification; called
+   *     from any thread, may be called twice
+   * @return fails with {@link dev.staffetta.model.Refusal.Code#NOPERM} if the user or password is
+   *     wrong
    */
   CompletionStage<AuthenticatedSession> authenticate(
-      String user, String password, InetAddress client, Consumer<LogoutReason> end);
+      String user, String password, InetAddress client, Consumer<LogoutReason> endSession);
 
-  /** The same, for a caller that has no way to tell its client why a session ends. */
+  /** Authenticates by password, for a caller that cannot tell its client why a session ends. */
   default CompletionStage<AuthenticatedSession> authenticate(
-      String user, String password, InetAddress client, Runnable end) {
-    return authenticate(user, password, client, reason -> end.run());
+      String user, String password, InetAddress client, Runnable endSession) {
+    return authenticate(user, password, client, reason -> endSession.run());
   }
 
-  /** Lets a session in by whichever credentials its client has sent. */
+  /** Authenticates a session by password or access token. */
   default CompletionStage<AuthenticatedSession> authenticate(
-      ClientCredentials credentials, InetAddress client, Consumer<LogoutReason> end) {
+      ClientCredentials credentials, InetAddress client, Consumer<LogoutReason> endSession) {
     return credentials instanceof ClientCredentials.Password login
-        ? authenticate(login.user(), login.password(), client, end)
-        : authenticateByToken((BearerCredentials) credentials, client, end);
+        ? authenticate(login.user(), login.password(), client, endSession)
+        : authenticateByToken((BearerCredentials) credentials, client, endSession);
   }
 
   /**
-   * Lets a session in by an access token of its domain's OpenID provider. An invalid token is
-   * refused and counted as a wrong password is; while the provider is unreachable the refusal is
+   * Authenticates a session by an access token of its domain's OpenID provider. An invalid token is
+   * refused and counted like a wrong password; while the provider is unreachable the refusal is
    * {@link Refusal.Code#UNAVAILABLE}. An implementation without providers refuses all tokens.
    */
   default CompletionStage<AuthenticatedSession> authenticateByToken(
-      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> end) {
+      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> endSession) {
     return CompletableFuture.failedStage(
         new Refusal(Refusal.Code.NOPERM, "access tokens are not accepted"));
   }
@@ -76,47 +77,47 @@ public interface Accounts {
   CompletionStage<Set<String>> validCredentials(AccountId account);
 
   /**
-   * Locks an account's maildrop for one POP3 session (RFC 1939 8); {@link
-   * dev.staffetta.model.Refusal.Code#INUSE} when another has it.
+   * Locks an account's maildrop for one POP3 session (RFC 1939 8); refused with {@link
+   * dev.staffetta.model.Refusal.Code#INUSE} if another session holds the lock.
    *
-   * @return a lease; it ends when closed or with this node
+   * @return a lease that ends when it is released or this node stops
    */
   CompletionStage<MaildropLock> lockMaildrop(AccountId account);
 
   /**
-   * Counts a recipient that the account is to send to; refused with {@link
-   * dev.staffetta.model.Refusal.Code#LIMIT} when it has sent to as many in an hour, or a day, as it
-   * may. Asked twice it counts twice, which does little harm.
+   * Counts a recipient against the account's sending limit; refused with {@link
+   * dev.staffetta.model.Refusal.Code#LIMIT} if the hourly or daily limit is reached. A repeated
+   * call counts twice, which does little harm.
    */
   CompletionStage<Void> countRecipient(AccountId account);
 
   /**
-   * A session was let in.
+   * An authenticated session.
    *
-   * @param left to be run when it has ended
-   * @param credential identifies the app password or browser session that it came by, or is {@link
-   *     #OWN_PASSWORD}; may be stored, since nobody can log in with it
-   * @param maySend false for an app password that opens neither SMTP nor JMAP
+   * @param left must be run when the session has ended
+   * @param credential identifies the app password or browser session used to log in, or is {@link
+   *     #OWN_PASSWORD}; safe to store, since it cannot be used to log in
+   * @param maySend false for an app password that allows neither SMTP nor JMAP
    */
   record AuthenticatedSession(
       AccountId account, Runnable left, String credential, boolean maySend) {
-    /** The id of the account's own password, whatever it is. */
+    /** The credential id of the account's main password. */
     public static final String OWN_PASSWORD = "password";
 
-    /** The id of any access token. */
+    /** The credential id of every access token. */
     public static final String ACCESS_TOKEN = "token";
 
-    /** By the account's own password. */
+    /** A session authenticated by the account's main password. */
     public AuthenticatedSession(AccountId account, Runnable left) {
       this(account, left, OWN_PASSWORD, true);
     }
 
-    /** The same session, by another credential. */
+    /** Returns a copy with another credential id. */
     public AuthenticatedSession withCredential(String id) {
       return new AuthenticatedSession(account, left, id, maySend);
     }
 
-    /** The same session, by an app password for these protocols. */
+    /** Returns a copy for an app password that allows only these protocols. */
     public AuthenticatedSession limitedTo(Set<MailProtocol> protocols) {
       return new AuthenticatedSession(
           account,
@@ -126,9 +127,9 @@ public interface Accounts {
     }
   }
 
-  /** A held lock. */
+  /** A held lock on a POP3 maildrop. */
   interface MaildropLock {
-    /** Lets the next session in. May be called twice. */
+    /** Releases the lock. May be called twice. */
     void release();
   }
 }

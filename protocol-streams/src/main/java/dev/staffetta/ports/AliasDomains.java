@@ -11,15 +11,15 @@ import java.util.concurrent.CompletionStage;
 public interface AliasDomains {
 
   /**
-   * Makes an existing, empty domain an alias of another; tells whether it was not yet. {@link
+   * Makes an existing, empty domain an alias of another; returns false if it already was. {@link
    * Directory#removeDomain} removes an alias domain, and refuses a target.
    */
   CompletionStage<Boolean> link(String domain, String target);
 
-  /** Makes an alias domain an ordinary, empty domain; tells whether it was an alias. */
+  /** Makes an alias domain an ordinary, empty domain; returns whether it was an alias. */
   CompletionStage<Boolean> unlink(String domain);
 
-  /** Empty: it is not an alias domain. */
+  /** Returns an alias domain's target; empty if the domain is not an alias. */
   CompletionStage<Optional<String>> targetOf(String domain);
 
   /** The alias domains of a target, ascending. */

@@ -13,17 +13,17 @@ import java.util.concurrent.CompletionStage;
  * 5321 2.3.11).
  */
 public interface Aliases {
-  /** Mail for {@code address} goes to {@code targets}, and to nobody else. Replaces what it was. */
+  /** Creates an alias with exactly these targets, replacing any previous ones. */
   CompletionStage<Void> addAlias(MailAddress address, List<MailAddress> targets);
 
-  /** Mail for {@code address} goes to {@code targets} too; tells where all it goes now. */
+  /** Adds targets to an alias, and returns the alias with all its targets. */
   CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets);
 
   /**
    * Sets the list policy of an alias, which then lasts until the alias is removed.
    *
-   * @param targets replace those of the alias, which is created if need be; empty: it must exist,
-   *     and keeps them
+   * @param targets replace the alias's targets, creating it if necessary; if empty, the alias must
+   *     exist and keeps its targets
    */
   CompletionStage<Void> setListPolicy(
       MailAddress address, List<MailAddress> targets, ListPolicy policy);
@@ -32,56 +32,56 @@ public interface Aliases {
 
   CompletionStage<Void> removeAlias(MailAddress address);
 
-  /** Mail for an account goes elsewhere, and no more to where it went. */
+  /** Sets an account's forwarding, replacing any previous targets. */
   CompletionStage<Void> forward(Forward forward);
 
   /**
-   * Mail for an account goes elsewhere too; tells where all it goes now. A copy that stayed in the
-   * mailbox still does.
+   * Adds forwarding targets to an account, and returns the resulting forward. An account that kept
+   * a copy still does.
    */
   CompletionStage<Forward> extendForward(Forward forward);
 
-  /** The accounts of a domain whose mail goes elsewhere. */
+  /** Lists the forwards of a domain's accounts. */
   CompletionStage<List<Forward>> forwards(String domain);
 
-  /** Mail for an account is in its mailbox again, and nowhere else. */
+  /** Removes an account's forwarding, so that its mail is delivered only to its mailbox. */
   CompletionStage<Void> removeForward(AccountId account);
 
-  /** Who gets mail for the postmaster of a domain (RFC 5321 4.5.1). */
+  /** Returns the recipients of a domain's postmaster mail (RFC 5321 4.5.1). */
   CompletionStage<Postmaster> postmaster(String domain);
 
   /**
-   * Whether the account may write under the address: whether that is its own, or was led to it by
-   * an alias. Who gets another's mail by forwarding, or postmaster's since nobody was named, may
-   * not; nor may a target that was an outside address when it was added.
+   * Whether the account may send from the address: it is the account's own, or an alias that leads
+   * to it. Receiving another account's forwarded mail does not count, nor does being the default
+   * postmaster, nor being a target that was an external address when it was added.
    */
   CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account);
 
   /**
-   * An alias and where it leads.
+   * An alias and its targets.
    *
-   * @param list empty: it is a plain alias
+   * @param list the distribution list policy; empty for a plain alias
    */
   record Alias(MailAddress address, List<MailAddress> targets, Optional<ListPolicy> list) {
     public Alias {
       targets = List.copyOf(targets);
     }
 
-    /** A plain one. */
+    /** Creates a plain alias, without a list policy. */
     public Alias(MailAddress address, List<MailAddress> targets) {
       this(address, targets, Optional.empty());
     }
 
-    /** Its list policy, also if it is plain. */
+    /** The list policy; {@link ListPolicy#NONE} for a plain alias. */
     public ListPolicy policy() {
       return list.orElse(ListPolicy.NONE);
     }
   }
 
   /**
-   * An account whose mail goes elsewhere.
+   * The forwarding of an account's mail.
    *
-   * @param keepsCopy whether it is in the account's mailbox too
+   * @param keepsCopy whether the mail is also delivered to the account's mailbox
    */
   record Forward(AccountId account, List<MailAddress> targets, boolean keepsCopy) {
     public Forward {
@@ -90,11 +90,12 @@ public interface Aliases {
   }
 
   /**
-   * Who gets a postmaster's mail.
+   * The recipients of a domain's postmaster mail.
    *
-   * @param targets empty: nobody, the domain has no account yet
-   * @param isNamed whether somebody named them, by an account, an alias, or the settings; then they
-   *     may write as postmaster too. Else it is the domain's first account, which may not
+   * @param targets empty if the domain has no account yet
+   * @param isNamed whether they were set explicitly, by an account, an alias or the settings; they
+   *     may then send as postmaster too. Otherwise the target is the domain's first account, which
+   *     may not
    */
   record Postmaster(String domain, List<MailAddress> targets, boolean isNamed) {
     public Postmaster {

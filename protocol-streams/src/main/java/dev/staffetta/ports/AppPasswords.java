@@ -16,27 +16,29 @@ import java.util.concurrent.CompletionStage;
  */
 public interface AppPasswords {
   /**
-   * Makes one.
+   * Creates an app password.
    *
-   * @param name of the program or device, not empty and one line; the account's others have others
-   * @param opens at least one
-   * @return the password, as it is best shown: case, spaces and hyphens do not matter
+   * @param name the mail client or device: one non-empty line, unique within the account
+   * @param protocols the allowed protocols, at least one
+   * @return the password, formatted for display; case, spaces and hyphens do not matter
    */
-  CompletionStage<String> add(AccountId account, String name, Set<MailProtocol> opens);
+  CompletionStage<String> add(AccountId account, String name, Set<MailProtocol> protocols);
 
-  /** The oldest first. */
+  /** Lists an account's app passwords, oldest first. */
   CompletionStage<List<AppPassword>> list(AccountId account);
 
-  /** Removes one, and ends the sessions that are logged in by it. */
+  /** Revokes an app password, and ends the sessions that logged in with it. */
   CompletionStage<Void> remove(AccountId account, String name);
 
-  /** Removes all there are, and ends their sessions. */
+  /** Revokes all of an account's app passwords, and ends their sessions. */
   CompletionStage<Void> removeAll(AccountId account);
 
   /**
-   * What is known of one.
+   * The metadata of an app password.
    *
-   * @param lastUsed a day of UTC; empty: never yet
+   * @param opens the allowed protocols
+   * @param made when it was created
+   * @param lastUsed a UTC date; empty if never used
    */
   record AppPassword(
       String name, Set<MailProtocol> opens, Instant made, Optional<LocalDate> lastUsed) {

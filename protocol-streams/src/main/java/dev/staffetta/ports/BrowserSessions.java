@@ -12,54 +12,53 @@ import java.util.concurrent.CompletionStage;
  */
 public interface BrowserSessions {
   /**
-   * Logs in. Refused as {@link Accounts#authenticate} refuses, and wrong codes are counted as wrong
-   * passwords are.
+   * Logs in. Refused as {@link Accounts#authenticate} refuses, and wrong codes are counted like
+   * wrong passwords.
    *
-   * @param user as the client sent it: an address
-   * @param code of the account's second factor, or one of its recovery codes; empty: none was given
-   * @param client whose failures are counted
+   * @param user the address as the client sent it
+   * @param code a two-factor (TOTP) or recovery code; empty if none was given
+   * @param client the address against which failed logins are counted
    */
   CompletionStage<Outcome> logIn(String user, String password, String code, InetAddress client);
 
-  /** What comes of the right password. */
+  /** The outcome of a login with the correct password. */
   sealed interface Outcome {
     /**
-     * In.
+     * A successful login.
      *
-     * @param token opens the account like a password; only letters, digits, {@code - _ .}
-     * @param until it counts at the longest
+     * @param token grants access to the account like a password; only letters, digits, {@code - _
+     *     .}
+     * @param until when the token expires at the latest
      */
     record LoggedIn(AccountId account, String token, Instant until) implements Outcome {
-      /** Without the token: this may end in a log. */
+      /** Omits the token, since the text may be logged. */
       @Override
       public String toString() {
         return "LoggedIn[account=" + account + ", until=" + until + "]";
       }
     }
 
-    /** The account has a second factor: ask for a code, and come again with both. */
+    /** The account uses two-factor authentication: ask for a code, and log in again with both. */
     record CodeRequired() implements Outcome {}
   }
 
   /**
-   * Lets a session in by its token.
+   * Authenticates a session by its token.
    *
-   * @param client whose failures are counted
-   * @param end as for {@link Accounts#authenticate}
-   * @return {@link dev.staffetta.model.Refusal.Code#NOPERM} when the token does not count, or no
-   *     more
+   * @param client the address against which failed logins are counted
+   * @param endSession as for {@link Accounts#authenticate}
+   * @return fails with {@link dev.staffetta.model.Refusal.Code#NOPERM} if the token is invalid or
+   *     expired
    */
   CompletionStage<Accounts.AuthenticatedSession> resume(
-      String token, InetAddress client, Runnable end);
+      String token, InetAddress client, Runnable endSession);
 
-  /**
-   * Forgets a token, and ends the sessions that came by it. One that does not count is no fault.
-   */
+  /** Revokes a token and ends the sessions that use it. An invalid token is not an error. */
   CompletionStage<Void> logOut(String token);
 
   /**
-   * Whether the user may choose a password here. One who logs in by LDAP may not: it would outlive
-   * their entry in the directory.
+   * Whether the user may set a password here. An LDAP user may not, since it would outlive their
+   * directory entry.
    */
   CompletionStage<Boolean> mayChangePassword(AccountId account);
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells which folders of an account have changed, without loading any of them. Unavailable during a
- * rolling upgrade.
+ * Reports which folders of an account have changed, without loading any of them. Unavailable during
+ * a rolling upgrade.
  */
 public interface ChangeFeed {
   /**
@@ -14,10 +14,10 @@ public interface ChangeFeed {
    * account's folders or messages, on any node. Changes in quick succession cause one call. None is
    * lost in a failover, and there may be calls without a change.
    *
-   * @param changed called from any thread; must not block
+   * @param listener called from any thread; must not block
    * @return ends the subscription
    */
-  Runnable subscribe(AccountId account, Runnable changed);
+  Runnable subscribe(AccountId account, Runnable listener);
 
   /**
    * The current versions, which reflect every change acknowledged before the call.
@@ -27,10 +27,10 @@ public interface ChangeFeed {
   CompletionStage<Versions> versions(AccountId account, List<Long> mailboxes);
 
   /**
-   * Numbers that differ after a change. They may also differ without a visible one.
+   * Version numbers that differ after every change, and may also differ without a visible one.
    *
-   * @param tree of the folder tree and the subscriptions
-   * @param mailboxes in the order asked for; 0 for one that has never been written, and is empty
+   * @param tree the version of the folder tree and the subscriptions
+   * @param mailboxes in the order requested; 0 for an empty mailbox that has never been written
    */
   record Versions(long tree, List<Long> mailboxes) {
     public Versions {

@@ -24,42 +24,43 @@ import org.apache.pekko.util.ByteString;
  * trust that the caller took the id from one of the account's mailboxes.
  */
 public interface ContentStore {
-  /** The longest stretch that {@link #readSmall} gives, in bytes. */
+  /** The maximum length of a range that {@link #readSmall} reads. */
   int MAX_SMALL_BYTES = 64 * 1024;
 
   /**
-   * A stretch of a content, in chunks, read as the stream is pulled.
+   * Streams a byte range of a content in chunks, on demand.
    *
    * @param offset in bytes, from 0
-   * @param length in bytes; what lies beyond the end is left out
+   * @param length in bytes; the range is truncated at the content's end
    */
   Source<ByteString, NotUsed> read(AccountId account, ContentId content, long offset, long length);
 
   /**
-   * A small stretch of a content, whole in memory: for headers and small messages, of which many
-   * are read one after the other, and each would be dearer as a stream.
+   * Reads a small byte range into memory. For headers and small messages, which are read in large
+   * numbers and would cost more as streams.
    *
    * @param offset in bytes, from 0
-   * @param length in bytes, at most {@link #MAX_SMALL_BYTES}; what lies beyond the end is left out
+   * @param length in bytes, at most {@link #MAX_SMALL_BYTES}; the range is truncated at the
+   *     content's end
    */
   CompletionStage<ByteString> readSmall(
       AccountId account, ContentId content, long offset, int length);
 
   /**
-   * A small stretch of a content, as {@link #readSmall} takes it.
+   * A small byte range of a content, for {@link #readSmall}.
    *
    * @param offset in bytes, from 0
    * @param length in bytes, at most {@link #MAX_SMALL_BYTES}
-   * @param isOfHeader whether nothing behind the message's header is in it: that may be had for
-   *     less
+   * @param isOfHeader whether the range lies within the message's header, which may be cheaper to
+   *     read
    */
   record SmallRange(ContentId content, long offset, int length, boolean isOfHeader) {
-    /** One that may lie anywhere. */
+    /** Creates a range that is not known to lie within the header. */
     public SmallRange(ContentId content, long offset, int length) {
       this(content, offset, length, false);
     }
 
-    /** One of a message that this is known of. */
+    /** Creates a range, using the summary to tell whether it lies within the header. */
     public static SmallRange of(
         ContentId content, MessageSummary summary, long offset, int length) {
       return new SmallRange(content, offset, length, offset + length <= summary.headerSize());
@@ -67,17 +68,17 @@ public interface ContentStore {
   }
 
   /**
-   * Many small stretches at once, in the order asked for, empty where the content does not exist;
-   * fails if one cannot be read now. Cheaper than each for itself.
+   * Reads many small ranges in one call, which is cheaper than one by one. Results are in request
+   * order, and empty where the content does not exist; fails if one cannot be read now.
    */
   default CompletionStage<List<Optional<ByteString>>> readSmall(
-      AccountId account, List<SmallRange> stretches) {
+      AccountId account, List<SmallRange> ranges) {
     CompletionStage<List<Optional<ByteString>>> all =
         CompletableFuture.completedStage(new ArrayList<>());
-    for (SmallRange stretch : stretches) {
+    for (SmallRange range : ranges) {
       all =
           all.thenCombine(
-              existing(readSmall(account, stretch.content(), stretch.offset(), stretch.length())),
+              existing(readSmall(account, range.content(), range.offset(), range.length())),
               (before, bytes) -> {
                 before.add(bytes);
                 return before;
@@ -100,8 +101,8 @@ public interface ContentStore {
   }
 
   /**
-   * Keeps what no mailbox refers to, for an hour at least: time enough to put it into a message.
-   * Any node has it then.
+   * Stores content that no mailbox refers to, for at least an hour: long enough to add it to a
+   * message. It is then readable on every node.
    */
   default CompletionStage<Void> keep(AccountId account, SpooledMessage upload) {
     return CompletableFuture.failedStage(
@@ -109,8 +110,9 @@ public interface ContentStore {
   }
 
   /**
-   * Whole headers of a few messages, in the order asked for: those that are had without their
-   * messages, and cheaply. Who misses one reads it by the message's summary.
+   * Returns the complete headers of a few messages in request order, where they are stored
+   * separately and cheap to read. For an empty element, the caller reads the header using the
+   * message's summary.
    */
   default CompletionStage<List<Optional<ByteString>>> headers(
       AccountId account, List<ContentId> contents) {
@@ -118,37 +120,37 @@ public interface ContentStore {
   }
 
   /**
-   * Runs a search through many contents when it is the account's turn. The search must not wait for
-   * a client or for another search. Fails with {@link Refusal.Code#UNAVAILABLE} if the turn takes
-   * too long to come.
+   * Runs a search through many contents once admission control lets the account proceed. The search
+   * must not wait for a client or for another search. Fails with {@link Refusal.Code#UNAVAILABLE}
+   * if it is queued for too long.
    */
   default <T> CompletionStage<T> admitSearch(
       AccountId account, Supplier<CompletionStage<T>> search) {
     return search.get();
   }
 
-  /** This node's cache of what clients ask of all messages in a folder. */
+  /** This node's cache of the header data that clients request for all messages in a folder. */
   default HeaderCache headerCache() {
     return HeaderCache.DISABLED;
   }
 
-  /** What is known of their texts beforehand. */
+  /** The full-text index of the contents. */
   TextIndex texts();
 
   /** Summaries of a few contents, in the order asked for; fails if one does not exist. */
   CompletionStage<List<MessageSummary>> summaries(AccountId account, List<ContentId> contents);
 
   /**
-   * So many bytes of summaries, as they are stored, are in one answer. One summary takes some
-   * hundred; a crafted message's summary can take half a megabyte.
+   * The maximum total stored size of the summaries in one result. A typical summary takes a few
+   * hundred bytes; a crafted message's can take half a megabyte.
    */
   int MAX_SUMMARY_BATCH_BYTES = 256 * 1024;
 
   /**
-   * Summaries of the first of these contents, in the order asked for, as many as {@link
-   * #MAX_SUMMARY_BATCH_BYTES} holds and one at least: whoever wants the others asks again. Empty
-   * for those that do not exist: a message may be expunged, and its content swept, while a session
-   * still knows of it.
+   * Returns the summaries of a prefix of these contents, in order: at least one, and as many as fit
+   * in {@link #MAX_SUMMARY_BATCH_BYTES}; the caller asks again for the rest. An element is empty if
+   * its content does not exist: a message may be expunged, and its content collected, while a
+   * session still knows of it.
    */
   CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
       AccountId account, List<ContentId> contents);

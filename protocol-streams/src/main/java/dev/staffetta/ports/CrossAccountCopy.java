@@ -35,27 +35,35 @@ import org.apache.pekko.util.ByteString;
  */
 public record CrossAccountCopy(
     ContentStore contents, Mailboxes mailboxes, Materializer materializer) {
-  /** The most messages of one copy, whose rows are in memory until all contents are stored. */
+  /**
+   * The maximum number of messages in one copy, whose rows stay in memory until all contents are
+   * stored.
+   */
   public static final int MAX_COPIED_MESSAGES = 100_000;
 
-  /** Contents in transit at once; each holds less than a megabyte. */
+  /** The number of contents copied concurrently; each holds less than a megabyte of memory. */
   private static final int PARALLELISM = 16;
 
   /**
-   * Large contents are stored one after the other while the node is shared, and one that waits too
-   * long for its turn is refused. So only about this much is started at once.
+   * Limits the total size of the contents started at once: on a busy node large contents are stored
+   * one at a time, and one that waits too long is refused.
    */
   private static final long MAX_BYTES_IN_TRANSIT = 16 << 20;
 
-  /** A move goes on in steps of this many messages, which is the most that a crash duplicates. */
-  private static final int MESSAGES_PER_MOVE = 200;
+  /** A move proceeds in steps of this many messages, which bounds what a crash can duplicate. */
+  private static final int MESSAGES_PER_MOVE_STEP = 200;
 
-  /** One append is one message between nodes: 5,000 rows, or fewer with many keywords. */
-  private static final long APPEND_IN_BYTES = 500_000;
+  /**
+   * Bounds one append, which is one inter-node message: 5,000 rows, or fewer with many keywords.
+   */
+  private static final long MAX_APPEND_BYTES = 500_000;
 
-  private static final long ROW_IN_BYTES = 100;
+  private static final long ESTIMATED_ROW_BYTES = 100;
 
-  /** A content that no mailbox refers to is kept for an hour. */
+  /**
+   * The time limit for uploading, since a content that no mailbox refers to is kept for only an
+   * hour.
+   */
   private static final Duration MAX_UPLOAD_TIME = Duration.ofMinutes(50);
 
   /** Fails when the work must stop, as after a revoked grant. Called often, from any thread. */
@@ -65,12 +73,12 @@ public record CrossAccountCopy(
   }
 
   /**
-   * Copies all messages or none (RFC 9051 6.4.7). More than one append holds are added in several,
-   * and removed again if one of those fails.
+   * Copies all messages or none (RFC 9051 6.4.7). Messages that do not fit in one append are added
+   * in several, and removed again if one of those fails.
    *
-   * @param messages of {@code from}, ascending by UID, with the flags that the copies get. One
+   * @param messages rows of {@code from}, ascending by UID, with the flags that the copies get; one
    *     whose content is gone is skipped
-   * @return its source modseq is 0, since the source does not change
+   * @return a result whose source modseq is 0, since the source does not change
    */
   public CompletionStage<Copied> copy(
       MailboxId from, Supplier<Stream<Message>> messages, MailboxId to, Guard guard) {
@@ -86,7 +94,7 @@ public record CrossAccountCopy(
 
   /**
    * Moves the messages step by step. After a failure each is in the source, the target, or both
-   * (RFC 6851 3.3); {@link PendingMoves} then expunges the originals of the last kind.
+   * (RFC 6851 3.3); {@link PendingMoves} then expunges the originals of those in both.
    *
    * @param messages as for {@link #copy}
    */
@@ -97,21 +105,21 @@ public record CrossAccountCopy(
       Guard guard,
       PendingMoves pending) {
     return Source.fromJavaStream(messages::get)
-        .grouped(MESSAGES_PER_MOVE)
+        .grouped(MESSAGES_PER_MOVE_STEP)
         .mapAsync(
             1,
-            some ->
-                upload(from, some, to, guard)
+            batch ->
+                upload(from, batch, to, guard)
                     .thenCompose(stored -> moveStep(from, stored, to, pending)))
         .runWith(Sink.seq(), materializer)
         .thenApply(CrossAccountCopy::joined);
   }
 
   /**
-   * Stores a content of one account for another, which keeps it for an hour at least.
+   * Copies a content into another account, which keeps it for at least an hour.
    *
    * @param content taken from a message that the caller may read
-   * @return false: it does not exist any more
+   * @return false if the content no longer exists
    */
   public CompletionStage<Boolean> copyContent(AccountId from, ContentId content, AccountId to) {
     return contents
@@ -178,7 +186,7 @@ public record CrossAccountCopy(
             alreadyMoved ->
                 append(
                         to,
-                        stored.stream().filter(one -> !alreadyMoved.contains(one.uid())).toList())
+                        stored.stream().filter(row -> !alreadyMoved.contains(row.uid())).toList())
                     .thenCompose(copied -> expunge(from, copied))
                     .thenCompose(
                         moved -> pending.end(from.account(), move).thenApply(ended -> moved)));
@@ -186,13 +194,13 @@ public record CrossAccountCopy(
 
   private CompletionStage<Copied> append(MailboxId to, List<Message> stored) {
     return Source.from(stored)
-        .groupedWeighted(APPEND_IN_BYTES, CrossAccountCopy::weightInBytes)
+        .groupedWeighted(MAX_APPEND_BYTES, CrossAccountCopy::weightInBytes)
         .runWith(Sink.seq(), materializer)
         .thenCompose(batches -> append(to, batches, List.of()));
   }
 
   private static long weightInBytes(Message message) {
-    return ROW_IN_BYTES + message.keywords().toString().length();
+    return ESTIMATED_ROW_BYTES + message.keywords().toString().length();
   }
 
   private CompletionStage<Copied> append(
@@ -266,7 +274,7 @@ public record CrossAccountCopy(
 
     @Override
     public void release() {
-      // Nothing was spooled.
+      // Nothing to release, since nothing was spooled.
     }
   }
 }

@@ -4,7 +4,8 @@ import dev.staffetta.model.AccountId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Compares and sets passwords that an operator declares, so that declaring one again is no change.
+ * Compares and sets passwords that an operator declares, so that declaring the same one again
+ * changes nothing.
  */
 public interface DeclaredPasswords {
 

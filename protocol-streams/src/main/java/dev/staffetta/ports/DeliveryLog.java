@@ -2,12 +2,12 @@ package dev.staffetta.ports;
 
 import dev.staffetta.model.DeliveryEvent;
 
-/** Takes note of each delivery and refusal, for the log and for {@link MailTrace}. */
+/** Records each delivery and refusal, for the log and for {@link MailTrace}. */
 @FunctionalInterface
 public interface DeliveryLog {
-  /** Notes nothing. */
+  /** Discards all events. */
   DeliveryLog NONE = event -> {};
 
-  /** Returns at once, on any thread. Events may be dropped under overload. */
+  /** Records an event without blocking; thread-safe. Events may be dropped under overload. */
   void record(DeliveryEvent event);
 }

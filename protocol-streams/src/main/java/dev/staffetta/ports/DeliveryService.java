@@ -12,28 +12,29 @@ public interface DeliveryService {
   /** The text of the refusal for a recipient whose mail arrives faster than it can be stored. */
   String BUSY = "the recipient is receiving too much mail, try again later";
 
-  /** What can be done for a recipient (RFC 5321 3.3, RCPT). */
+  /** The result of looking up a recipient (RFC 5321 3.3, RCPT). */
   enum RecipientStatus {
-    /** An account or alias here. */
+    /** A local account or alias. */
     LOCAL,
-    /**
-     * An account here that has used up its quota; what is delivered to it all the same is taken.
-     */
+    /** A local account that is over quota; mail that is delivered anyway is still accepted. */
     FULL,
-    /** Suspended, and senders are to try again later; what is delivered all the same is taken. */
+    /**
+     * A suspended account, for which senders should retry later; mail that is delivered anyway is
+     * still accepted.
+     */
     SUSPENDED,
     /**
-     * Stands for the sender of a mail that went on from here: takes what comes back of it, from the
-     * null sender and for nobody else besides.
+     * The rewritten sender address of a forwarded message. It accepts only bounces: mail from the
+     * null sender with no other recipient.
      */
     RETURN,
-    /** The domain is ours, the local part is nobody's. */
+    /** An unknown local part in a hosted domain. */
     UNKNOWN,
-    /** Left to the old server of a split domain, which cannot say now whether it exists. */
+    /** A recipient on the old server of a split domain, which cannot be verified right now. */
     UNVERIFIED,
     /** Leads only to distribution lists that this sender may not post to. */
     RESTRICTED,
-    /** Another domain. */
+    /** An address in a domain that is not hosted here. */
     REMOTE
   }
 
@@ -41,37 +42,40 @@ public interface DeliveryService {
   CompletionStage<RecipientStatus> find(MailAddress recipient);
 
   /**
-   * The same for one sender, whom a distribution list may refuse. {@link #deliver} checks again,
-   * with the verified author.
+   * Looks up a recipient for one sender, whom a distribution list may refuse. {@link #deliver}
+   * checks again, with the verified author.
    *
-   * @param sender empty: the null sender
-   * @param account the login; empty: the client is another server
+   * @param sender empty for the null sender
+   * @param account the authenticated account; empty if the client is another server
    */
   default CompletionStage<RecipientStatus> find(
       MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
     return find(recipient);
   }
 
-  /** Whether mail for other domains is taken. */
+  /** Whether outbound mail for other domains is accepted. */
   boolean isRelaying();
 
   /**
-   * Places a message at once for every recipient, durably: in the mailboxes of those who are here,
-   * in the queue of their domain for others; fails if one could not be placed. A repeated call with
-   * the same content id does not deliver again where it did before.
+   * Durably stores a message for every recipient: in the mailboxes of local recipients, and in the
+   * relay queue of their domain for others. Fails if it could not be stored for one of them. A
+   * repeated call with the same content id skips the recipients already delivered to.
    *
-   * @param message begins with a Return-Path field (RFC 5321 4.4), which does not go to other
-   *     servers; one without it is taken as it is
+   * @param message begins with a Return-Path field (RFC 5321 4.4), which is not relayed; a message
+   *     without one is taken as it is
    */
   CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message);
 
-  /** The same, with the client that the log names. */
+  /** Delivers a message, naming the client in the delivery log. */
   default CompletionStage<Void> deliver(
       Envelope envelope, SpooledMessage message, MailClient client) {
     return deliver(envelope, message);
   }
 
-  /** Where callers record the mail that they refuse. Deliveries are recorded without them. */
+  /**
+   * The log in which callers record the mail that they refuse. Deliveries are recorded
+   * automatically.
+   */
   default DeliveryLog log() {
     return DeliveryLog.NONE;
   }

@@ -28,23 +28,24 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   CompletionStage<Void> removeDomain(String domain);
 
   /**
-   * Only the address of the id counts; {@link #findAccount} tells which key the account has got.
+   * Adds an account. Only the id's address is used; {@link #findAccount} returns the key that it
+   * was assigned.
    */
   CompletionStage<Void> addAccount(AccountId account, String password);
 
   /**
-   * Adds one of many accounts that come at once: its password is first kept by a hash that takes no
-   * time, and as well as any other a while later.
+   * Adds an account as part of a bulk import. Its password is first stored with a fast hash, and
+   * rehashed at full strength a while later.
    */
   default CompletionStage<Void> addAccountWithFastHash(AccountId account, String password) {
     return addAccount(account, password);
   }
 
   /**
-   * Adds an account whose password is known only by its hash: for moving many accounts at once.
+   * Adds an account whose password is known only by its hash, for bulk migration.
    *
-   * @param passwordHash as other servers export it, such as {@code {BLF-CRYPT}$2y$…}; one that is
-   *     not known, or costs too much to verify, is refused
+   * @param passwordHash as other servers export it, such as {@code {BLF-CRYPT}$2y$…}; an unknown
+   *     scheme, or one that costs too much to verify, is refused
    */
   default CompletionStage<Void> importAccount(AccountId account, String passwordHash) {
     return CompletableFuture.failedStage(
@@ -62,8 +63,8 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   /**
    * A fast path for imports: adds a domain that has never existed together with its accounts.
    *
-   * @return the accounts that were added. The others, and if there are none the domain too, are
-   *     left to the calls above, which say what is wrong
+   * @return the accounts that were added. The caller adds the others, and the domain too if none
+   *     was added, with the individual calls, which report what is wrong
    */
   default CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
     return CompletableFuture.completedStage(Set.of());
@@ -76,7 +77,7 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
    *     #addAccountWithFastHash}
    */
   record NewAccount(AccountId account, String secret, boolean isHashed) {
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
       return "NewAccount[" + account + "]";
@@ -85,7 +86,10 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
 
   CompletionStage<List<AccountId>> accounts(String domain);
 
-  /** The account that has exactly this address now; empty for an alias or a subaddress too. */
+  /**
+   * Finds the account whose current address is exactly this one; empty for an alias or a
+   * subaddress.
+   */
   CompletionStage<Optional<AccountId>> findAccount(MailAddress address);
 
   /** As {@link #findAccount}; refused with {@link Refusal.Code#NONEXISTENT} if there is none. */
@@ -97,7 +101,7 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
                     () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + address)));
   }
 
-  /** The same account with the address that it has now, or had last. */
+  /** Returns the account's id with its current address, or the last one it had. */
   CompletionStage<AccountId> withCurrentAddress(AccountId account);
 
   /** Whether the account, or its domain, is suspended. */
@@ -108,14 +112,14 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
 
   CompletionStage<Void> setPassword(AccountId account, String password);
 
-  /** The account's last login by a right password; empty: none is known. */
+  /** The account's last successful password login; empty if none is known. */
   CompletionStage<Optional<LastLogin>> lastLogin(AccountId account);
 
   /**
-   * When an account was used last.
+   * When an account was last used.
    *
-   * @param day of UTC
-   * @param protocol of that day's first login
+   * @param day a UTC date
+   * @param protocol the protocol of that day's first login
    */
   record LastLogin(LocalDate day, MailProtocol protocol) {}
 

@@ -21,13 +21,13 @@ import org.apache.pekko.stream.javadsl.Source;
  * is ordered by address.
  */
 public interface DirectoryListing {
-  /** The most items of one page. */
+  /** The maximum number of items per page. */
   int MAX_LIMIT = 1000;
 
   /** Domain names, ascending. A query with a domain finds at most that one. */
   CompletionStage<Page<String>> domains(Query query);
 
-  /** Each with its current address and its key. */
+  /** Lists accounts, each with its current address and its key. */
   CompletionStage<Page<AccountId>> accounts(Query query);
 
   CompletionStage<Page<Aliases.Alias>> aliases(Query query);
@@ -60,9 +60,9 @@ public interface DirectoryListing {
   /**
    * Selects a page.
    *
-   * @param domain only this domain's; one that does not exist has no items
-   * @param prefix what the name or address begins with, in any case; empty: anything
-   * @param after the {@link Page#next} of the page before; empty: from the start
+   * @param domain restricts the page to one domain; an unknown domain has no items
+   * @param prefix the start of the name or address, ignoring case; empty for all
+   * @param after the {@link Page#next} of the previous page; empty for the first page
    * @param limit from 1 to {@link #MAX_LIMIT}
    */
   record Query(Optional<String> domain, String prefix, String after, int limit) {

@@ -10,18 +10,18 @@ import java.util.concurrent.CompletionStage;
  * published, and the old one is removed a week later, when mail that it signed has arrived.
  */
 public interface DkimRotation {
-  /** Starts a rotation. If one is waiting for DNS already, looks for its records now. */
+  /** Starts a rotation. If one is already waiting for DNS, checks for its records now. */
   CompletionStage<Status> rotate(String domain);
 
   CompletionStage<Status> status(String domain);
 
   /**
-   * How far a rotation is.
+   * The progress of a rotation.
    *
    * @param pending new keys whose records must be published
    * @param retiring old keys that no longer sign
-   * @param retireAt when they are removed; their records may be deleted then
-   * @param nextRotation when the schedule starts one
+   * @param retireAt when the old keys are removed; their records may be deleted then
+   * @param nextRotation when the next scheduled rotation starts
    */
   record Status(
       List<DkimKeys.Key> pending,

@@ -9,18 +9,17 @@ import org.apache.pekko.util.ByteString;
 
 /** Signs messages for the domains they come from (DKIM, RFC 6376). */
 public interface DkimSigningService {
-  /** Where no domain has a key. */
+  /** Signs nothing, as if no domain had a key. */
   DkimSigningService NONE =
       (fromDomain, message) -> CompletableFuture.completedStage(Optional.empty());
 
   /**
-   * The signature of a message, which may be read once only.
+   * Computes the signatures of a message, reading it at most once.
    *
-   * @param fromDomain of the address in From
+   * @param fromDomain the domain of the From address
    * @param message as it will be sent: with all header fields, and CRLF line ends
-   * @return one or more header fields, {@code DKIM-Signature: ...}, with the CRLF at their end, to
-   *     stand before the message's first; empty where the domain has no key, and then the message
-   *     was not read
+   * @return one or more {@code DKIM-Signature} fields, each with its CRLF, to prepend to the
+   *     message; empty if the domain has no key, in which case the message was not read
    */
   CompletionStage<Optional<ByteString>> sign(
       String fromDomain, Source<ByteString, NotUsed> message);

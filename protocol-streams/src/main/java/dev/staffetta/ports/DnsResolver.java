@@ -15,25 +15,26 @@ import java.util.concurrent.CompletionStage;
  */
 public interface DnsResolver {
   /**
-   * Of a name, texts of TXT records: the strings of each joined without a space, a char an octet.
+   * Looks up TXT records. The strings of each record are joined without a space, one char per
+   * octet.
    */
   CompletionStage<Answer<String>> txtRecords(String name);
 
-  /** Of a name, its IPv4 addresses (A). */
+  /** Looks up a name's IPv4 addresses (A). */
   CompletionStage<Answer<InetAddress>> ipv4(String name);
 
-  /** Of a name, its IPv6 addresses (AAAA). */
+  /** Looks up a name's IPv6 addresses (AAAA). */
   CompletionStage<Answer<InetAddress>> ipv6(String name);
 
-  /** Of a domain, the hosts that take its mail (MX), most preferred first. */
+  /** Looks up a domain's mail exchangers (MX), most preferred first. */
   CompletionStage<Answer<String>> mxHosts(String domain);
 
-  /** Of an address, its names (PTR). */
+  /** Looks up an address's reverse names (PTR). */
   CompletionStage<Answer<String>> ptrNames(InetAddress address);
 
-  /** What was answered. Names in it end without a dot. */
+  /** The result of a DNS query. Names in it have no trailing dot. */
   sealed interface Answer<T> {
-    /** There are such records: at least one. */
+    /** At least one record was found. */
     record Found<T>(List<T> records) implements Answer<T> {
       public Found {
         records = List.copyOf(records);
@@ -41,21 +42,21 @@ public interface DnsResolver {
     }
 
     /**
-     * There are none.
+     * No record of the requested type exists.
      *
-     * @param isNoSuchName of no type either (NXDOMAIN)
+     * @param isNoSuchName whether the name does not exist at all (NXDOMAIN)
      */
     record NoRecords<T>(boolean isNoSuchName) implements Answer<T> {}
 
-    /** Nobody can say now: no server answers, or none of use. */
+    /** A temporary failure: no server gave a usable answer. */
     record Failed<T>(String why) implements Answer<T> {}
 
-    /** The records, none where there are none; empty: nobody can say. */
+    /** The possibly empty list of records; an empty Optional if the query failed. */
     default Optional<List<T>> known() {
       return this instanceof Failed ? Optional.empty() : Optional.of(orNone());
     }
 
-    /** The records, none where there are none or nobody can say. */
+    /** The records; an empty list if there are none or the query failed. */
     default List<T> orNone() {
       return this instanceof Found<T> found ? found.records() : List.of();
     }

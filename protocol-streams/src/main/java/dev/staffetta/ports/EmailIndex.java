@@ -25,16 +25,16 @@ import java.util.function.Consumer;
  */
 @JsonTypeName("Mails")
 public interface EmailIndex {
-  /** Identifiers in one answer, at most. */
+  /** The maximum number of ids in one result. */
   int MAX_BATCH_SIZE = 5000;
 
   /**
-   * A mail.
+   * An email in JMAP's sense.
    *
-   * @param thread that it is in; for ever
-   * @param places where it is; at least one
+   * @param thread its thread id, which never changes
+   * @param places the mailboxes and UIDs that hold it; at least one
    * @param keywords in lower case, system flags as {@code $seen}; {@code $seen} if all copies have
-   *     it, each other if any has it
+   *     it, any other keyword if any copy has it
    */
   @JsonTypeName("Mails.Mail")
   record Email(
@@ -50,18 +50,18 @@ public interface EmailIndex {
     }
   }
 
-  /** A message of a mailbox. */
+  /** A message's mailbox number and UID. */
   @JsonTypeName("Mails.Place")
   record MessageLocation(long mailbox, long uid) {}
 
-  /** Mails as they were at one moment. */
+  /** A snapshot of emails, with the state that it reflects. */
   record EmailList(String state, List<Email> mails) {
     public EmailList {
       mails = List.copyOf(mails);
     }
   }
 
-  /** The mails of a thread, oldest first. */
+  /** The emails of a thread, oldest first. */
   @JsonTypeName("Mails.MailThread")
   record EmailThread(long id, List<ContentId> mails) {
     public EmailThread {
@@ -69,7 +69,7 @@ public interface EmailIndex {
     }
   }
 
-  /** Threads as they were at one moment. */
+  /** A snapshot of threads, with the state that it reflects. */
   record ThreadList(String state, List<EmailThread> threads) {
     public ThreadList {
       threads = List.copyOf(threads);
@@ -77,11 +77,11 @@ public interface EmailIndex {
   }
 
   /**
-   * A name of the folder tree.
+   * An entry of the folder tree.
    *
-   * @param id its mailbox's number; of a name without a mailbox one below 0
-   * @param name the whole, with the names above it
-   * @param sortOrder if its owner wants one
+   * @param id its mailbox's number; negative for a name without a mailbox
+   * @param name the full path
+   * @param sortOrder present if the owner has set one
    */
   record Folder(
       long id,
@@ -92,14 +92,15 @@ public interface EmailIndex {
       Counts counts) {}
 
   /**
-   * How much a folder has (RFC 8621 2). A mail is unread that has neither {@code $seen} nor {@code
-   * $draft}; so is a thread with any such mail, but those in the bin count there only.
+   * A folder's email and thread counts (RFC 8621 2). An email is unread if it has neither {@code
+   * $seen} nor {@code $draft}; so is a thread with any such email, but emails in the Trash count
+   * only there.
    */
   record Counts(int mails, int unreadMails, int threads, int unreadThreads) {
     public static final Counts NONE = new Counts(0, 0, 0, 0);
   }
 
-  /** All folders as they were at one moment. */
+  /** A snapshot of all folders, with the state that it reflects. */
   record FolderList(String state, List<Folder> folders) {
     public FolderList {
       folders = List.copyOf(folders);
@@ -107,10 +108,10 @@ public interface EmailIndex {
   }
 
   /**
-   * What happened since a state.
+   * The changes to emails since a state.
    *
-   * @param state now, or of a moment on the way to it
-   * @param hasMore whether more happened
+   * @param state the current state, or an intermediate one
+   * @param hasMore whether more changes follow
    */
   @JsonTypeName("Mails.MailChanges")
   record EmailChangeList(
@@ -120,7 +121,7 @@ public interface EmailIndex {
       List<ContentId> updated,
       List<ContentId> destroyed) {}
 
-  /** What happened to threads: mails that came or went. */
+  /** The changes to threads since a state: emails that joined or left them. */
   record ThreadChanges(
       String state,
       boolean hasMore,
@@ -129,11 +130,11 @@ public interface EmailIndex {
       List<Long> destroyed) {}
 
   /**
-   * What happened to folders.
+   * The changes to folders since a state.
    *
-   * @param state now, or of how a client knows them that was not told of all yet
-   * @param hasMore whether more happened
-   * @param isOnlyCounts whether the updated ones differ in nothing but their counts
+   * @param state the current state, or an intermediate one if not all changes are included
+   * @param hasMore whether more changes follow
+   * @param isOnlyCounts whether the updated folders differ only in their counts
    */
   record FolderChanges(
       String state,
@@ -144,42 +145,41 @@ public interface EmailIndex {
       boolean isOnlyCounts) {}
 
   /**
-   * Part of a list of mails.
+   * A window of a query's results.
    *
-   * @param position of the first
-   * @param total how many are in the whole list
+   * @param position the index of its first email
+   * @param total the size of the whole result
    */
   @JsonTypeName("Mails.Found")
   record QueryResult(String state, long position, long total, List<ContentId> mails) {}
 
   /**
-   * What became of a list of mails: without {@code removed}, and then with {@code added}, it is the
-   * list of now (RFC 8620 5.6).
+   * The changes to a query's results: removing {@code removed} and then inserting {@code added}
+   * gives the current list (RFC 8620 5.6).
    */
   @JsonTypeName("Mails.FoundChanges")
   record QueryDelta(String state, long total, List<ContentId> removed, List<AddedItem> added) {}
 
-  /** A mail at its place in a list, from 0. */
+  /** An email and its zero-based index in a query's results. */
   @JsonTypeName("Mails.Added")
   record AddedItem(ContentId id, long index) {}
 
   /**
-   * How an account stands.
+   * The current JMAP states of an account.
    *
-   * @param mails state of mails and threads
-   * @param folders state of folders
-   * @param deliveries another one when a mail has come that was nowhere before, and mostly then
-   *     only
+   * @param mails the state of emails and threads
+   * @param folders the state of folders
+   * @param deliveries changes when a new email arrives, and rarely otherwise
    */
   @JsonTypeName("Mails.States")
   record AccountStates(String mails, String folders, String deliveries) {}
 
   /**
-   * Tells how the account stands, and again whenever that is otherwise. Changes that follow one
-   * another quickly are told as one; none is lost, wherever the account's partition goes.
+   * Reports the account's states, and again whenever they change. Changes in quick succession are
+   * reported as one; none is lost, even in a failover.
    *
-   * @param listener called from any thread, never at the same time; must not block
-   * @return what ends it
+   * @param listener called from any thread, never concurrently; must not block
+   * @return an action that ends the subscription
    */
   Runnable subscribe(AccountId account, Consumer<AccountStates> listener);
 
@@ -195,47 +195,51 @@ public interface EmailIndex {
    */
   EmailIndex restrictedTo(Set<Long> mailboxes);
 
-  /** Those of these mails that there are, in the order asked for. */
+  /** Returns the emails with these ids that exist, in request order. */
   CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids);
 
-  /** Those of these threads that there are, in the order asked for. */
+  /** Returns the threads with these ids that exist, in request order. */
   CompletionStage<ThreadList> threads(AccountId account, List<Long> ids);
 
-  /** The whole tree. */
+  /** Returns all folders of the account. */
   CompletionStage<FolderList> folders(AccountId account);
 
   /**
-   * What happened to mails since a state.
+   * Returns the changes to emails since a state.
    *
-   * @param most identifiers in the answer
+   * @param maxChanges the maximum number of ids in the result
    */
-  CompletionStage<EmailChangeList> changes(AccountId account, String since, int most);
+  CompletionStage<EmailChangeList> changes(AccountId account, String since, int maxChanges);
 
-  /** What happened to threads since a state, which mails share. */
-  CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int most);
+  /** Returns the changes to threads since a state; threads and emails share their state. */
+  CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int maxChanges);
 
-  /** What happened to folders since a state of theirs. */
-  CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int most);
+  /** Returns the changes to folders since a folder state. */
+  CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int maxChanges);
 
   /**
-   * A part of a list; refused as {@link dev.staffetta.model.Refusal.Code#CANNOT} when the anchor is
-   * not in it.
+   * Returns a window of a query's results; refused with {@link
+   * dev.staffetta.model.Refusal.Code#CANNOT} if the anchor is not among them.
    */
   CompletionStage<QueryResult> find(
       AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window);
 
   /**
-   * What became of a list since a state; refused as {@link dev.staffetta.model.Refusal.Code#LIMIT}
-   * when it is more than {@code most}.
+   * Returns the changes to a query's results since a state; refused with {@link
+   * dev.staffetta.model.Refusal.Code#LIMIT} if there are more than {@code maxChanges}.
    *
-   * @param upTo behind this mail of the list nothing is asked for
+   * @param upTo changes after this email in the list are not needed
    */
   CompletionStage<QueryDelta> findChanges(
-      AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most);
+      AccountId account,
+      EmailSearchQuery query,
+      String since,
+      Optional<ContentId> upTo,
+      int maxChanges);
 
   /**
-   * The threads of messages, in the order asked for, whether a client of JMAP would see them or
-   * not; 0 for what is in no mailbox.
+   * Returns the thread ids of messages in request order, including messages hidden from JMAP; 0 for
+   * one that is in no mailbox.
    */
   CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages);
 }

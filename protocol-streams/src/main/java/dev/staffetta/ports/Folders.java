@@ -9,17 +9,19 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An account's folder tree: names to mailboxes. A name is Unicode, levels are divided by {@link
- * #DELIMITER}.
+ * An account's folder tree, which maps names to mailboxes. Names are Unicode, with levels separated
+ * by {@link #DELIMITER}.
  */
 public interface Folders {
   /** The hierarchy delimiter (RFC 9051 5.1.1). */
   char DELIMITER = FolderTree.DELIMITER;
 
-  /** The whole tree. An account has few folders, so a pattern is matched by who asks. */
+  /**
+   * Returns the whole tree. An account has few folders, so the caller does any pattern matching.
+   */
   CompletionStage<FolderTree> tree(AccountId account);
 
-  /** Makes a mailbox, and its missing parents as names without a mailbox (RFC 9051 6.3.4). */
+  /** Creates a mailbox, and its missing parents as names without a mailbox (RFC 9051 6.3.4). */
   CompletionStage<MailboxId> create(AccountId account, String name, Optional<SpecialUse> use);
 
   /**
@@ -29,12 +31,12 @@ public interface Folders {
   CompletionStage<Void> delete(AccountId account, String name);
 
   /**
-   * Deletes the very folder that a client has seen, and its subscription (RFC 8621 2.5): a mailbox
-   * whatever it is called by now, a mere name only as long as it is one.
+   * Deletes exactly the folder that a client has seen, and its subscription (RFC 8621 2.5): a
+   * mailbox even if it was renamed since, a name without a mailbox only while it still has none.
    *
-   * @param mailbox of the name; empty: it had none
-   * @param withMessages whether messages in it are deleted too, those that come just now among them
-   * @return false: there are some, and all stays as it is
+   * @param mailbox the name's mailbox; empty if it had none
+   * @param withMessages whether its messages are deleted too, including those arriving right now
+   * @return false, with nothing changed, if it has messages and {@code withMessages} is false
    */
   CompletionStage<Boolean> destroy(
       AccountId account, String name, Optional<MailboxId> mailbox, boolean withMessages);
@@ -45,12 +47,12 @@ public interface Folders {
    */
   CompletionStage<Void> rename(AccountId account, String from, String to);
 
-  /** Gives two folders, neither of them below the other, each other's name at once. */
-  CompletionStage<Void> swapNames(AccountId account, String one, String other);
+  /** Atomically swaps the names of two folders, neither of which is below the other. */
+  CompletionStage<Void> swapNames(AccountId account, String first, String second);
 
   /**
-   * Says what a folder is for, and where it stands among its siblings (RFC 8621 2). Another one
-   * that was for the same is for nothing any more.
+   * Sets a folder's special use and its sort order among its siblings (RFC 8621 2). Another folder
+   * with the same use loses it.
    */
   CompletionStage<Void> setUseAndSortOrder(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder);
@@ -58,6 +60,6 @@ public interface Folders {
   /** Adds a name to the subscriptions; it need not exist (RFC 9051 6.3.7). */
   CompletionStage<Void> subscribe(AccountId account, String name);
 
-  /** Takes a name from the subscriptions. */
+  /** Removes a name from the subscriptions. */
   CompletionStage<Void> unsubscribe(AccountId account, String name);
 }

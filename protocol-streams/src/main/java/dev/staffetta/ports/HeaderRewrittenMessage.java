@@ -11,10 +11,11 @@ import org.apache.pekko.util.ByteString;
 /**
  * A view of a message with different header fields at its start; the message is not copied.
  *
- * @param message as it is; released with this
- * @param content names what it is now
- * @param head whole fields that stand at the start
- * @param dropped bytes of the message's start that are gone: whole fields, such as Return-Path
+ * @param message the original, which is released with this view
+ * @param content the id of the rewritten content
+ * @param head complete header fields to prepend
+ * @param dropped the number of bytes removed from the original's start: complete fields, such as
+ *     Return-Path
  */
 public record HeaderRewrittenMessage(
     SpooledMessage message, ContentId content, ByteString head, int dropped)
@@ -42,15 +43,14 @@ public record HeaderRewrittenMessage(
     return message.inMemory().map(all -> head.concat(all.drop(dropped)));
   }
 
-  private static Source<ByteString, NotUsed> without(
-      Source<ByteString, NotUsed> bytes, int dropped) {
+  private static Source<ByteString, NotUsed> without(Source<ByteString, NotUsed> bytes, int count) {
     return bytes.statefulMapConcat(
         () -> {
-          int[] left = {dropped};
+          int[] remaining = {count};
           return chunk -> {
-            int gone = Math.min(left[0], chunk.size());
-            left[0] -= gone;
-            return gone == chunk.size() ? List.of() : List.of(chunk.drop(gone));
+            int skipped = Math.min(remaining[0], chunk.size());
+            remaining[0] -= skipped;
+            return skipped == chunk.size() ? List.of() : List.of(chunk.drop(skipped));
           };
         });
   }

@@ -13,54 +13,60 @@ import org.apache.pekko.util.ByteString;
 
 /** Checks inbound mail from other servers as it arrives, and the clients that send it. */
 public interface InboundChecker {
-  /** How long a client that has just come is let wait for its greeting. Comes soon. */
+  /** How long to delay the greeting of a newly connected client. Completes quickly. */
   CompletionStage<Duration> greetingDelay(InetAddress client);
 
-  /** A client behaves badly; how long it is let wait for that. Must not block. */
+  /** Records a client's misbehaviour, and returns how long to tarpit it. Must not block. */
   Duration recordOffence(InetAddress client, Offence offence);
 
-  /** What no well-behaved client does, or not often. */
+  /** Behaviour that legitimate clients show rarely or never. */
   enum Offence {
     TALKS_BEFORE_GREETING,
     UNKNOWN_RECIPIENT
   }
 
-  /** Begins with a message, and with what can be asked before it is there. Must not block. */
+  /**
+   * Starts checking a message, beginning with the lookups that need only its envelope. Must not
+   * block.
+   */
   MessageCheck begin(Arrival arrival);
 
   /**
-   * How a message comes in.
+   * The connection and envelope data of an inbound message.
    *
-   * @param id names it in the log
-   * @param greeting what the client said in HELO or EHLO
-   * @param sender empty: the null sender
+   * @param id identifies it in the log
+   * @param greeting the client's HELO or EHLO name
+   * @param sender empty for the null sender
    */
   record Arrival(String id, InetAddress client, String greeting, Optional<MailAddress> sender) {}
 
-  /** Of one message, which may end at any moment. One call at a time; none blocks. */
+  /**
+   * The check of one message, which may be abandoned at any moment. One call at a time; none
+   * blocks.
+   */
   interface MessageCheck {
-    /** The next octets as the client sent them; what of them is kept. */
+    /** Takes the next octets as the client sent them, and returns those to store. */
     ByteString take(ByteString octets);
 
-    /** The message is whole; what of it was held back. */
+    /** Ends the message, and returns any octets that were held back. */
     ByteString finish();
 
     /**
-     * What came of it, after {@link #finish}. Comes in bounded time, and never fails.
+     * Returns the verdict, after {@link #finish}. Completes in bounded time, and never fails.
      *
-     * @param message as it is kept, with our trace fields
+     * @param message as it is stored, with our trace fields
      */
     CompletionStage<CheckResult> evaluate(Envelope envelope, SpooledMessage message);
   }
 
   /**
-   * What is to be done with a message.
+   * The verdict on an inbound message.
    *
-   * @param refusal why it is not taken; empty: it is
-   * @param fields whole header fields to stand at its top
+   * @param refusal why it is rejected; empty if it is accepted
+   * @param fields complete header fields to prepend
    * @param isJunk whether it goes to Junk
-   * @param wantedBy recipients for whom it does not all the same
-   * @param dmarcFailure empty: it passed, or DMARC does not apply to it
+   * @param wantedBy recipients for whom it does not go to Junk even so
+   * @param dmarcFailure empty if it passed, or DMARC does not apply to it
    */
   record CheckResult(
       Optional<Rejection> refusal,
@@ -73,14 +79,14 @@ public interface InboundChecker {
       wantedBy = Set.copyOf(wantedBy);
     }
 
-    /** The same for all recipients. */
+    /** A verdict that is the same for all recipients. */
     public CheckResult(Optional<Rejection> refusal, ByteString fields, boolean isJunk) {
       this(refusal, fields, isJunk, Set.of(), Optional.empty(), AuthorAuthentication.NONE);
     }
   }
 
   /**
-   * Why a message is not taken, as its client is told.
+   * The reason for rejecting a message, as sent to the client.
    *
    * @param status an enhanced status code (RFC 3463) of class 4 or 5
    */

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Searches the deliveries and refusals that the nodes of the cluster have recorded. */
 public interface MailTrace {
-  /** The most entries of one page. */
+  /** The maximum number of entries per page. */
   int MAX_LIMIT = 500;
 
   /** The newest entries that match, from all nodes that answer. */
@@ -17,9 +17,10 @@ public interface MailTrace {
    * Selects events. Empty text matches all. Times are microseconds since 1970.
    *
    * @param sender an address, a domain, or {@code <>}
-   * @param recipient an address or a domain, as the sender named it or of the account
+   * @param recipient an address or a domain, either as the sender named it or that of the account
    * @param message a Message-ID, or the id in the 250 reply
-   * @param domains only what their administrator may see; none: everything
+   * @param domains restricts the result to what these domains' administrator may see; empty for
+   *     everything
    * @param sinceMicros inclusive
    * @param untilMicros exclusive
    */
@@ -41,11 +42,11 @@ public interface MailTrace {
   record Entry(long timeMicros, String node, DeliveryEvent event) {}
 
   /**
-   * One page.
+   * One page of results.
    *
    * @param entries newest first
-   * @param nextUntilMicros continues the search; 0: there is nothing older
-   * @param silentNodes did not answer, so their entries are missing
+   * @param nextUntilMicros continues the search; 0 if there is nothing older
+   * @param silentNodes the nodes that did not answer, whose entries are missing
    */
   record Result(List<Entry> entries, long nextUntilMicros, List<String> silentNodes) {
     public Result {

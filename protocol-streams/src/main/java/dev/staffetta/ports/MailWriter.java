@@ -27,45 +27,45 @@ final class MailWriter implements Spool.Writer {
   private final Spool spool;
   private final BinaryPolicy policy;
 
-  /** The message as it came. */
-  private final Spool.Writer original;
+  /** Spools the message as it was received. */
+  private final Spool.Writer originalWriter;
 
-  /** The same encoded, once it is whole. */
-  private volatile Optional<Spool.Writer> encoded = Optional.empty();
+  /** Spools the re-encoded message, once the original is complete. */
+  private volatile Optional<Spool.Writer> encodedWriter = Optional.empty();
 
   private volatile boolean isDiscarded;
-  private final LineEndScanner lineEnds = new LineEndScanner();
+  private final LineEndScanner lineEndScanner = new LineEndScanner();
   private boolean hasNul;
 
-  /** The last octet that was written encoded. */
+  /** The last octet of the re-encoded message so far. */
   private byte lastOctet;
 
   MailWriter(Spool spool, BinaryPolicy policy) {
     this.spool = spool;
     this.policy = policy;
-    this.original = spool.open();
+    this.originalWriter = spool.open();
   }
 
   @Override
   public CompletionStage<Void> append(ByteString chunk) {
-    ByteString whole = chunk.compact();
-    byte[] bytes = whole.toArrayUnsafe();
+    ByteString compacted = chunk.compact();
+    byte[] bytes = compacted.toArrayUnsafe();
     hasNul = hasNul || OctetSearch.first('\0', bytes, 0, bytes.length) < bytes.length;
     if (policy.requiresCrlf()) {
-      lineEnds.offer(bytes, 0, bytes.length);
+      lineEndScanner.offer(bytes, 0, bytes.length);
     }
-    return original.append(whole);
+    return originalWriter.append(compacted);
   }
 
   @Override
   public long size() {
-    return original.size();
+    return originalWriter.size();
   }
 
   @Override
   public CompletionStage<SpooledMessage> finish() {
-    return hasNul || lineEnds.hasBareCr() || lineEnds.hasBareLf()
-        ? original
+    return hasNul || lineEndScanner.hasBareCr() || lineEndScanner.hasBareLf()
+        ? originalWriter
             .finish()
             .thenCompose(this::encodeIfNeeded)
             .whenComplete(
@@ -74,14 +74,14 @@ final class MailWriter implements Spool.Writer {
                     discard();
                   }
                 })
-        : original.finish();
+        : originalWriter.finish();
   }
 
   @Override
   public void discard() {
     isDiscarded = true;
-    original.discard();
-    encoded.ifPresent(Spool.Writer::discard);
+    originalWriter.discard();
+    encodedWriter.ifPresent(Spool.Writer::discard);
   }
 
   private CompletionStage<SpooledMessage> encodeIfNeeded(SpooledMessage message) {
@@ -99,7 +99,7 @@ final class MailWriter implements Spool.Writer {
               if (plan.failureReason().isPresent()) {
                 throw new Refusal(Refusal.Code.CANNOT, plan.failureReason().get());
               }
-              return plan.hasChanges() || lineEnds.hasBareLf()
+              return plan.hasChanges() || lineEndScanner.hasBareLf()
                   ? encode(message, plan)
                   : CompletableFuture.completedStage(message);
             });
@@ -108,14 +108,14 @@ final class MailWriter implements Spool.Writer {
   private CompletionStage<SpooledMessage> encode(
       SpooledMessage message, SevenBitEncodingPlan plan) {
     Spool.Writer writer = spool.open();
-    encoded = Optional.of(writer);
+    encodedWriter = Optional.of(writer);
     if (isDiscarded) {
       throw new Refusal(Refusal.Code.UNAVAILABLE, "the message was aborted");
     }
     SevenBitEncoder encoder = plan.encoder();
     return read(message, 0, chunk -> write(writer, encoder.offer(chunk)))
         .thenCompose(done -> write(writer, encoder.finish()))
-        .thenRun(original::discard)
+        .thenRun(originalWriter::discard)
         .thenCompose(done -> writer.finish());
   }
 
@@ -133,7 +133,9 @@ final class MailWriter implements Spool.Writer {
   }
 
   private CompletionStage<Void> write(Spool.Writer writer, ByteString chunk) {
-    return chunk.isEmpty() ? DONE : writer.append(lineEnds.hasBareLf() ? withCrlf(chunk) : chunk);
+    return chunk.isEmpty()
+        ? DONE
+        : writer.append(lineEndScanner.hasBareLf() ? withCrlf(chunk) : chunk);
   }
 
   private ByteString withCrlf(ByteString chunk) {

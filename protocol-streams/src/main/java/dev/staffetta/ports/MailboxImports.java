@@ -42,31 +42,34 @@ public interface MailboxImports {
   record Incoming(MessageOriginal original, SpooledMessage message) {}
 
   /**
-   * Says that a message was imported. It stays when the message is expunged.
+   * Records that a message was imported. The record remains when the message is expunged.
    *
-   * @param uid in the mailbox here
+   * @param uid the UID in the local mailbox
    */
   record ImportRecord(long uid, MessageOriginal original) {}
 
-  /** Takes over the source's UIDVALIDITY if the mailbox is empty and was never imported into. */
+  /**
+   * Starts an import. The mailbox adopts the source's UIDVALIDITY if it is empty and was never
+   * imported into.
+   */
   CompletionStage<Status> begin(MailboxId id, SourceFolder source);
 
   /**
-   * Appends messages in their order, many in each write. After a failure the first ones may be
-   * there. A message that the mailbox itself exported, and still has, is not added again.
+   * Appends messages in order, many in each write. After a failure, the first ones may have been
+   * added. A message that the mailbox itself exported, and still has, is not added again.
    *
-   * @param from what the last call answered
+   * @param previous the status that the previous call returned
    */
-  CompletionStage<Status> append(MailboxId id, Status from, Source<Incoming, ?> messages);
+  CompletionStage<Status> append(MailboxId id, Status previous, Source<Incoming, ?> messages);
 
   /**
    * The size above which {@link #append} would refuse a message now, so that it need not be
    * received whole.
    *
-   * @param wanted the size that it has so far
+   * @param sizeSoFar the message's size so far
    */
   CompletionStage<Long> maxSizeInBytes(
-      MailboxId id, Status from, MessageOriginal original, long wanted);
+      MailboxId id, Status previous, MessageOriginal original, long sizeSoFar);
 
   /** The refusal of a message that the account or its domain has no room for. */
   static Refusal overQuota() {
@@ -77,7 +80,7 @@ public interface MailboxImports {
    * Replaces the records of these UIDs, at most 500. Changes no message. Records that are out of
    * proportion to the messages count against the quota, and have a limit.
    */
-  CompletionStage<Status> amend(MailboxId id, Status from, List<ImportRecord> records);
+  CompletionStage<Status> amend(MailboxId id, Status previous, List<ImportRecord> records);
 
   /** Raises UIDNEXT to the source's, if the mailbox has that source's UIDVALIDITY. */
   CompletionStage<Status> finish(MailboxId id, SourceFolder source);

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /** Reads and changes mailboxes by id. An acknowledged change is durable. */
 public interface Mailboxes {
   /**
-   * Whether the session may change the mailbox; a reader leaves \Recent alone (RFC 9051 6.3.3,
-   * EXAMINE).
+   * Whether the session may change the mailbox; read-only access does not clear \Recent (RFC 9051
+   * 6.3.3, EXAMINE).
    */
   enum Access {
     READ_WRITE,
@@ -29,115 +29,117 @@ public interface Mailboxes {
   /**
    * Opens a mailbox and subscribes to it.
    *
-   * @param listener called in the order of events, from any thread, never at the same time; must
-   *     not block
+   * @param listener called in event order, from any thread, never concurrently; must not block
    */
   CompletionStage<OpenMailbox> open(MailboxId id, Access access, Consumer<MailboxEvent> listener);
 
-  /** The view without a subscription. */
+  /** Reads a mailbox's current view, without subscribing. */
   CompletionStage<MailboxView> view(MailboxId id);
 
   /**
-   * The modseq at which the mailbox stands: no lower than any that was answered to anybody before
-   * this call.
+   * Returns the mailbox's highest modseq: at least that of every change acknowledged before this
+   * call.
    */
   default CompletionStage<Long> highestModseq(MailboxId id) {
     return view(id).thenApply(MailboxView::highestModseq);
   }
 
-  /** The contents of the first {@code most} of these messages that exist, ascending by UID. */
-  default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int most) {
+  /**
+   * Returns the content ids of the first {@code limit} of these messages that exist, ascending by
+   * UID.
+   */
+  default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int limit) {
     return view(id)
-        .thenApply(view -> view.messages().stream(uids).limit(most).map(Message::content).toList());
+        .thenApply(
+            view -> view.messages().stream(uids).limit(limit).map(Message::content).toList());
   }
 
-  /** How many messages there are and the like, at one moment. */
+  /** Returns a consistent snapshot of the mailbox's counters. */
   CompletionStage<MailboxStatus> status(MailboxId id);
 
   /**
-   * Adds a message. The spooled message's content id makes a repeated call the same append.
+   * Adds a message. The spooled message's content id makes the call idempotent.
    *
-   * @param flags names, system flags and keywords; an unknown {@code \name} is refused. No mail is
-   *     refused for want of room for its keywords.
+   * @param flags system flags and keywords; an unknown {@code \name} is refused. A message is never
+   *     refused because its keywords do not fit.
    */
   CompletionStage<Appended> append(
       MailboxId id, SpooledMessage message, Set<String> flags, Instant internalDate);
 
   /**
-   * Adds a message, as {@link #append} does, and removes another for ever, both or neither.
+   * Atomically adds a message, as {@link #append} does, and expunges another.
    *
-   * @param uid of the message to be removed; it may be gone already
+   * @param uid the message to expunge; it may be gone already
    */
   CompletionStage<Appended> replace(
       MailboxId id, long uid, SpooledMessage message, Set<String> flags, Instant internalDate);
 
   /**
-   * Adds messages whose contents are kept ({@link ContentStore#keep}), all or none. Their UIDs
-   * follow one another; the answer has that of the first. No mail is refused for want of room for
-   * its keywords.
+   * Atomically adds messages whose contents are already stored ({@link ContentStore#keep}). They
+   * get consecutive UIDs, of which the result has the first. A message is never refused because its
+   * keywords do not fit.
    *
-   * @param messages in their order; the mailbox gives them UIDs and modseqs, whatever these have
-   * @param operation names this call: the same id again does not append again
+   * @param messages in order; their UIDs and modseqs are ignored and assigned by the mailbox
+   * @param operation an idempotency key: the same id does not append again
    */
   CompletionStage<Appended> append(MailboxId id, List<Message> messages, ContentId operation);
 
   /**
-   * What an append did: the message's UID, and the modseq at which the mailbox stands.
+   * The result of an append: the message's UID, and the mailbox's modseq afterwards.
    *
-   * @param lacksKeywords whether the mailbox had no room for keywords that are new to it; the
-   *     message is there without them
+   * @param lacksKeywords whether new keywords were dropped because the mailbox had no room for them
    */
   record Appended(long uidValidity, long uid, long modseq, boolean lacksKeywords) {
-    /** With all its keywords. */
+    /** The result for a message that kept all its keywords. */
     public Appended(long uidValidity, long uid, long modseq) {
       this(uidValidity, uid, modseq, false);
     }
 
-    /** The same where the mailbox has come to another modseq since. */
+    /** Returns a copy with a later modseq. */
     public Appended at(long newModseq) {
       return new Appended(uidValidity, uid, newModseq, lacksKeywords);
     }
   }
 
   /**
-   * Changes flags of those UIDs that exist.
+   * Changes the flags of the UIDs that exist.
    *
-   * @param unchangedSince leave messages with a higher modseq alone (RFC 7162 3.1.3); empty: change
-   *     all
+   * @param unchangedSince messages with a higher modseq are skipped (RFC 7162 3.1.3); empty to
+   *     change all
    */
   CompletionStage<Stored> store(
       MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince);
 
   /**
-   * What a store did. The listener is told of the changed rows too.
+   * The result of a flag change. The listener also receives the changed rows.
    *
-   * @param modified left alone, because they had changed since
+   * @param modified the UIDs that were skipped because they failed UNCHANGEDSINCE
    */
   record Stored(long modseq, UidSet modified) {}
 
-  /** Which messages an expunge takes. */
+  /** Which messages an expunge removes. */
   sealed interface Expunge {
     /** Every message that has \Deleted (RFC 9051 6.4.3). */
     record AllDeleted() implements Expunge {}
 
-    /** Those of {@code uids} that have \Deleted (RFC 9051 6.4.9, UID EXPUNGE). */
+    /** The messages among {@code uids} that have \Deleted (RFC 9051 6.4.9, UID EXPUNGE). */
     record DeletedAmong(UidSet uids) implements Expunge {}
 
-    /** These, whatever their flags (POP3's QUIT). */
+    /** Exactly these messages, whatever their flags (POP3's QUIT). */
     record Exactly(UidSet uids) implements Expunge {}
   }
 
-  /** Removes messages for ever. */
-  CompletionStage<Expunged> expunge(MailboxId id, Expunge which);
+  /** Removes messages permanently. */
+  CompletionStage<Expunged> expunge(MailboxId id, Expunge scope);
 
-  /** What an expunge took. */
+  /** The UIDs that an expunge removed, and the mailbox's modseq afterwards. */
   record Expunged(long modseq, UidSet uids) {}
 
   /**
    * Copies messages, with flags and internal date, to another mailbox of the account, all or none
    * (RFC 9051 6.4.7).
    *
-   * @param operation names this call: the same id again does not copy again
+   * @param operation an idempotency key: the same id does not copy again
    */
   CompletionStage<Copied> copy(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
 
@@ -145,12 +147,12 @@ public interface Mailboxes {
   CompletionStage<Copied> move(MailboxId from, UidSet uids, MailboxId to, ContentId operation);
 
   /**
-   * What a copy or move did.
+   * The result of a copy or move.
    *
-   * @param source UIDs taken, ascending, those that existed
+   * @param source the source UIDs that existed, ascending
    * @param target their new UIDs, in the same order (RFC 4315, COPYUID)
-   * @param sourceModseq the modseq at which the source stands
-   * @param targetModseq the modseq at which the target stands
+   * @param sourceModseq the source's modseq afterwards
+   * @param targetModseq the target's modseq afterwards
    */
   record Copied(
       long targetUidValidity,

@@ -8,23 +8,20 @@ import dev.staffetta.model.MailboxView;
  */
 public interface OpenMailbox {
   /**
-   * How it stood at opening; every change since then reaches the listener. The messages of a large
-   * mailbox may still have to be {@linkplain dev.staffetta.model.MessageTable#load loaded}; its
-   * counts, those of \Recent messages too, are there at once.
+   * The view at opening; every later change reaches the listener. The messages of a large mailbox
+   * may still have to be {@linkplain dev.staffetta.model.MessageTable#load loaded}; its counts,
+   * including that of \Recent messages, are available at once.
    */
   MailboxView view();
 
   /**
-   * Messages with this UID or a higher one are \Recent to this session (RFC 3501 2.3.2), but for
-   * those of which a {@link dev.staffetta.model.MailboxEvent.RecentElsewhere} is told; none: the
-   * UIDNEXT.
+   * Messages with this UID or a higher one are \Recent to this session (RFC 3501 2.3.2), except
+   * those reported by a {@link dev.staffetta.model.MailboxEvent.RecentElsewhere}. Equals UIDNEXT if
+   * none is.
    */
   long recentFrom();
 
-  /**
-   * Has the mailbox looked at anew, in case an event was lost on the way; what was missed comes to
-   * the listener.
-   */
+  /** Checks whether an event was lost in transit; missed changes are passed to the listener. */
   void refresh();
 
   /** Ends the subscription. May be called twice. */

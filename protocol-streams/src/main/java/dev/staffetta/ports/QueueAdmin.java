@@ -18,74 +18,83 @@ import java.util.concurrent.CompletionStage;
  * queues continue with the others and report how many did not respond.
  */
 public interface QueueAdmin {
-  /** How many messages a page has at most, whatever is asked for. */
+  /** The maximum number of messages per page, whatever limit is requested. */
   int MAX_PAGE_SIZE = 500;
 
   /**
-   * Messages that wait, in an order of no meaning that stays the same.
+   * Lists queued messages, in an arbitrary but stable order.
    *
-   * @param domain only those for it
-   * @param after where the page before ended; empty: from the first
+   * @param domain only messages for this domain
+   * @param after the cursor from the previous page; empty for the first page
    */
   CompletionStage<Page> list(Optional<String> domain, Optional<String> after, int limit);
 
-  /** Where {@link #list} goes on after a message that it has returned. */
+  /** Returns the cursor with which {@link #list} continues after a message that it has returned. */
   CompletionStage<String> cursorAfter(QueuedMessage message);
 
-  /** A message that waits, or has waited and is still remembered; refused if there is none. */
+  /**
+   * Returns a message that is queued, or has left the queue and is still on record; refused if
+   * there is none.
+   */
   CompletionStage<QueuedMessage> show(ContentId id);
 
   /**
-   * Changes messages that are not being sent just now. May be repeated without harm.
+   * Changes queued messages that are not being sent right now. Idempotent.
    *
-   * @param after where the call before ended; empty: from the first
+   * @param after the cursor from the previous call; empty to start
    */
-  CompletionStage<Changed> change(Change change, Selection which, Optional<String> after);
+  CompletionStage<Changed> change(Change change, Selection selection, Optional<String> after);
 
-  /** {@link Change#RETRY} of everything. */
+  /** Applies {@link Change#RETRY} to all queued messages. */
   default CompletionStage<Changed> flush(Optional<String> after) {
     return change(Change.RETRY, new Selection.All(), after);
   }
 
   /**
-   * How much waits. A queue that does not answer soon is left out, and counted.
+   * Returns the queue sizes. A queue that does not answer in time is omitted, and counted.
    *
-   * @param top how many destinations to name
+   * @param top how many of the largest destinations to list
    */
   CompletionStage<Sizes> sizes(int top);
 
   /**
-   * What waits, or has waited and is still remembered, of a message: an item for each destination,
-   * the oldest first, on one page.
+   * Finds the current and remembered queue items of a message: one for each destination, oldest
+   * first, on one page.
    *
-   * @param name its Message-ID, with angle brackets or without, its content's id, or an item's
+   * @param name its Message-ID, with or without angle brackets, its content id, or an item's id
    */
   CompletionStage<Page> trace(String name);
 
-  /** What is done with a message. */
+  /** An administrator's action on a queued message. */
   enum Change {
-    /** It is tried now. One that is held stays so, and is refused if it is asked for alone. */
+    /** Attempts delivery now. A held message stays held, and is refused if it is selected alone. */
     RETRY,
-    /** It is not tried until it is released. */
+    /** Suspends delivery attempts until the message is released. */
     HOLD,
     RELEASE,
-    /** It is not tried any more; its sender hears nothing. */
+    /** Stops delivery without notifying the sender. */
     CANCEL,
-    /** It is not tried any more; its sender gets a report. */
+    /** Stops delivery and sends the sender a bounce. */
     BOUNCE
   }
 
-  /** Which messages. */
+  /** Selects the queued messages to change. */
   sealed interface Selection {
-    /** One; refused if it does not wait. */
+    /** One message; refused if it is not queued. */
     record Single(ContentId id) implements Selection {}
 
     record OfDomain(String domain) implements Selection {}
 
-    /** What an account has submitted, whatever sender it gave, with what was led on of it. */
+    /**
+     * The messages that an account submitted, with any sender address, including their forwarded
+     * copies.
+     */
     record OfSubmitter(AccountId account) implements Selection {}
 
-    /** Some that {@link #list} has returned, all in one call; those that have left are skipped. */
+    /**
+     * Messages that {@link #list} has returned, all in one call; those that have left the queue are
+     * skipped.
+     */
     record Listed(List<QueuedMessage> messages) implements Selection {
       public Listed {
         messages = List.copyOf(messages);
@@ -96,10 +105,10 @@ public interface QueueAdmin {
   }
 
   /**
-   * Some messages.
+   * A page of queued messages.
    *
-   * @param next where the next page begins; empty: this was the last
-   * @param silent queues that did not answer, and were passed over
+   * @param next the cursor of the next page; empty on the last page
+   * @param silent the number of queues that did not answer and were skipped
    */
   record Page(List<QueuedMessage> messages, Optional<String> next, int silent) {
     public Page {
@@ -108,19 +117,19 @@ public interface QueueAdmin {
   }
 
   /**
-   * What a call has changed.
+   * The result of a change.
    *
-   * @param busy left alone, since they are being sent
-   * @param next where to go on; empty: all is done
-   * @param silent queues that did not answer, and were passed over
+   * @param busy the number of messages skipped because they are being sent
+   * @param next the cursor to continue from; empty when done
+   * @param silent the number of queues that did not answer and were skipped
    */
   record Changed(long changed, long busy, Optional<String> next, int silent) {}
 
   /**
-   * How much waits.
+   * The sizes of the queues.
    *
-   * @param top destinations with most messages, the largest first
-   * @param silent queues that did not answer
+   * @param top the destinations with the most messages, largest first
+   * @param silent the number of queues that did not answer
    */
   record Sizes(Size all, long destinations, List<DestinationSize> top, int silent) {
     public Sizes {
@@ -129,14 +138,15 @@ public interface QueueAdmin {
   }
 
   /**
-   * Numbers of what waits.
+   * The counts for a set of queued messages.
    *
-   * @param recipients that a message of these waits for
-   * @param held of the messages
-   * @param oldestMillis when the oldest message was accepted, since 1970; empty: there is none
+   * @param recipients the number of their pending recipients
+   * @param held the number of held messages
+   * @param oldestMillis when the oldest message was accepted, in epoch milliseconds; empty if there
+   *     is none
    */
   record Size(long messages, long recipients, long held, Optional<Long> oldestMillis) {}
 
-  /** How much waits for a destination. */
+  /** The queue size of one destination. */
   record DestinationSize(String destination, Size size) {}
 }

@@ -26,10 +26,10 @@ public interface QuotaAdministration {
       };
 
   /**
-   * Who asks.
+   * The user who makes a request.
    *
    * @param credential see {@link Accounts.AuthenticatedSession#credential}; only the account's own
-   *     password counts
+   *     password is accepted
    */
   record Requester(AccountId account, String credential, InetAddress client) {}
 
@@ -37,7 +37,7 @@ public interface QuotaAdministration {
   CompletionStage<Quotas.Quota> quota(Requester requester, String address);
 
   /**
-   * Sets it, and records that in the audit log.
+   * Sets an account's quota, and records that in the audit log.
    *
    * @param octets positive, or {@link Quotas#UNLIMITED}
    */

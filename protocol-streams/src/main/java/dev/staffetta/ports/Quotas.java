@@ -6,40 +6,39 @@ import java.util.concurrent.CompletionStage;
 
 /** The storage quota of each account, across all its mailboxes. */
 public interface Quotas {
-  /** As good as no limit. */
+  /** The limit of an account without a quota. */
   long UNLIMITED = Long.MAX_VALUE;
 
-  /** How an account stands now: all that was answered to anybody before is in it. */
+  /** Returns an account's usage and limit, reflecting every change acknowledged before the call. */
   CompletionStage<Quota> quota(AccountId account);
 
   /**
-   * Whether there is room for so many octets more. That an account has no limit may be remembered
-   * for some seconds, so that who has none pays nothing for it.
+   * Whether the account has room for this many more octets. The absence of a limit may be cached
+   * for some seconds, so that the check costs unlimited accounts nothing.
    */
   default CompletionStage<Boolean> hasRoom(AccountId account, long octets) {
     return quota(account).thenApply(quota -> quota.hasRoom(octets));
   }
 
   /**
-   * Gives an account a quota.
+   * Sets an account's quota.
    *
-   * @param octets or {@link #UNLIMITED}; empty: what the settings say
+   * @param octets the limit, or {@link #UNLIMITED}; empty for the default from the settings
    */
   CompletionStage<Void> setQuota(AccountId account, OptionalLong octets);
 
   /**
-   * What there is and what there may be.
+   * An account's storage usage and limit.
    *
-   * @param used octets of all messages
+   * @param used the total size of all messages, in octets
    * @param limit in octets, or {@link #UNLIMITED}
    */
   record Quota(long used, long limit) {
-    /** Whether there is a limit. */
     public boolean isLimited() {
       return limit != UNLIMITED;
     }
 
-    /** Whether so many octets more are within the limit. */
+    /** Whether this many more octets are within the limit. */
     public boolean hasRoom(long octets) {
       return octets <= limit - used;
     }

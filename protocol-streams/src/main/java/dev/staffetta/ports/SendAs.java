@@ -14,10 +14,10 @@ public interface SendAs {
   CompletionStage<List<AccountId>> teamsOf(AccountId user);
 
   /**
-   * Files a message that was sent as a team in its Sent folder, unless it is there already. Never
-   * fails: the message has been sent.
+   * Files a message that was sent as a team in the team's Sent folder, unless it is there already.
+   * Never fails, since the message has been sent.
    *
-   * @param message stays the caller's to release
+   * @param message must still be released by the caller
    */
   CompletionStage<Void> fileCopy(AccountId team, SpooledMessage message);
 

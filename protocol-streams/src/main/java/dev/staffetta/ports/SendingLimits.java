@@ -13,10 +13,10 @@ public interface SendingLimits {
   /** The account's own limits. */
   CompletionStage<Limits> of(AccountId account);
 
-  /** Replaces them; effective on all nodes within seconds. */
+  /** Replaces the account's limits; effective on all nodes within seconds. */
   CompletionStage<Void> set(AccountId account, Limits limits);
 
-  /** Numbers of remote recipients. Empty: the default applies. */
+  /** The maximum numbers of remote recipients; where empty, the default applies. */
   record Limits(Optional<Integer> recipientsPerHour, Optional<Integer> recipientsPerDay) {
     public static final Limits DEFAULT = new Limits(Optional.empty(), Optional.empty());
 

@@ -20,31 +20,31 @@ import java.util.function.UnaryOperator;
  * suspended, and their domains may share; see also {@link Access#whileOwnerIsSuspended}. A change
  * takes effect at once on the node that made it, and on all others within five seconds. A folder
  * made by {@link Folders#create} starts with the grants of its nearest existing parent (RFC 4314
- * 4). The ids in all results but notifications carry current addresses.
+ * 4). The ids in all results except notifications carry current addresses.
  */
 public interface Sharing {
-  /** The most accounts that one account shares with. */
+  /** The maximum number of accounts that one account shares with. */
   int MAX_GRANTEES = 1000;
 
-  /** The most accounts that share with one account. */
+  /** The maximum number of accounts that share with one account. */
   int MAX_OWNERS = 200;
 
-  /** The most grants of single folders that one account has made, over all grantees. */
+  /** The maximum number of single-folder grants that one account makes, over all grantees. */
   int MAX_FOLDER_GRANTS = 10_000;
 
   /**
-   * What a user may do with an account now. It is cached, so ask for every command and do not keep
-   * the answer. For the user's own account it is complete on return.
+   * Returns a user's current access to an account. It is cached, so ask for every command and do
+   * not keep the result. For the user's own account the stage is already complete.
    *
-   * @param owner only its key counts; may be made from a client's input
+   * @param owner only its key is used; may be made from a client's input
    * @return an empty access, with {@code owner} as given, both if nothing is granted and if there
    *     is no such account
    */
   CompletionStage<Access> access(AccountId user, AccountId owner);
 
   /**
-   * The user's access to other accounts, none of it empty, ordered by the owner's address. It is
-   * cached like {@link #access}, and costs a user without grants no quorum round trip.
+   * The user's non-empty access to other accounts, ordered by the owner's address. It is cached
+   * like {@link #access}, and costs a user without grants no quorum round trip.
    */
   CompletionStage<List<Access>> sharedWith(AccountId user);
 
@@ -86,8 +86,8 @@ public interface Sharing {
   CompletionStage<Boolean> unshare(AccountId owner, AccountId grantee);
 
   /**
-   * The account with exactly this address, if {@code account} may share with it, or is it. An
-   * account in any other domain is not found, just like one that does not exist.
+   * Finds the account with exactly this address, if it is {@code account} itself or one that it may
+   * share with. An account in any other domain is not found, just like one that does not exist.
    */
   CompletionStage<Optional<AccountId>> findPrincipal(AccountId account, MailAddress address);
 
@@ -108,11 +108,11 @@ public interface Sharing {
 
   /**
    * Calls a listener within five seconds of any change to the user's {@link #sharedWith}, {@link
-   * #grantsBy} or {@link #notifications}, when those give the new answer. It may be called without
-   * a change. Only a loss of access is certain to be reported while nodes fail.
+   * #grantsBy} or {@link #notifications}, once those return the new result. It may be called
+   * without a change. During node failures, only a loss of access is certain to be reported.
    *
-   * @param changed called from any thread; must not block
-   * @return ends the subscription
+   * @param listener called from any thread; must not block
+   * @return an action that ends the subscription
    */
-  Runnable subscribe(AccountId user, Runnable changed);
+  Runnable subscribe(AccountId user, Runnable listener);
 }

@@ -11,17 +11,16 @@ import java.util.function.UnaryOperator;
  * durable and applies to all mail that arrives after it.
  */
 public interface SieveScriptStore {
-  /** All scripts of an account; one that has none has an empty list. */
+  /** Returns all scripts of an account, which may be none. */
   CompletionStage<SieveScripts> all(AccountId account);
 
   /**
-   * Changes them. Refused with {@link dev.staffetta.model.Refusal.Code#CANNOT} and a sentence that
-   * names the line if a script that is new or has a new text cannot be read.
+   * Changes an account's scripts. Refused with {@link dev.staffetta.model.Refusal.Code#CANNOT} and
+   * a message that names the line if a new or modified script does not compile.
    *
-   * @param change from what is there to what is to be there, by the methods of {@link
-   *     SieveScripts}, whose refusals are answered; called again, with what is there then, when
-   *     somebody else was quicker
-   * @return what is there now
+   * @param change maps the current scripts to the new ones using the methods of {@link
+   *     SieveScripts}, whose refusals fail the stage; called again after a concurrent change
+   * @return the stored scripts
    */
   CompletionStage<SieveScripts> change(AccountId account, UnaryOperator<SieveScripts> change);
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Browser login through a domain's OpenID Connect provider. No node keeps anything between the two
+ * Browser login through a domain's OpenID Connect provider. No node keeps state between the two
  * steps of a login, so they may reach different nodes. While the provider is unreachable, stages
  * fail with {@link Refusal.Code#UNAVAILABLE}.
  */
@@ -24,16 +24,16 @@ public interface SingleSignOn {
    * Starts a login. Refused with NONEXISTENT if the domain has no provider.
    *
    * @param user an address, as the user typed it
-   * @param origin of this server, as the browser sees it
-   * @param isForConsole is handed back when the login completes
+   * @param origin this server's origin, as the browser sees it
+   * @param isForConsole whether the login is for the admin console; returned when it completes
    */
   CompletionStage<Redirect> begin(String user, String origin, boolean isForConsole);
 
   /**
-   * Completes a login and opens a browser session. Refused with NOPERM and a sentence for the user.
+   * Completes a login and opens a browser session. Refused with NOPERM and a message for the user.
    *
    * @param domain from the callback's path
-   * @param pendingLogin what the browser kept of the {@link Redirect}
+   * @param pendingLogin the value that the browser kept from the {@link Redirect}
    * @param response the callback's query parameters
    */
   CompletionStage<Completed> complete(
@@ -50,7 +50,7 @@ public interface SingleSignOn {
    */
   CompletionStage<Void> requireRecentLogin(AccountId account, String credential);
 
-  /** Makes an account a local one again, without its app passwords and browser sessions. */
+  /** Unlinks an account from its provider, removing its app passwords and browser sessions. */
   CompletionStage<Void> unlink(AccountId account);
 
   /** Tests a domain's settings against its provider. Refused with NONEXISTENT if it has none. */
@@ -76,7 +76,7 @@ public interface SingleSignOn {
   /** One result of {@link #check}. */
   record Finding(Severity severity, String subject, String remark) {}
 
-  /** With an error no login works; with a warning some do not. */
+  /** The severity of a finding: with an error no login works; with a warning some fail. */
   enum Severity {
     OK,
     WARNING,

@@ -9,10 +9,13 @@ import org.apache.pekko.util.ByteString;
  * memory if small, on the node's disk if large. It gives no durability guarantee.
  */
 public interface Spool {
-  /** Starts a message, or any other file, of which every octet is kept. */
+  /** Starts spooling a message or any other file, keeping every octet unchanged. */
   Writer open();
 
-  /** Starts a message that somebody else wrote, and that is to be stored. */
+  /**
+   * Starts spooling a received message that is to be stored, with the default policy for binary
+   * content.
+   */
   default Writer openMail() {
     return openMail(BinaryPolicy.STORED);
   }
@@ -25,23 +28,24 @@ public interface Spool {
     return new MailWriter(this, policy);
   }
 
-  /** Some bytes from an offset on of a message that this spool holds; none at its end. */
+  /** Reads a chunk of a spooled message from an offset; empty at the message's end. */
   CompletionStage<ByteString> read(SpooledMessage message, long offset);
 
-  /**
-   * Takes one message, chunk by chunk. One call at a time: the next after the last one's answer.
-   */
+  /** Receives one message, chunk by chunk. Each call must complete before the next is made. */
   interface Writer {
-    /** Takes a chunk; the answer says that the next may come. */
+    /** Appends a chunk; completes when the next may be written. */
     CompletionStage<Void> append(ByteString chunk);
 
-    /** Bytes taken so far. */
+    /** The number of bytes written so far. */
     long size();
 
-    /** The message is whole: its structure is known now. */
+    /** Ends the message and returns it with its parsed structure. */
     CompletionStage<SpooledMessage> finish();
 
-    /** Gives up; frees what was taken. May be called at any time, twice, and after finish. */
+    /**
+     * Discards the message and frees its storage. May be called at any time, twice, and after
+     * finish.
+     */
     void discard();
   }
 }

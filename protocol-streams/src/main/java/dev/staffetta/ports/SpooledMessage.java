@@ -12,21 +12,21 @@ import org.apache.pekko.util.ByteString;
  * it after delivery.
  */
 public interface SpooledMessage {
-  /** Names its content, and this delivery of it. */
+  /** The id of the message's content, which also identifies this delivery. */
   ContentId content();
 
-  /** In bytes. */
+  /** The message's size in bytes. */
   long size();
 
-  /** Envelope and structure. */
+  /** The message's parsed envelope and MIME structure. */
   MessageSummary summary();
 
-  /** Its bytes, from the start; may be read more than once. */
+  /** Streams the message's bytes from the start; may be read more than once. */
   Source<ByteString, NotUsed> bytes();
 
   /**
-   * The same at once, where they lie in memory anyway: a stream for each small message costs more
-   * than the message does.
+   * The message's bytes, if they are in memory anyway. For a small message, a stream costs more
+   * than the message itself.
    */
   default Optional<ByteString> inMemory() {
     return Optional.empty();

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Suspends and resumes accounts and domains. A change completes when it is in force on all nodes,
- * and tells whether anything changed.
+ * and returns whether anything changed.
  */
 public interface Suspensions {
 
@@ -18,13 +18,15 @@ public interface Suspensions {
    */
   CompletionStage<Boolean> suspend(AccountId account, Suspension suspension);
 
-  /** Lifts the account's own suspension; only the operator lifts the operator's. */
+  /**
+   * Lifts the account's own suspension; only the operator may lift one that the operator imposed.
+   */
   CompletionStage<Boolean> resume(AccountId account, boolean isOperator);
 
   /** The account's own suspension, whatever its domain's is. */
   CompletionStage<Optional<Suspension>> of(AccountId account);
 
-  /** Suspends a domain with all its accounts. Only the operator does. */
+  /** Suspends a domain with all its accounts. Only the operator may do this. */
   CompletionStage<Boolean> suspendDomain(String domain, boolean defersMail);
 
   /** Lifts a domain's suspension; accounts that are suspended themselves stay so. */

@@ -16,18 +16,18 @@ import java.util.concurrent.CompletionStage;
  * searched directly.
  */
 public interface TextIndex {
-  /** Knows no mail. */
+  /** An index that contains no messages. */
   TextIndex EMPTY =
       new TextIndex() {
         @Override
         public void warmUp(AccountId account) {
-          // Nothing ever gets ready here.
+          // There is no index to prepare.
         }
 
         @Override
-        public CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts) {
+        public CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> terms) {
           return CompletableFuture.completedStage(
-              Collections.nCopies(texts.size(), mail -> MatchResult.UNKNOWN));
+              Collections.nCopies(terms.size(), mail -> MatchResult.UNKNOWN));
         }
 
         @Override
@@ -38,9 +38,12 @@ public interface TextIndex {
         }
       };
 
-  /** Where a text may be. Accents are ignored, except in IMAP's SUBJECT, HEADER and BODY. */
+  /**
+   * The parts of a message that can be searched. Accents are ignored, except in IMAP's SUBJECT,
+   * HEADER and BODY.
+   */
   enum TextField {
-    /** Names and addresses, as {@code name <address>}; the start of them, when they are many. */
+    /** Names and addresses, as {@code name <address>}; a long list is truncated. */
     FROM,
     TO,
     CC,
@@ -48,7 +51,7 @@ public interface TextIndex {
     SUBJECT,
     /** Any field of the message's header or of a part's, as {@code name: value}. */
     HEADER,
-    /** Texts of the body, and headers of messages in it (RFC 9051 6.4.4, BODY). */
+    /** The text parts of the body, and the headers of embedded messages (RFC 9051 6.4.4, BODY). */
     BODY,
     /** The subject, as JMAP searches it. */
     VISIBLE_SUBJECT,
@@ -56,14 +59,14 @@ public interface TextIndex {
     VISIBLE_BODY,
     /** The file names of the parts. */
     FILE_NAME,
-    /** Something can be downloaded; the text is empty. */
+    /** Matches messages that have an attachment; the search text is empty. */
     ATTACHMENT
   }
 
   /**
-   * A text that is looked for, in any case.
+   * A text to search for, ignoring case.
    *
-   * @param where in any of these
+   * @param where the fields, any of which may contain it
    */
   record SearchTerm(Set<TextField> where, String text) {
     public SearchTerm {
@@ -71,41 +74,41 @@ public interface TextIndex {
     }
   }
 
-  /** Whether a mail has a text. */
+  /** Whether a message contains a search term. */
   enum MatchResult {
     YES,
     NO,
-    /** It has to be read. */
+    /** The index cannot tell, so the message must be read. */
     UNKNOWN
   }
 
-  /** Which mails have a text. For any thread; quickest when asked in the order of ids. */
+  /** Which messages contain a search term. Thread-safe; fastest when queried in id order. */
   interface IndexMatches {
     MatchResult of(ContentId mail);
   }
 
   /**
-   * By what mails are ordered (RFC 8621 4.4.2), in any case.
+   * The case-insensitive values by which emails are sorted (RFC 8621 4.4.2).
    *
-   * @param from name or address of the first
-   * @param to the same
-   * @param subject without what replies put before it
-   * @param sentAt in seconds since 1970
+   * @param from the name or address of the first sender
+   * @param to the name or address of the first recipient
+   * @param subject without reply prefixes
+   * @param sentAt in epoch seconds
    */
   record SortFields(String from, String to, String subject, OptionalLong sentAt) {}
 
-  /** Somebody will probably search in this account's mails: it may begin to get ready. */
+  /** Hints that the account will probably be searched soon, so that its index can be prepared. */
   void warmUp(AccountId account);
 
-  /** Looks for some texts; in their order. */
-  CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts);
+  /** Searches for several terms, returning their matches in the same order. */
+  CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> terms);
 
-  /** The same, without starting to index an account that has no index. */
+  /** Like {@link #find}, but does not start indexing an account that has no index. */
   default CompletionStage<List<IndexMatches>> findIfIndexed(
-      AccountId account, List<SearchTerm> texts) {
-    return find(account, texts);
+      AccountId account, List<SearchTerm> terms) {
+    return find(account, terms);
   }
 
-  /** The headings of mails in their order; empty for those that it does not know. */
+  /** Returns the sort fields of messages, in order; empty for those that are not indexed. */
   CompletionStage<List<Optional<SortFields>>> sortFields(AccountId account, List<ContentId> mails);
 }

@@ -14,39 +14,45 @@ public interface TwoFactorAuth {
   CompletionStage<Boolean> isEnabled(AccountId account);
 
   /**
-   * Begins: makes a secret for the owner's device. Nothing changes for him until he has confirmed
-   * it; begun anew, the secret before is worth nothing. Refused with {@link
-   * dev.staffetta.model.Refusal.Code#ALREADYEXISTS} where it is on.
+   * Starts enrolment by generating a secret for the user's device. Nothing changes until it is
+   * confirmed; enrolling again invalidates the previous secret. Refused with {@link
+   * dev.staffetta.model.Refusal.Code#ALREADYEXISTS} if two-factor authentication is already
+   * enabled.
    */
   CompletionStage<Enrolment> enrol(AccountId account);
 
   /**
-   * Turns it on, with the first code that the device shows. Ends all sessions that came by the
-   * password alone, in browsers too, and all push subscriptions.
+   * Enables two-factor authentication, given the first code that the device shows. Ends all
+   * sessions that logged in by the password alone, including browser sessions, and all push
+   * subscriptions.
    *
-   * @param keptSession the {@link Accounts.AuthenticatedSession#credential} of the browser that
-   *     asks, which stays logged in
-   * @return recovery codes, each good for one login without the device; nobody can tell them again
+   * @param keptSession the {@link Accounts.AuthenticatedSession#credential} of the requesting
+   *     browser, which stays logged in
+   * @return recovery codes, each valid for one login without the device; they cannot be retrieved
+   *     again
    */
   CompletionStage<List<String>> confirm(
       AccountId account, String code, Optional<String> keptSession);
 
-  /** The same, and no browser stays logged in. */
+  /** Enables two-factor authentication and logs out every browser. */
   default CompletionStage<List<String>> confirm(AccountId account, String code) {
     return confirm(account, code, Optional.empty());
   }
 
-  /** Turns it off, and forgets the secret. Whoever asks for it has made sure who he is. */
+  /**
+   * Disables two-factor authentication and deletes the secret. The caller must have verified the
+   * requester's identity.
+   */
   CompletionStage<Void> disable(AccountId account);
 
   /**
-   * What the owner's device has to know.
+   * The data with which the user sets up their authenticator.
    *
-   * @param secret in Base32, to be typed
-   * @param uri {@code otpauth:}, to be shown as a QR code
+   * @param secret in Base32, for manual entry
+   * @param uri an {@code otpauth:} URI, to be shown as a QR code
    */
   record Enrolment(String secret, URI uri) {
-    /** Without the secret: this may end in a log. */
+    /** Omits the secret, since the text may be logged. */
     @Override
     public String toString() {
       return "Enrolment";

@@ -6,8 +6,8 @@ import dev.staffetta.model.Page;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reports how much accounts and domains use. It reads counters, and wakes no mailbox. A domain's
- * figures cost as much as that domain has accounts and aliases.
+ * Reports the usage of accounts and domains. It reads counters, and loads no mailbox. The cost of a
+ * domain's figures is proportional to its number of accounts and aliases.
  */
 public interface UsageReport {
   CompletionStage<Page<AccountUsage>> accounts(DirectoryListing.Query query);
@@ -20,7 +20,7 @@ public interface UsageReport {
   /**
    * A domain's totals.
    *
-   * @param settings have its limits
+   * @param settings the domain's settings, which include its limits
    */
   record DomainUsage(
       String domain, long accounts, long aliases, long usedBytes, DomainSettings settings) {}

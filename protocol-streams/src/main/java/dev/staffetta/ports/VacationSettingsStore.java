@@ -10,16 +10,15 @@ import java.util.function.UnaryOperator;
  * durable and applies to all mail that arrives after it.
  */
 public interface VacationSettingsStore {
-  /** What an account has answered. */
+  /** Returns an account's vacation auto-reply settings. */
   CompletionStage<VacationSettings> settings(AccountId account);
 
   /**
-   * Changes it.
+   * Changes an account's vacation auto-reply settings.
    *
-   * @param change from what is there to what is to be there; a {@link dev.staffetta.model.Refusal}
-   *     that it throws is answered; called again, with what is there then, when somebody else was
-   *     quicker
-   * @return what is there now
+   * @param change maps the current settings to the new ones; may throw a {@link
+   *     dev.staffetta.model.Refusal}; called again after a concurrent change
+   * @return the stored settings
    */
   CompletionStage<VacationSettings> change(
       AccountId account, UnaryOperator<VacationSettings> change);

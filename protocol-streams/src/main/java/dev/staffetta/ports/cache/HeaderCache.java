@@ -23,10 +23,10 @@ import java.util.function.ToIntFunction;
  * folder that does not fit is served in part, and does not displace all others.
  */
 public final class HeaderCache {
-  /** Keeps nothing. */
+  /** A cache that stores nothing. */
   public static final HeaderCache DISABLED = new HeaderCache(0, Duration.ZERO, () -> 0);
 
-  /** Heap for a map entry, its key and the headers of a value's objects. */
+  /** The heap overhead of a map entry, its key and the object headers of its value. */
   private static final int ENTRY_OVERHEAD_BYTES = 112;
 
   private static final int COLUMN_OVERHEAD_BYTES = 512;
@@ -44,15 +44,15 @@ public final class HeaderCache {
   private final long maxAgeNanos;
   private final LongSupplier nanoTime;
 
-  /** Least recently used first. Guarded by this, as is the next. */
+  /** The columns, least recently used first. Guarded by this object's lock, as is the used size. */
   private final Map<Key, Entries> columns = new LinkedHashMap<>(16, 0.75f, true);
 
   private long usedBytes;
 
   /**
-   * An empty cache.
+   * Creates an empty cache.
    *
-   * @param maxAge of a value; the owner must call {@link #dropExpired} from time to time
+   * @param maxAge the maximum age of a value; the owner must call {@link #dropExpired} periodically
    */
   public HeaderCache(long maxBytes, Duration maxAge, LongSupplier nanoTime) {
     this.maxBytes = maxBytes;
@@ -61,12 +61,12 @@ public final class HeaderCache {
   }
 
   /**
-   * A column, for the length of one command.
+   * Returns a column, to be used for the duration of one command.
    *
-   * @param sizeInBytes of a value's data
+   * @param valueSizer computes the size of a value's data
    */
   public synchronized <T> Column<T> column(
-      AccountId account, Kind<T> kind, ToIntFunction<T> sizeInBytes) {
+      AccountId account, Kind<T> kind, ToIntFunction<T> valueSizer) {
     Key key = new Key(account.key(), kind);
     long now = nanoTime.getAsLong();
     Entries entries = columns.get(key);
@@ -82,22 +82,22 @@ public final class HeaderCache {
         entries.isDropped = true;
       }
     }
-    return new Column<>(entries, kind.type(), sizeInBytes);
+    return new Column<>(entries, kind.type(), valueSizer);
   }
 
   /** Drops the columns that have reached the maximum age. */
   public synchronized void dropExpired() {
     long now = nanoTime.getAsLong();
-    for (Iterator<Entries> all = columns.values().iterator(); all.hasNext(); ) {
-      Entries entries = all.next();
+    for (Iterator<Entries> iterator = columns.values().iterator(); iterator.hasNext(); ) {
+      Entries entries = iterator.next();
       if (isExpired(entries, now)) {
-        all.remove();
+        iterator.remove();
         release(entries);
       }
     }
   }
 
-  /** An estimate of the heap that it takes. */
+  /** The estimated heap usage of the cache. */
   public synchronized long usedBytes() {
     return usedBytes;
   }
@@ -114,18 +114,18 @@ public final class HeaderCache {
     }
   }
 
-  /** Makes room at the expense of other columns, unless this one is full. */
+  /** Reserves space by evicting other columns; returns false if this column is full. */
   private boolean reserve(Entries entries, long bytes) {
-    if (entries.bytes + bytes > maxBytes / 2) {
+    if (entries.reservedBytes + bytes > maxBytes / 2) {
       return false;
     }
-    entries.bytes += bytes;
+    entries.reservedBytes += bytes;
     usedBytes += bytes;
     if (usedBytes > maxBytes) {
-      for (Iterator<Entries> all = columns.values().iterator(); usedBytes > maxBytes; ) {
-        Entries oldest = all.next();
+      for (Iterator<Entries> iterator = columns.values().iterator(); usedBytes > maxBytes; ) {
+        Entries oldest = iterator.next();
         if (oldest != entries) {
-          all.remove();
+          iterator.remove();
           release(oldest);
         }
       }
@@ -133,9 +133,12 @@ public final class HeaderCache {
     return true;
   }
 
-  /** A command that still has the column must not keep its values in the heap. */
+  /**
+   * Frees a column's values, so that a command that still holds the column does not keep them in
+   * the heap.
+   */
   private void release(Entries entries) {
-    usedBytes -= entries.bytes;
+    usedBytes -= entries.reservedBytes;
     entries.isDropped = true;
     entries.values = new ConcurrentHashMap<>();
   }
@@ -144,7 +147,7 @@ public final class HeaderCache {
   private static final class Entries {
     private final long createdAtNanos;
     private volatile Map<ContentId, Object> values = new ConcurrentHashMap<>();
-    private long bytes;
+    private long reservedBytes;
     private boolean isDropped;
 
     Entries(long createdAtNanos) {
@@ -156,22 +159,22 @@ public final class HeaderCache {
   public final class Column<T> {
     private final Entries entries;
     private final Class<T> type;
-    private final ToIntFunction<T> sizeInBytes;
+    private final ToIntFunction<T> valueSizer;
 
-    private Column(Entries entries, Class<T> type, ToIntFunction<T> sizeInBytes) {
+    private Column(Entries entries, Class<T> type, ToIntFunction<T> valueSizer) {
       this.entries = entries;
       this.type = type;
-      this.sizeInBytes = sizeInBytes;
+      this.valueSizer = valueSizer;
     }
 
-    /** The value, which must not be changed. */
+    /** Returns the cached value, which must not be modified. */
     public Optional<T> get(ContentId content) {
       return Optional.ofNullable(type.cast(entries.values.get(content)));
     }
 
     /** Keeps a value if there is room, and returns it. */
     public T put(ContentId content, T value) {
-      add(entries, content, value, sizeInBytes.applyAsInt(value));
+      add(entries, content, value, valueSizer.applyAsInt(value));
       return value;
     }
   }
