@@ -9,11 +9,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * A client's login on its connection. A session obtains it with the correct password, holds it
- * while acting for the account, and ends it. It ends with the connection at the latest. If the
- * password is changed or the account is removed, the login ends the session.
+ * A client's login on its connection. A session obtains it with valid credentials, holds it while
+ * acting for the account, and ends it. It ends with the connection at the latest. If the password
+ * is changed or the account is removed, the login ends the session.
  *
- * @param ending lets go of all that was taken for it
+ * @param ending releases everything that the login holds
  * @param maySend see {@link Accounts.AuthenticatedSession#maySend}
  * @param credential see {@link Accounts.AuthenticatedSession#credential}
  */
@@ -22,8 +22,8 @@ public record ConnectionLogin(
   /**
    * Logs in; refused as {@link Accounts#authenticate} refuses.
    *
-   * @param client whose failures are counted
-   * @param session that is ended when the login counts no more
+   * @param client the address against which failed logins are counted
+   * @param session is ended when the login becomes invalid
    */
   public static CompletionStage<ConnectionLogin> authenticate(
       Accounts accounts,
@@ -33,15 +33,15 @@ public record ConnectionLogin(
     return accounts
         .authenticate(credentials, client, session::end)
         .thenApply(
-            admission ->
+            authenticated ->
                 new ConnectionLogin(
-                    admission.account(),
-                    session.hold(admission.left()),
-                    admission.maySend(),
-                    admission.credential()));
+                    authenticated.account(),
+                    session.hold(authenticated.left()),
+                    authenticated.maySend(),
+                    authenticated.credential()));
   }
 
-  /** The same with something more that it holds, which is let go first. */
+  /** Returns a login that holds one more resource, which is released first. */
   public ConnectionLogin holding(Runnable release) {
     return new ConnectionLogin(
         account,
@@ -53,9 +53,9 @@ public record ConnectionLogin(
         credential);
   }
 
-  /** What it was taken for; when that cannot be had, the login ends. */
-  public <T> CompletionStage<T> endOnFailure(CompletionStage<T> purpose) {
-    return purpose.whenComplete(
+  /** Ends the login if the given stage fails. */
+  public <T> CompletionStage<T> endOnFailure(CompletionStage<T> stage) {
+    return stage.whenComplete(
         (value, failure) -> {
           if (failure != null) {
             end();
@@ -63,15 +63,15 @@ public record ConnectionLogin(
         });
   }
 
-  /** Has it end, as a session asks for things. */
+  /** Returns an effect that ends the login. */
   public <P> SessionEffect<P, Done> endEffect() {
-    return surroundings -> {
+    return environment -> {
       end();
       return CompletableFuture.completedStage(Done.done());
     };
   }
 
-  /** Nobody is logged in by it any more. */
+  /** Ends the login and releases its resources. */
   public void end() {
     ending.run();
   }

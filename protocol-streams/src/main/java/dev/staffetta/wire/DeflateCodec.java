@@ -16,33 +16,33 @@ import org.apache.pekko.util.ByteStringBuilder;
  * by one thread at a time.
  */
 final class DeflateCodec implements AutoCloseable {
-  /** What is received is given out in pieces so large: few bytes may stand for very many. */
+  /** Input is inflated in chunks of this size, since a few bytes can expand enormously. */
   private static final int CHUNK_IN_BYTES = 16 * 1024;
 
-  /** Java wants room for more than the mark at the end of a piece. */
+  /** Extra output space for the flush marker; the JDK needs more than the marker's own size. */
   private static final int FLUSH_MARKER_RESERVE = 64;
 
   private static final ThreadLocal<Deflater> DEFLATER =
       ThreadLocal.withInitial(() -> new Deflater(Deflater.BEST_SPEED, true));
 
-  /** How a flush ends: an empty block that is not compressed (RFC 1951 3.2.4). */
-  private static final byte[] FLUSH = {0, 0, (byte) 0xff, (byte) 0xff};
+  /** The end of a sync flush: an empty stored block (RFC 1951 3.2.4). */
+  private static final byte[] FLUSH_MARKER = {0, 0, (byte) 0xff, (byte) 0xff};
 
   private final Inflater inflater = new Inflater(true);
 
-  /** What came last, of which the inflater has been given as much. */
-  private byte[] received = {};
+  /** The compressed input received last, which is fed to the inflater one flush at a time. */
+  private byte[] compressedInput = {};
 
-  private int given;
+  private int inputOffset;
 
-  /** How many octets of the end of a flush came last. */
-  private int flushSeen;
+  /** How many octets of the flush marker the input scanned so far ends with. */
+  private int markerBytesMatched;
 
-  /** Compresses a piece so that the client can read all of it at once. */
-  static ByteString compress(ByteString piece) {
+  /** Compresses and flushes a chunk, so that the client can read all of it at once. */
+  static ByteString compress(ByteString chunk) {
     Deflater deflater = DEFLATER.get();
-    deflater.setInput(piece.toArrayUnsafe());
-    byte[] buffer = new byte[Math.min(piece.size(), CHUNK_IN_BYTES) + FLUSH_MARKER_RESERVE];
+    deflater.setInput(chunk.toArrayUnsafe());
+    byte[] buffer = new byte[Math.min(chunk.size(), CHUNK_IN_BYTES) + FLUSH_MARKER_RESERVE];
     ByteStringBuilder compressed = ByteString.createBuilder();
     int size;
     do {
@@ -53,26 +53,27 @@ final class DeflateCodec implements AutoCloseable {
     return compressed.result();
   }
 
-  /** Takes what was received; all that came before must have been given out. */
+  /** Supplies received input; the previous input must have been fully inflated. */
   void offer(ByteString compressed) {
-    received = compressed.toArrayUnsafe();
-    given = 0;
+    compressedInput = compressed.toArrayUnsafe();
+    inputOffset = 0;
   }
 
   /**
-   * The next piece of what was received. What the client flushed is given out whole before anything
-   * after it is looked at: that may be plain text already.
+   * Inflates the next chunk. Everything up to a client's flush is returned before later input is
+   * examined, since that may already be plain text.
    *
-   * @return empty: more bytes are needed
-   * @throws DataFormatException for what is not compressed, or ends
+   * @return empty if more input is needed
+   * @throws DataFormatException if the input is not valid DEFLATE data, or the compressed stream
+   *     ends
    */
   ByteString next() throws DataFormatException {
     byte[] buffer = new byte[CHUNK_IN_BYTES];
     int size = inflater.inflate(buffer);
-    while (size == 0 && !inflater.finished() && given < received.length) {
+    while (size == 0 && !inflater.finished() && inputOffset < compressedInput.length) {
       int end = endOfFlush();
-      inflater.setInput(received, given, end - given);
-      given = end;
+      inflater.setInput(compressedInput, inputOffset, end - inputOffset);
+      inputOffset = end;
       size = inflater.inflate(buffer);
     }
     if (inflater.needsDictionary() || (size == 0 && inflater.finished())) {
@@ -81,40 +82,40 @@ final class DeflateCodec implements AutoCloseable {
     return ByteString.fromArray(buffer, 0, size);
   }
 
-  /** Where the client's next flush ends, or what was received does. */
+  /** Returns the offset after the client's next flush marker, or the end of the input. */
   private int endOfFlush() {
-    for (int at = given; at < received.length; at++) {
-      if (received[at] == FLUSH[flushSeen]) {
-        flushSeen++;
-      } else if (received[at] == 0) {
-        flushSeen = flushSeen == 2 ? 2 : 1;
+    for (int at = inputOffset; at < compressedInput.length; at++) {
+      if (compressedInput[at] == FLUSH_MARKER[markerBytesMatched]) {
+        markerBytesMatched++;
+      } else if (compressedInput[at] == 0) {
+        markerBytesMatched = markerBytesMatched == 2 ? 2 : 1;
       } else {
-        flushSeen = 0;
+        markerBytesMatched = 0;
       }
-      if (flushSeen == FLUSH.length) {
-        flushSeen = 0;
+      if (markerBytesMatched == FLUSH_MARKER.length) {
+        markerBytesMatched = 0;
         return at + 1;
       }
     }
-    return received.length;
+    return compressedInput.length;
   }
 
-  /** The client compresses no more: what it sent after its last flush, as it came. */
+  /** Ends compression, and returns the raw input that followed the client's last flush. */
   ByteString end() {
-    byte[] mark = new byte[CHUNK_IN_BYTES];
+    byte[] discarded = new byte[CHUNK_IN_BYTES];
     try {
-      while (inflater.inflate(mark) > 0) {
-        // The last flush, whose mark says nothing.
+      while (inflater.inflate(discarded) > 0) {
+        // Drain the last flush, whose marker produces no output.
       }
     } catch (DataFormatException e) {
-      // Then it is no mark, and nothing that could be understood.
+      // Not a flush marker, and nothing that could be inflated.
     }
-    int from = inflater.finished() ? given - inflater.getRemaining() : given;
+    int from = inflater.finished() ? inputOffset - inflater.getRemaining() : inputOffset;
     close();
-    return ByteString.fromArray(received, from, received.length - from);
+    return ByteString.fromArray(compressedInput, from, compressedInput.length - from);
   }
 
-  /** Without what may be left of a flush's mark: octets with which no command begins. */
+  /** Strips any remainder of a flush marker: octets with which no command begins. */
   static ByteString withoutMark(ByteString plain) {
     return plain.dropWhile(octet -> (byte) octet == 0 || (byte) octet == (byte) 0xff);
   }

@@ -13,33 +13,31 @@ import org.apache.pekko.util.ByteString;
  * @param <F> the protocol's frames
  */
 public interface Framer<F> {
-  /**
-   * What the session tells its framer: how the next bytes are to be cut. Each protocol has its own.
-   */
+  /** A protocol-specific instruction from the session on how to frame the following bytes. */
   interface Mode {}
 
   /** Takes the next segment of the stream. */
   void offer(ByteString bytes);
 
-  /** The next frame; empty: more bytes are needed. */
+  /** Returns the next frame; empty if more bytes are needed. */
   Optional<F> poll();
 
   /**
-   * Whether the reply to the last frame may wait for the next one: the client has sent more, and
-   * reads the replies to all of it together.
+   * Whether the reply to the last frame may be held back for the next one, because the client has
+   * pipelined more commands and reads their replies together.
    */
   default boolean isReplyGrouped() {
     return false;
   }
 
   /**
-   * Changes how the bytes from here on are cut, those already offered and not yet polled included.
+   * Changes how the following bytes are framed, including those already offered but not yet polled.
    */
   void mode(Mode mode);
 
   /**
-   * Drops what is buffered: what a client sent in plain text must not be taken for what came by TLS
-   * (RFC 3207 6).
+   * Drops buffered input, so that plain text is never mistaken for data received over TLS (RFC 3207
+   * 6).
    */
   void reset();
 }

@@ -27,7 +27,7 @@ final class FramingStage<F>
     extends GraphStage<BidiShape<SessionOutput, SessionOutput, ByteString, F>> {
   private static final Logger LOG = LoggerFactory.getLogger(FramingStage.class);
 
-  private static final int MAX_GROUPED = 4 * 1024;
+  private static final int MAX_GROUPED_REPLY_BYTES = 4 * 1024;
 
   private final ConnectionInfo connection;
   private final Framer<F> framer;
@@ -37,7 +37,7 @@ final class FramingStage<F>
   private final Inlet<ByteString> networkIn = Inlet.create("FramingStage.networkIn");
   private final Outlet<F> framesOut = Outlet.create("FramingStage.framesOut");
 
-  /** For one connection, whose framer this stage owns from now on. */
+  /** Creates the stage for one connection, taking ownership of its framer. */
   FramingStage(ConnectionInfo connection, Framer<F> framer) {
     this.connection = connection;
     this.framer = framer;
@@ -54,17 +54,19 @@ final class FramingStage<F>
   }
 
   private final class Logic extends GraphStageLogic {
-    /** Present from where the session compresses. */
+    /** Present while compression is active. */
     private Optional<DeflateCodec> compression = Optional.empty();
 
-    /** Whether the end of what was compressed may be followed by the rest of its mark. */
-    private boolean isMarkDue;
+    /** Whether compression has just ended, so that the rest of a flush marker may still arrive. */
+    private boolean mayReceiveFlushMarker;
 
-    /** Replies that are sent with the next one; while there are any, the network asks for more. */
-    private ByteString grouped = ByteString.emptyByteString();
+    /**
+     * Replies held back to be sent with the next one; non-empty only while the network has demand.
+     */
+    private ByteString groupedReplies = ByteString.emptyByteString();
 
-    /** What the session said when the network did not ask for more. */
-    private Optional<SessionOutput> next = Optional.empty();
+    /** Session output that arrived while the network had no demand. */
+    private Optional<SessionOutput> pendingOutput = Optional.empty();
 
     Logic() {
       super(shape());
@@ -74,7 +76,7 @@ final class FramingStage<F>
             @Override
             public void onPush() {
               ByteString bytes = grab(networkIn);
-              guarded(() -> take(bytes));
+              guarded(() -> onNetworkBytes(bytes));
             }
 
             @Override
@@ -103,13 +105,13 @@ final class FramingStage<F>
             @Override
             public void onPush() {
               SessionOutput outgoing = grab(sessionIn);
-              guarded(() -> pass(outgoing));
+              guarded(() -> onSessionOutput(outgoing));
             }
 
             @Override
             public void onUpstreamFinish() {
               sendGrouped();
-              next.ifPresentOrElse(
+              pendingOutput.ifPresentOrElse(
                   last -> emit(networkOut, last, Logic.this::completeStage),
                   Logic.this::completeStage);
             }
@@ -119,9 +121,9 @@ final class FramingStage<F>
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              if (next.isPresent()) {
-                push(networkOut, next.get());
-                next = Optional.empty();
+              if (pendingOutput.isPresent()) {
+                push(networkOut, pendingOutput.get());
+                pendingOutput = Optional.empty();
               } else if (!hasBeenPulled(sessionIn)) {
                 pull(sessionIn);
               }
@@ -134,17 +136,17 @@ final class FramingStage<F>
       compression.ifPresent(DeflateCodec::close);
     }
 
-    private void take(ByteString bytes) {
+    private void onNetworkBytes(ByteString bytes) {
       if (compression.isPresent()) {
         compression.get().offer(bytes);
       } else {
-        ByteString text = isMarkDue ? DeflateCodec.withoutMark(bytes) : bytes;
-        isMarkDue &= text.isEmpty();
+        ByteString text = mayReceiveFlushMarker ? DeflateCodec.withoutMark(bytes) : bytes;
+        mayReceiveFlushMarker &= text.isEmpty();
         framer.offer(text);
       }
     }
 
-    private void pass(SessionOutput outgoing) {
+    private void onSessionOutput(SessionOutput outgoing) {
       if (outgoing instanceof SessionOutput.SetMode set) {
         framer.mode(set.mode());
         pull(sessionIn);
@@ -157,8 +159,8 @@ final class FramingStage<F>
         } else if (compression.isPresent()) {
           ByteString plain = compression.get().end();
           compression = Optional.empty();
-          isMarkDue = true;
-          take(plain);
+          mayReceiveFlushMarker = true;
+          onNetworkBytes(plain);
         }
         pull(sessionIn);
         return;
@@ -167,20 +169,22 @@ final class FramingStage<F>
         framer.reset();
       }
       if (outgoing instanceof SessionOutput.Bytes bytes) {
-        say(bytes.bytes());
+        sendBytes(bytes.bytes());
       } else {
         sendGrouped();
         send(outgoing);
       }
     }
 
-    private void say(ByteString bytes) {
+    private void sendBytes(ByteString bytes) {
       if (compression.isPresent()) {
         send(new SessionOutput.Bytes(DeflateCodec.compress(bytes)));
         return;
       }
-      grouped = grouped.concat(bytes);
-      if (grouped.size() < MAX_GROUPED && isAvailable(networkOut) && framer.isReplyGrouped()) {
+      groupedReplies = groupedReplies.concat(bytes);
+      if (groupedReplies.size() < MAX_GROUPED_REPLY_BYTES
+          && isAvailable(networkOut)
+          && framer.isReplyGrouped()) {
         pull(sessionIn);
       } else {
         sendGrouped();
@@ -188,9 +192,9 @@ final class FramingStage<F>
     }
 
     private void sendGrouped() {
-      if (grouped.nonEmpty()) {
-        SessionOutput bytes = new SessionOutput.Bytes(grouped);
-        grouped = ByteString.emptyByteString();
+      if (groupedReplies.nonEmpty()) {
+        SessionOutput bytes = new SessionOutput.Bytes(groupedReplies);
+        groupedReplies = ByteString.emptyByteString();
         send(bytes);
       }
     }
@@ -199,22 +203,25 @@ final class FramingStage<F>
       if (isAvailable(networkOut)) {
         push(networkOut, outgoing);
       } else {
-        next = Optional.of(outgoing);
+        pendingOutput = Optional.of(outgoing);
       }
     }
 
-    /** Does something with the framer, then gives a frame if one is asked for and whole. */
+    /**
+     * Runs an action on the framer, then emits a frame if one is demanded and complete. A bug
+     * aborts the connection.
+     */
     private void guarded(Runnable action) {
       try {
         action.run();
-        answer();
+        pushFrameIfDemanded();
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
         LOG.error("{}: internal error in the framer {}", connection.id(), framer.getClass(), bug);
         failStage(new ConnectionAbortedException("internal error in the framer"));
       }
     }
 
-    private void answer() {
+    private void pushFrameIfDemanded() {
       if (!isAvailable(framesOut)) {
         return;
       }
@@ -231,10 +238,10 @@ final class FramingStage<F>
         push(framesOut, frame.get());
         return;
       }
-      // The client has had all that it asked for so far (RFC 2920 3.2).
+      // No complete command is left, so the held-back replies must be sent now (RFC 2920 3.2).
       sendGrouped();
       if (isClosed(networkIn)) {
-        complete(framesOut); // What is left is no whole frame, and never will be.
+        complete(framesOut); // Any remaining input is an incomplete frame, and is dropped.
       } else if (!hasBeenPulled(networkIn)) {
         pull(networkIn);
       }

@@ -11,8 +11,8 @@ public final class NulReplacer {
   private NulReplacer() {}
 
   /**
-   * The same octets with a question mark for each NUL: as many as there were, since clients were
-   * told how long the message is, and where its parts begin.
+   * Replaces each NUL with a question mark. The length is unchanged, since clients were told the
+   * message's size and the offsets of its parts.
    */
   public static ByteString withoutNul(ByteString octets) {
     int first = OctetSearch.first('\0', octets.toArrayUnsafe(), 0, octets.size());
@@ -24,7 +24,7 @@ public final class NulReplacer {
     return ByteString.fromArrayUnsafe(clean);
   }
 
-  /** The same in place, from {@code from} up to {@code to}. */
+  /** Replaces each NUL with a question mark in place, from {@code from} up to {@code to}. */
   public static void replaceIn(byte[] octets, int from, int to) {
     int at = from;
     while ((at = OctetSearch.first('\0', octets, at, to)) < to) {

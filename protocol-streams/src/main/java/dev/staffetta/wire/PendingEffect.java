@@ -9,35 +9,38 @@ import org.slf4j.LoggerFactory;
 /**
  * A requested effect, with the continuations for its success and its failure.
  *
- * @param <T> the turn of its protocol
- * @param <P> what the effect is carried out with
- * @param <A> the answer
+ * @param <T> the protocol's step builder
+ * @param <P> the environment in which the effect runs
+ * @param <A> the effect's result
  */
 public record PendingEffect<T, P, A>(
     SessionEffect<P, A> effect, Continuation<T, A> then, Continuation<T, Refusal> refused) {
   private static final Logger LOG = LoggerFactory.getLogger(PendingEffect.class);
 
-  /** How a session goes on. */
+  /** The code with which a session continues after an effect. */
   @FunctionalInterface
   public interface Continuation<T, A> {
-    /** Takes the answer. */
-    void resume(T turn, A answer);
+    /** Continues with the effect's result. */
+    void resume(T step, A result);
   }
 
-  /** Carries the effect out. Never fails: whoever does not say no but fails is not available. */
-  public CompletionStage<SessionInput<T>> run(P surroundings) {
-    CompletionStage<A> answer;
+  /**
+   * Runs the effect. The returned stage never fails: any failure other than a refusal is treated as
+   * UNAVAILABLE.
+   */
+  public CompletionStage<SessionInput<T>> run(P environment) {
+    CompletionStage<A> result;
     try {
-      answer = effect.run(surroundings);
+      result = effect.run(environment);
     } catch (RuntimeException failure) {
-      answer = CompletableFuture.failedStage(failure);
+      result = CompletableFuture.failedStage(failure);
     }
-    return answer.handle((value, failure) -> failure == null ? answered(value) : failed(failure));
+    return result.handle((value, failure) -> failure == null ? answered(value) : failed(failure));
   }
 
-  /** The input that the answer is. */
-  public SessionInput<T> answered(A answer) {
-    return turn -> then.resume(turn, answer);
+  /** Wraps the effect's result as a session input. */
+  public SessionInput<T> answered(A result) {
+    return step -> then.resume(step, result);
   }
 
   private SessionInput<T> failed(Throwable failure) {
@@ -46,6 +49,6 @@ public record PendingEffect<T, P, A>(
       LOG.warn("{} failed: {}", effect.getClass().getSimpleName(), failure.toString());
       LOG.debug("{} failed", effect.getClass().getSimpleName(), failure);
     }
-    return turn -> refused.resume(turn, refusal);
+    return step -> refused.resume(step, refusal);
   }
 }

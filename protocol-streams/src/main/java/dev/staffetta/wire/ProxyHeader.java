@@ -12,47 +12,50 @@ import org.apache.pekko.util.ByteString;
  * The header with which a load balancer identifies the original client of a connection. Versions 1
  * and 2 of the PROXY protocol, as defined in HAProxy's proxy-protocol.txt.
  *
- * @param client empty: the balancer speaks for itself, or does not know
- * @param length in octets; what follows is the client's
+ * @param client empty if the connection is the balancer's own, or the client is unknown
+ * @param length the header's size in octets; the client's data follows it
  */
 public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
   /** The longest line of version 1, with its CRLF. */
   private static final int MAX_LINE_LENGTH = 107;
 
-  /** Of version 2, with whatever a balancer adds, such as a client's certificate. */
+  /**
+   * The maximum size of a version 2 header, including extensions such as a client's certificate.
+   */
   private static final int MAX_V2_LENGTH = 16 * 1024;
 
-  private static final ByteString SIGNATURE =
+  private static final ByteString V2_SIGNATURE =
       ByteString.fromArray(
           new byte[] {'\r', '\n', '\r', '\n', 0, '\r', '\n', 'Q', 'U', 'I', 'T', '\n'});
 
-  private static final ByteString LINE = ByteString.fromString("PROXY ");
-  private static final int FIXED = 16;
-  private static final int PORTS = 4;
+  private static final ByteString V1_PREFIX = ByteString.fromString("PROXY ");
+  private static final int V2_FIXED_BYTES = 16;
+  private static final int PORT_PAIR_BYTES = 4;
 
   /**
-   * Reads the header that a connection begins with.
+   * Parses the header that a connection begins with.
    *
-   * @return empty: it is not whole yet
-   * @throws IllegalArgumentException when it does not begin with one; says why
+   * @return empty if the header is not complete yet
+   * @throws IllegalArgumentException with the reason, if the input does not begin with a valid
+   *     header
    */
-  public static Optional<ProxyHeader> read(ByteString begin) {
-    if (agrees(begin, SIGNATURE)) {
-      return begin.size() < FIXED ? Optional.empty() : binary(begin);
+  public static Optional<ProxyHeader> read(ByteString input) {
+    if (matchesPrefix(input, V2_SIGNATURE)) {
+      return input.size() < V2_FIXED_BYTES ? Optional.empty() : parseV2(input);
     }
-    if (agrees(begin, LINE)) {
-      return line(begin);
+    if (matchesPrefix(input, V1_PREFIX)) {
+      return parseV1(input);
     }
     throw new IllegalArgumentException("the connection does not begin with a PROXY header");
   }
 
-  private static boolean agrees(ByteString begin, ByteString whole) {
-    int known = Math.min(begin.size(), whole.size());
-    return begin.take(known).equals(whole.take(known));
+  private static boolean matchesPrefix(ByteString input, ByteString prefix) {
+    int length = Math.min(input.size(), prefix.size());
+    return input.take(length).equals(prefix.take(length));
   }
 
-  private static Optional<ProxyHeader> line(ByteString begin) {
-    ByteString first = begin.take(MAX_LINE_LENGTH);
+  private static Optional<ProxyHeader> parseV1(ByteString input) {
+    ByteString first = input.take(MAX_LINE_LENGTH);
     int end = first.indexOf((byte) '\n');
     if (end < 0) {
       if (first.size() == MAX_LINE_LENGTH) {
@@ -87,9 +90,9 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     throw new IllegalArgumentException("the PROXY line has an invalid port");
   }
 
-  private static Optional<ProxyHeader> binary(ByteString begin) {
-    int command = begin.apply(12);
-    int length = FIXED + unsigned(begin, 14);
+  private static Optional<ProxyHeader> parseV2(ByteString input) {
+    int command = input.apply(12);
+    int length = V2_FIXED_BYTES + unsigned(input, 14);
     if (command != 0x20 && command != 0x21) {
       throw new IllegalArgumentException("the PROXY header has an unknown version or command");
     }
@@ -97,12 +100,12 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
       throw new IllegalArgumentException(
           "the PROXY header is longer than " + MAX_V2_LENGTH + " octets");
     }
-    if (begin.size() < length) {
+    if (input.size() < length) {
       return Optional.empty();
     }
     boolean isForClient = command == 0x21;
     int octets =
-        switch (begin.apply(13)) {
+        switch (input.apply(13)) {
           case 0x11 -> 4;
           case 0x21 -> 16;
           default -> 0;
@@ -110,12 +113,13 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     if (!isForClient || octets == 0) {
       return Optional.of(new ProxyHeader(Optional.empty(), length));
     }
-    if (length < FIXED + 2 * octets + PORTS) {
+    if (length < V2_FIXED_BYTES + 2 * octets + PORT_PAIR_BYTES) {
       throw new IllegalArgumentException("the PROXY header has no addresses");
     }
     try {
-      InetAddress from = InetAddress.getByAddress(begin.slice(FIXED, FIXED + octets).toArray());
-      int port = unsigned(begin, FIXED + 2 * octets);
+      InetAddress from =
+          InetAddress.getByAddress(input.slice(V2_FIXED_BYTES, V2_FIXED_BYTES + octets).toArray());
+      int port = unsigned(input, V2_FIXED_BYTES + 2 * octets);
       return Optional.of(new ProxyHeader(Optional.of(new InetSocketAddress(from, port)), length));
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException(e);

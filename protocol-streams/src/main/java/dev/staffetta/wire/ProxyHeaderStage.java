@@ -23,7 +23,9 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
   private final Outlet<ByteString> out = Outlet.create("ProxyHeader.out");
   private final Duration timeout;
 
-  /** With this timeout for the whole header. */
+  /**
+   * @param timeout the time allowed for the whole header
+   */
   public ProxyHeaderStage(Duration timeout) {
     this.timeout = timeout;
   }
@@ -39,8 +41,8 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
   }
 
   private final class Logic extends TimerGraphStageLogic {
-    private ByteString begin = ByteString.emptyByteString();
-    private boolean isCut;
+    private ByteString buffered = ByteString.emptyByteString();
+    private boolean isHeaderComplete;
 
     Logic() {
       super(ProxyHeaderStage.this.shape());
@@ -49,7 +51,7 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              take(grab(in));
+              onBytes(grab(in));
             }
           });
       setHandler(
@@ -72,15 +74,15 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
       failStage(new IllegalArgumentException("timed out waiting for the PROXY header"));
     }
 
-    private void take(ByteString bytes) {
-      if (isCut) {
+    private void onBytes(ByteString bytes) {
+      if (isHeaderComplete) {
         push(out, bytes);
         return;
       }
-      begin = begin.concat(bytes);
+      buffered = buffered.concat(bytes);
       Optional<ProxyHeader> header;
       try {
-        header = ProxyHeader.read(begin);
+        header = ProxyHeader.read(buffered);
       } catch (IllegalArgumentException e) {
         failStage(e);
         return;
@@ -89,11 +91,11 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
         pull(in);
         return;
       }
-      isCut = true;
+      isHeaderComplete = true;
       cancelTimer("timeout");
-      ByteString rest = begin.drop(header.get().length());
-      ByteString head = begin.take(header.get().length());
-      begin = ByteString.emptyByteString();
+      ByteString rest = buffered.drop(header.get().length());
+      ByteString head = buffered.take(header.get().length());
+      buffered = ByteString.emptyByteString();
       if (rest.isEmpty()) {
         push(out, head);
       } else {

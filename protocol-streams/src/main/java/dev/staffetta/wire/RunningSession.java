@@ -6,8 +6,8 @@ import org.apache.pekko.Done;
 /** A handle for controlling an active connection from outside. Thread-safe. */
 public interface RunningSession {
   /**
-   * Says farewell by the protocol's {@link SessionProtocol#shutdown} and closes, as soon as no
-   * effect is under way: a message that is being placed gets its answer first. Once is enough.
+   * Sends the protocol's {@link SessionProtocol#shutdown} reply and closes, as soon as no effect is
+   * pending, so that a message being stored gets its reply first. Idempotent.
    */
   void shutdown();
 
@@ -15,8 +15,8 @@ public interface RunningSession {
   void abort();
 
   /**
-   * Completes when the connection is gone, however it ended, and the session has released what it
-   * held. Never fails.
+   * Completes when the connection has closed, for any reason, and the session has released its
+   * resources. Never fails.
    */
   CompletionStage<Done> ended();
 }

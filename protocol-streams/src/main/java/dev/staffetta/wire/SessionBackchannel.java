@@ -8,78 +8,81 @@ import java.util.function.Consumer;
 /**
  * Lets code that works for a running session send events back to it. Thread-safe.
  *
- * @param <I> its inputs
+ * @param <I> the session's inputs
  */
 public final class SessionBackchannel<I> {
-  private final Consumer<I> events;
-  private final Consumer<LogoutReason> end;
-
-  /** What is let go with the connection, guarded by this object's lock like the flag below. */
-  private final List<HeldResource> held = new ArrayList<>(1);
-
-  private boolean isGone;
+  private final Consumer<I> eventSink;
+  private final Consumer<LogoutReason> terminator;
 
   /**
-   * @param events takes inputs that answer no effect
-   * @param end has the session end whatever it is doing
+   * The resources to release when the connection closes. Guarded by this object's lock, as is the
+   * closed flag.
    */
-  public SessionBackchannel(Consumer<I> events, Consumer<LogoutReason> end) {
-    this.events = events;
-    this.end = end;
+  private final List<HeldResource> heldResources = new ArrayList<>(1);
+
+  private boolean isClosed;
+
+  /**
+   * @param eventSink receives inputs that are not the result of an effect
+   * @param terminator terminates the session, whatever it is doing
+   */
+  public SessionBackchannel(Consumer<I> eventSink, Consumer<LogoutReason> terminator) {
+    this.eventSink = eventSink;
+    this.terminator = terminator;
   }
 
-  /** Gives the session an input that it does not wait for, unless the connection is gone. */
+  /** Sends an unsolicited input to the session, unless the connection has closed. */
   public void tell(I event) {
-    events.accept(event);
+    eventSink.accept(event);
   }
 
   /**
-   * Ends the session, which has no right to go on. It says the farewell of {@link
-   * SessionProtocol#loggedOut} if it can, and is cut off within seconds whatever it is doing.
+   * Ends a session that is no longer authorized. It sends the reply of {@link
+   * SessionProtocol#loggedOut} if it can, and is disconnected within seconds in any case.
    */
   public void end(LogoutReason reason) {
-    end.accept(reason);
+    terminator.accept(reason);
   }
 
   /**
-   * Keeps something for the session until the connection is gone, which it may be already.
+   * Ties a resource to the connection; it is released at once if the connection has already closed.
    *
-   * @param release lets it go; run once
-   * @return does so earlier
+   * @param release releases the resource; run once
+   * @return an action that releases it early
    */
   public Runnable hold(Runnable release) {
-    HeldResource one = new HeldResource(release);
+    HeldResource resource = new HeldResource(release);
     synchronized (this) {
-      if (!isGone) {
-        held.add(one);
-        return () -> letGo(one);
+      if (!isClosed) {
+        heldResources.add(resource);
+        return () -> releaseIfHeld(resource);
       }
     }
     release.run();
     return () -> {};
   }
 
-  private void letGo(HeldResource one) {
+  private void releaseIfHeld(HeldResource resource) {
     boolean isHeld;
     synchronized (this) {
-      isHeld = held.remove(one);
+      isHeld = heldResources.remove(resource);
     }
     if (isHeld) {
-      one.release.run();
+      resource.release.run();
     }
   }
 
-  /** The connection is gone. */
+  /** Releases all resources, because the connection has closed. */
   public void close() {
-    List<HeldResource> left;
+    List<HeldResource> remaining;
     synchronized (this) {
-      isGone = true;
-      left = List.copyOf(held);
+      isClosed = true;
+      remaining = List.copyOf(heldResources);
     }
-    left.forEach(this::letGo);
+    remaining.forEach(this::releaseIfHeld);
   }
 
-  /** One thing that is held; equal to itself only. */
+  /** A held resource, compared by identity. */
   private static final class HeldResource {
     private final Runnable release;
 

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletionStage;
  * An asynchronous operation that a session requests. Its string form may be logged, so it must not
  * contain a password.
  *
- * @param <P> what it is carried out with
- * @param <A> the answer
+ * @param <P> the environment in which it runs
+ * @param <A> its result
  */
 @FunctionalInterface
 public interface SessionEffect<P, A> {
-  /** Carries it out; a {@link dev.staffetta.model.Refusal} is the answer no. */
-  CompletionStage<A> run(P surroundings);
+  /** Runs the effect; it is refused by failing with a {@link dev.staffetta.model.Refusal}. */
+  CompletionStage<A> run(P environment);
 }

@@ -3,10 +3,10 @@ package dev.staffetta.wire;
 /**
  * One input to a session: a frame, the result of an effect, or an event.
  *
- * @param <T> the turn of its protocol
+ * @param <T> the protocol's step builder
  */
 @FunctionalInterface
 public interface SessionInput<T> {
-  /** Does what is to be done on it. */
-  void on(T turn);
+  /** Applies this input to the step being built. */
+  void on(T step);
 }

@@ -9,72 +9,72 @@ import java.util.Optional;
  * Owned by the session's stage and used only on its thread.
  */
 final class SessionInputQueue<I> {
-  /** So many events may wait for a client that does not take what it is sent. */
+  /** The maximum number of events queued for a client that is not reading. */
   static final int MAX_EVENTS = 1_000;
 
   private record QueuedInput<I>(I input, boolean isEvent) {}
 
-  /** Makes one event of two, if it can. */
+  /** Merges two events into one, if possible. */
   @FunctionalInterface
   interface Coalescer<I> {
     Optional<I> coalesce(I earlier, I later);
   }
 
-  private final Coalescer<I> coalescing;
-  private final Deque<QueuedInput<I>> waiting = new ArrayDeque<>();
-  private int events;
-  private int effectsUnderWay;
+  private final Coalescer<I> coalescer;
+  private final Deque<QueuedInput<I>> queue = new ArrayDeque<>();
+  private int queuedEventCount;
+  private int pendingEffectCount;
 
-  SessionInputQueue(Coalescer<I> coalescing) {
-    this.coalescing = coalescing;
+  SessionInputQueue(Coalescer<I> coalescer) {
+    this.coalescer = coalescer;
   }
 
-  /** An effect was started: it is under way until its answer has been taken. */
+  /** Counts an effect as pending until its result has been dequeued. */
   void effectStarted() {
-    effectsUnderWay++;
+    pendingEffectCount++;
   }
 
   boolean hasPendingEffects() {
-    return effectsUnderWay > 0;
+    return pendingEffectCount > 0;
   }
 
-  /** An effect's answer came. */
+  /** Queues an effect's result. */
   void addResult(I input) {
-    waiting.add(new QueuedInput<>(input, false));
+    queue.add(new QueuedInput<>(input, false));
   }
 
-  /** An event came; false: too many wait already, and it is lost. */
+  /** Queues an event; returns false, dropping it, if too many are already queued. */
   boolean offerEvent(I event) {
-    if (!waiting.isEmpty() && waiting.getLast().isEvent()) {
-      Optional<I> both = coalescing.coalesce(waiting.getLast().input(), event);
-      if (both.isPresent()) {
-        waiting.removeLast();
-        waiting.add(new QueuedInput<>(both.get(), true));
+    if (!queue.isEmpty() && queue.getLast().isEvent()) {
+      Optional<I> merged = coalescer.coalesce(queue.getLast().input(), event);
+      if (merged.isPresent()) {
+        queue.removeLast();
+        queue.add(new QueuedInput<>(merged.get(), true));
         return true;
       }
     }
-    if (events == MAX_EVENTS) {
+    if (queuedEventCount == MAX_EVENTS) {
       return false;
     }
-    events++;
-    waiting.add(new QueuedInput<>(event, true));
+    queuedEventCount++;
+    queue.add(new QueuedInput<>(event, true));
     return true;
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty();
+    return queue.isEmpty();
   }
 
-  /** Takes the oldest. */
+  /** Dequeues the oldest input. */
   Optional<I> next() {
-    QueuedInput<I> next = waiting.poll();
+    QueuedInput<I> next = queue.poll();
     if (next == null) {
       return Optional.empty();
     }
     if (next.isEvent()) {
-      events--;
+      queuedEventCount--;
     } else {
-      effectsUnderWay--;
+      pendingEffectCount--;
     }
     return Optional.of(next.input());
   }

@@ -7,14 +7,14 @@ import java.time.Instant;
  * thread or port of its own.
  *
  * @param <S> state, immutable
- * @param <I> inputs: frames, answers of effects, events
+ * @param <I> inputs: frames, effect results, events
  * @param <R> replies
  * @param <E> effects
  */
 public interface SessionMachine<S, I, R, E> {
-  /** The session of a new connection: its state, greeting, and first effects. */
+  /** Starts the session of a new connection: its state, greeting, and first effects. */
   SessionStep<S, R, E> start(ConnectionInfo connection, Instant now);
 
-  /** What the session does on an input. */
+  /** Handles one input. */
   SessionStep<S, R, E> on(S state, I input, Instant now);
 }

@@ -10,23 +10,23 @@ public sealed interface SessionOutput {
   record Bytes(ByteString bytes) implements SessionOutput {}
 
   /**
-   * Bytes for the client that are made as fast as it takes them. If it fails the connection is
-   * closed.
+   * Bytes that are produced as fast as the client consumes them. If the source fails, the
+   * connection is closed.
    */
   record Streamed(Source<ByteString, NotUsed> bytes) implements SessionOutput {}
 
-  /** For the framer: how the next input is to be cut. */
+  /** Changes how the framer splits the following input. */
   record SetMode(Framer.Mode mode) implements SessionOutput {}
 
-  /** From here on TLS: what was received in plain text and not yet taken is dropped. */
+  /** Starts TLS, dropping any plain-text input that has not been consumed yet. */
   record StartTls() implements SessionOutput {}
 
   /**
-   * From here on both ways are compressed, or no more. The client says nothing until it knows that
-   * they are; what it says after the command that ends it is plain already.
+   * Turns compression on or off in both directions. The client sends nothing until it knows that
+   * compression is on; its input after the command that ends compression is already plain.
    */
   record Compress(boolean isOn) implements SessionOutput {}
 
-  /** No more: closes the connection once all before it is sent. */
+  /** Closes the connection once all earlier output is sent. */
   record Close() implements SessionOutput {}
 }

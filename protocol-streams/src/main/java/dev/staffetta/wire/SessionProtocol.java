@@ -17,79 +17,81 @@ import java.util.function.Function;
  * #timedOut} if it has waited that long for the client without receiving a frame.
  */
 public interface SessionProtocol<S, F, I, R, E> {
-  /** The session. */
+  /** The session's state machine. */
   SessionMachine<S, I, R, E> machine();
 
   /** A new framer. */
   Framer<F> framer();
 
-  /** A frame as an input. */
+  /** Converts a frame into an input. */
   I frame(F frame);
 
   /**
-   * The client closed its side; empty: just close. Nothing more will be read, and when the answers
-   * of effects under way are in and the replies sent, the connection is closed.
+   * The input for the client closing its side; empty to close at once. Nothing more is read, and
+   * the connection closes once pending effects have completed and their replies are sent.
    */
   Optional<I> endOfInput();
 
-  /** No frame came for the time given; the machine answers with a farewell and Close. */
+  /** The input for an inactivity timeout; the machine answers with a final reply and Close. */
   I timedOut();
 
   /**
-   * The server stops: the machine answers with the protocol's farewell at once (421, BYE) and
-   * closes. Given when no effect is under way, so that a message being placed gets its answer.
+   * The input for a server shutdown: the machine sends the protocol's final reply (421, BYE) at
+   * once and closes. Supplied only when no effect is pending, so that a message being stored gets
+   * its reply.
    */
   I shutdown();
 
   /**
-   * The session's login is no longer valid: the machine tells the client why and closes. Given when
-   * {@link #shutdown} would be. A protocol with logins must override it.
+   * The input for a login that is no longer valid: the machine tells the client why and closes.
+   * Supplied under the same conditions as {@link #shutdown}. A protocol with logins must override
+   * it.
    */
   default I loggedOut(LogoutReason reason) {
     return shutdown();
   }
 
-  /** How long the client may say nothing in this state. */
+  /** The client's inactivity timeout in this state. */
   Duration timeout(S state);
 
   /**
-   * Whether the peer's time to say something starts anew with all that is said to it: on the side
-   * of a client, which speaks first, and asks. What the peer says is then heard while bytes are
-   * streamed to it as well.
+   * Whether every send restarts the peer's timeout, as on the client side of a protocol, which
+   * sends the requests. The peer's input is then also read while bytes are being streamed to it.
    */
   default boolean resetsTimeoutOnSend() {
     return false;
   }
 
-  /** Whether frames are taken while effects are under way (IDLE). */
+  /** Whether frames are read while effects are pending. */
   boolean readsDuringEffects(S state);
 
-  /** A reply as what is to be sent. */
+  /** Converts a reply into output for the connection. */
   SessionOutput render(R reply);
 
   /**
-   * What carries out the effects of this connection; asked for once, before all else. The input
-   * that it gives answers the effect; a failed stage is a bug and closes the connection.
+   * Returns the function that runs this connection's effects; called once, before anything else.
+   * The input that it yields is the effect's result; a failed stage is a bug and closes the
+   * connection.
    *
-   * @param session by which what goes on (a subscription, a login) reaches the session later
+   * @param session lets long-lived work, such as a subscription or a login, reach the session later
    */
   Function<E, CompletionStage<I>> effects(SessionBackchannel<I> session);
 
   /**
-   * Two events that wait for a client that does not take what it is sent, as one, so that what
-   * waits stays small; empty: they stay two. A connection with too many waiting is closed.
+   * Merges two events queued for a client that is not reading, to keep the queue small; empty to
+   * keep both. A connection with too many queued events is closed.
    *
-   * @param earlier an input that an effect put to its {@link SessionBackchannel}, not given to the
-   *     machine yet
-   * @param later the next one
+   * @param earlier an event from the {@link SessionBackchannel} that the machine has not received
+   *     yet
+   * @param later the event that follows it
    */
   default Optional<I> coalesce(I earlier, I later) {
     return Optional.empty();
   }
 
   /**
-   * The connection is gone, however it ended: release what the state and effects under way hold,
-   * but for what {@link SessionBackchannel#hold} keeps. Called once.
+   * Called once when the connection has closed, for any reason. Releases what the state and pending
+   * effects hold, except resources registered with {@link SessionBackchannel#hold}.
    */
   void closed(S state);
 }

@@ -25,11 +25,11 @@ final class SessionStage<S, F, I, R, E>
     extends AbstractGraphStageWithMaterializedValue<
         FlowShape<F, SessionOutput>, SessionStage.Control> {
   /**
-   * The session from outside; for any thread.
+   * A thread-safe handle for the session.
    *
-   * @param shutdown asks it to say farewell
-   * @param mustEnd completes when it has no right to go on, whatever it is doing
-   * @param ended completes when it has released what it held, never fails
+   * @param shutdown asks the session to send its final reply and close
+   * @param mustEnd completes when the session is no longer authorized and must be disconnected
+   * @param ended completes when the session has released its resources; never fails
    */
   record Control(Runnable shutdown, CompletionStage<Done> mustEnd, CompletionStage<Done> ended) {}
 
@@ -38,7 +38,6 @@ final class SessionStage<S, F, I, R, E>
   private final Inlet<F> frames = Inlet.create("SessionStage.frames");
   private final Outlet<SessionOutput> outgoing = Outlet.create("SessionStage.outgoing");
 
-  /** For one connection. */
   SessionStage(ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
     this.connection = connection;
     this.protocol = protocol;

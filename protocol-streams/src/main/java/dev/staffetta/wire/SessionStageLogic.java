@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
  * The stage logic of a {@link SessionStage}. Its fields are accessed only on the stage's thread.
  */
 final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
-  /** Small replies in a row are sent as one, up to this size. */
+  /** Consecutive small replies are sent together, up to this size. */
   private static final int BATCH_IN_BYTES = 16 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionStage.class);
   private static final String IDLE_TIMER = "quiet";
 
-  /** How an effect ended. */
+  /** The outcome of an effect: an input, or a failure. */
   private record EffectResult<I>(Optional<I> input, Optional<Throwable> failure) {}
 
   private final ConnectionInfo connection;
@@ -43,38 +43,42 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   private final Inlet<F> frames;
   private final Outlet<SessionOutput> outgoing;
 
-  private final AsyncCallback<EffectResult<I>> answered =
-      createAsyncCallback(guarded(this::onAnswer)::accept);
-  private final AsyncCallback<I> happened = createAsyncCallback(guarded(this::onEvent)::accept);
-  private final AsyncCallback<Supplier<I>> closeRequested =
+  private final AsyncCallback<EffectResult<I>> effectResultCallback =
+      createAsyncCallback(guarded(this::onEffectResult)::accept);
+  private final AsyncCallback<I> eventCallback =
+      createAsyncCallback(guarded(this::onEvent)::accept);
+  private final AsyncCallback<Supplier<I>> closeRequestCallback =
       createAsyncCallback(guarded(this::onCloseRequested)::accept);
-  private final CompletableFuture<Done> mustEnd = new CompletableFuture<>();
+  private final CompletableFuture<Done> forcedLogout = new CompletableFuture<>();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private final SessionBackchannel<I> back =
-      new SessionBackchannel<>(happened::invoke, this::mustEnd);
-  private final Function<E, CompletionStage<I>> effects;
+  private final SessionBackchannel<I> backchannel =
+      new SessionBackchannel<>(eventCallback::invoke, this::forceLogout);
+  private final Function<E, CompletionStage<I>> effectRunner;
 
   /** Null until the machine has started. */
   private S state;
 
   private final Deque<SessionOutput> replies = new ArrayDeque<>();
-  private final SessionInputQueue<I> waiting;
-  private Optional<SubSinkInlet<ByteString>> streamed = Optional.empty();
+  private final SessionInputQueue<I> inputQueue;
+  private Optional<SubSinkInlet<ByteString>> streamedReply = Optional.empty();
 
-  /** The input that makes the machine say why the server closes the connection. */
-  private Optional<Supplier<I>> farewell = Optional.empty();
+  /**
+   * Supplies the input that makes the machine tell the client why the server is closing the
+   * connection.
+   */
+  private Optional<Supplier<I>> closingInput = Optional.empty();
 
-  private boolean isEndGiven;
+  private boolean isEndOfInputHandled;
   private boolean isClosing;
 
   /**
-   * A frame was taken, or something asked, and the client has not yet been asked for the next
-   * frame.
+   * True from taking a frame, or sending a request, until the next frame is awaited. The idle
+   * timeout does not run meanwhile.
    */
-  private boolean isAnswering = true;
+  private boolean isIdleClockPaused = true;
 
-  private long quietSinceNanos;
-  private long timerAtNanos;
+  private long idleSinceNanos;
+  private long timerDueAtNanos;
 
   SessionStageLogic(
       FlowShape<F, SessionOutput> shape,
@@ -83,44 +87,44 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     super(shape);
     this.connection = connection;
     this.protocol = protocol;
-    this.waiting = new SessionInputQueue<>(protocol::coalesce);
-    this.effects = protocol.effects(back);
+    this.inputQueue = new SessionInputQueue<>(protocol::coalesce);
+    this.effectRunner = protocol.effects(backchannel);
     this.frames = shape.in();
     this.outgoing = shape.out();
     setHandler(frames, onFrames());
     setHandler(outgoing, onOutgoing());
   }
 
-  /** This session from outside. */
+  /** Returns the thread-safe handle for this session. */
   SessionStage.Control control() {
     return new SessionStage.Control(
-        () -> closeRequested.invoke(protocol::shutdown), mustEnd, ended);
+        () -> closeRequestCallback.invoke(protocol::shutdown), forcedLogout, ended);
   }
 
-  private void mustEnd(LogoutReason reason) {
-    closeRequested.invoke(() -> protocol.loggedOut(reason));
-    mustEnd.complete(Done.getInstance());
+  private void forceLogout(LogoutReason reason) {
+    closeRequestCallback.invoke(() -> protocol.loggedOut(reason));
+    forcedLogout.complete(Done.getInstance());
   }
 
   @Override
   public void preStart() {
-    guarded((Done done) -> follow(protocol.machine().start(connection, Instant.now())))
+    guarded((Done done) -> applyStep(protocol.machine().start(connection, Instant.now())))
         .accept(Done.getInstance());
   }
 
-  /** However the stage ends, this is the last thing it does. */
+  /** Releases the session's resources, however the stage ends. */
   @Override
   public void postStop() {
     if (state != null) {
       release(() -> protocol.closed(state));
     }
-    release(back::close);
+    release(backchannel::close);
     ended.complete(Done.getInstance());
   }
 
-  private void release(Runnable held) {
+  private void release(Runnable action) {
     try {
-      held.run();
+      action.run();
     } catch (RuntimeException bug) {
       LOG.error("{}: internal error while releasing the session's resources", connection.id(), bug);
     }
@@ -144,25 +148,25 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     return new AbstractOutHandler() {
       @Override
       public void onPull() {
-        if (streamed.isEmpty()) {
+        if (streamedReply.isEmpty()) {
           proceedGuarded();
-        } else if (!streamed.get().isClosed() && !streamed.get().hasBeenPulled()) {
-          streamed.get().pull();
+        } else if (!streamedReply.get().isClosed() && !streamedReply.get().hasBeenPulled()) {
+          streamedReply.get().pull();
         }
       }
     };
   }
 
-  private void onAnswer(EffectResult<I> answer) {
-    if (answer.failure().isPresent()) {
-      fail("an effect failed", answer.failure().get());
+  private void onEffectResult(EffectResult<I> result) {
+    if (result.failure().isPresent()) {
+      fail("an effect failed", result.failure().get());
     } else {
-      answer.input().ifPresent(waiting::addResult);
+      result.input().ifPresent(inputQueue::addResult);
     }
   }
 
   private void onEvent(I event) {
-    if (!isClosing && !waiting.offerEvent(event)) {
+    if (!isClosing && !inputQueue.offerEvent(event)) {
       LOG.info(
           "{}: disconnected: client too slow, {} events pending",
           connection.id(),
@@ -172,24 +176,24 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   }
 
   private void onCloseRequested(Supplier<I> input) {
-    farewell = farewell.or(() -> Optional.of(input));
+    closingInput = closingInput.or(() -> Optional.of(input));
   }
 
-  /** Does all that can be done now: the one place that decides what happens next. */
+  /** Makes all progress that is possible now: the only place that decides what happens next. */
   private void proceed() {
-    while (state != null && !isClosed(outgoing) && (send() || feed() || overhear())) {
-      // Until there is nothing to be done but to wait.
+    while (state != null && !isClosed(outgoing) && (send() || feed() || readWhileStreaming())) {
+      // Loop until nothing is left but to wait.
     }
   }
 
-  /** Sends the next reply if the client takes it. */
+  /** Sends the next reply if the client has demand. */
   private boolean send() {
-    if (replies.isEmpty() || streamed.isPresent() || !isAvailable(outgoing)) {
+    if (replies.isEmpty() || streamedReply.isPresent() || !isAvailable(outgoing)) {
       return false;
     }
     SessionOutput next = replies.poll();
     if (next instanceof SessionOutput.Bytes bytes) {
-      push(outgoing, new SessionOutput.Bytes(withThoseBehind(bytes.bytes())));
+      push(outgoing, new SessionOutput.Bytes(batchWithQueued(bytes.bytes())));
     } else if (next instanceof SessionOutput.Streamed stream) {
       stream(stream.bytes());
     } else if (next instanceof SessionOutput.Close) {
@@ -200,7 +204,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     return true;
   }
 
-  private ByteString withThoseBehind(ByteString first) {
+  private ByteString batchWithQueued(ByteString first) {
     ByteString all = first;
     while (all.size() < BATCH_IN_BYTES && replies.peek() instanceof SessionOutput.Bytes next) {
       replies.poll();
@@ -211,7 +215,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   private void stream(Source<ByteString, NotUsed> source) {
     SubSinkInlet<ByteString> inlet = new SubSinkInlet<>("SessionStage.streamed");
-    streamed = Optional.of(inlet);
+    streamedReply = Optional.of(inlet);
     inlet.setHandler(
         new AbstractInHandler() {
           @Override
@@ -221,13 +225,13 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
           @Override
           public void onUpstreamFinish() {
-            streamed = Optional.empty();
+            streamedReply = Optional.empty();
             proceedGuarded();
           }
 
           @Override
           public void onUpstreamFailure(Throwable failure) {
-            // The client counts on the length it was told, so nothing but a cut is the truth now.
+            // The client relies on the announced length, so the only safe option is to abort.
             LOG.warn("{}: reply aborted: {}", connection.id(), failure.toString());
             LOG.debug("{}: reply aborted", connection.id(), failure);
             failStage(new ConnectionAbortedException("reply aborted"));
@@ -237,41 +241,40 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     inlet.pull();
   }
 
-  /** Gives the machine its next input if there is one and it may have it now. */
+  /** Gives the machine its next input, if one is available and allowed now. */
   private boolean feed() {
-    if (farewell.isPresent() && isFree() && !isClosing) {
-      I input = farewell.get().get();
-      farewell = Optional.empty();
-      give(input);
+    if (closingInput.isPresent() && isUnblockedByEffects() && !isClosing) {
+      I input = closingInput.get().get();
+      closingInput = Optional.empty();
+      applyInput(input);
       return true;
     }
     if (!isIdle()) {
       return false;
     }
-    Optional<I> next = waiting.next();
+    Optional<I> next = inputQueue.next();
     if (next.isPresent()) {
-      give(next.get());
+      applyInput(next.get());
       return true;
     }
-    return isFree() && takeFrame();
+    return isUnblockedByEffects() && takeFrame();
   }
 
   /**
-   * While bytes are streamed to a peer that is asked something, takes what it says all the same: it
-   * may not want the rest. What it makes the machine say comes behind the stream, but for the end,
-   * which breaks it off.
+   * Reads the peer's input while a request is being streamed to it, since the peer may reject the
+   * rest. Resulting replies are queued behind the stream, except a close, which aborts it.
    */
-  private boolean overhear() {
-    if (streamed.isEmpty() || isClosing || !protocol.resetsTimeoutOnSend()) {
+  private boolean readWhileStreaming() {
+    if (streamedReply.isEmpty() || isClosing || !protocol.resetsTimeoutOnSend()) {
       return false;
     }
     boolean isEnd = isClosed(frames) && !isAvailable(frames);
-    if (isEnd && !isEndGiven) {
-      isEndGiven = true;
-      protocol.endOfInput().ifPresent(this::give);
+    if (isEnd && !isEndOfInputHandled) {
+      isEndOfInputHandled = true;
+      protocol.endOfInput().ifPresent(this::applyInput);
     } else if (isAvailable(frames)) {
-      isAnswering = true;
-      give(protocol.frame(grab(frames)));
+      isIdleClockPaused = true;
+      applyInput(protocol.frame(grab(frames)));
     } else {
       if (!isEnd && !hasBeenPulled(frames)) {
         pull(frames);
@@ -284,23 +287,23 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     return true;
   }
 
-  private boolean isFree() {
-    return !waiting.hasPendingEffects() || protocol.readsDuringEffects(state);
+  private boolean isUnblockedByEffects() {
+    return !inputQueue.hasPendingEffects() || protocol.readsDuringEffects(state);
   }
 
-  /** Whether all that was said has been taken: only then is there demand again. */
+  /** Whether all output has been consumed, so that there is demand again. */
   private boolean isIdle() {
-    return !isClosing && replies.isEmpty() && streamed.isEmpty() && isAvailable(outgoing);
+    return !isClosing && replies.isEmpty() && streamedReply.isEmpty() && isAvailable(outgoing);
   }
 
   private boolean takeFrame() {
-    if (isAnswering) {
-      isAnswering = false;
-      quietSinceNanos = System.nanoTime();
+    if (isIdleClockPaused) {
+      isIdleClockPaused = false;
+      idleSinceNanos = System.nanoTime();
     }
     if (isAvailable(frames)) {
-      isAnswering = true;
-      give(protocol.frame(grab(frames)));
+      isIdleClockPaused = true;
+      applyInput(protocol.frame(grab(frames)));
       return true;
     }
     if (isClosed(frames)) {
@@ -309,33 +312,36 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     if (!hasBeenPulled(frames)) {
       pull(frames);
     }
-    watchQuiet();
+    scheduleIdleTimer();
     return false;
   }
 
-  /** The client sends no more: the session has its last word, and the answers it waits for. */
+  /**
+   * Handles the end of the client's input: the session may send final replies and await its pending
+   * effects.
+   */
   private boolean endInput() {
-    if (!isEndGiven) {
-      isEndGiven = true;
+    if (!isEndOfInputHandled) {
+      isEndOfInputHandled = true;
       Optional<I> end = protocol.endOfInput();
       if (end.isPresent()) {
-        give(end.get());
+        applyInput(end.get());
         return true;
       }
       completeStage();
-    } else if (!waiting.hasPendingEffects()) {
+    } else if (!inputQueue.hasPendingEffects()) {
       completeStage();
     }
     return false;
   }
 
-  private void give(I input) {
-    follow(protocol.machine().on(state, input, Instant.now()));
+  private void applyInput(I input) {
+    applyStep(protocol.machine().on(state, input, Instant.now()));
   }
 
-  private void follow(SessionStep<S, R, E> step) {
+  private void applyStep(SessionStep<S, R, E> step) {
     state = step.state();
-    isAnswering |= protocol.resetsTimeoutOnSend() && !step.replies().isEmpty();
+    isIdleClockPaused |= protocol.resetsTimeoutOnSend() && !step.replies().isEmpty();
     for (R reply : step.replies()) {
       if (!isClosing) {
         SessionOutput rendered = protocol.render(reply);
@@ -347,43 +353,47 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   }
 
   private void start(E effect) {
-    waiting.effectStarted();
-    CompletionStage<I> answer = effects.apply(effect);
-    // An answer that is there already spares the way through the stage's mailbox.
-    boolean isThere = answer.toCompletableFuture().isDone();
-    Consumer<EffectResult<I>> taker = isThere ? this::onAnswer : answered::invoke;
-    answer.whenComplete((input, failure) -> taker.accept(answer(input, failure)));
+    inputQueue.effectStarted();
+    CompletionStage<I> result = effectRunner.apply(effect);
+    // An already completed result skips the stage's mailbox.
+    boolean isCompleted = result.toCompletableFuture().isDone();
+    Consumer<EffectResult<I>> resultHandler =
+        isCompleted ? this::onEffectResult : effectResultCallback::invoke;
+    result.whenComplete((input, failure) -> resultHandler.accept(toEffectResult(input, failure)));
   }
 
-  private EffectResult<I> answer(I input, Throwable failure) {
+  private EffectResult<I> toEffectResult(I input, Throwable failure) {
     return input == null && failure == null
         ? new EffectResult<>(Optional.empty(), Optional.of(new NullPointerException("no answer")))
         : new EffectResult<>(Optional.ofNullable(input), Optional.ofNullable(failure));
   }
 
-  /** Sees to it that a timer fires when the client has said nothing for too long. */
-  private void watchQuiet() {
-    long dueAtNanos = quietSinceNanos + protocol.timeout(state).toNanos();
-    if (!isTimerActive(IDLE_TIMER) || dueAtNanos - timerAtNanos < 0) {
-      timerAtNanos = dueAtNanos;
+  /** Schedules the timer for the client's inactivity timeout. */
+  private void scheduleIdleTimer() {
+    long dueAtNanos = idleSinceNanos + protocol.timeout(state).toNanos();
+    if (!isTimerActive(IDLE_TIMER) || dueAtNanos - timerDueAtNanos < 0) {
+      timerDueAtNanos = dueAtNanos;
       scheduleOnce(IDLE_TIMER, Duration.ofNanos(Math.max(0, dueAtNanos - System.nanoTime())));
     }
   }
 
   @Override
   public void onTimer(Object timer) {
-    guarded(key -> onQuiet()).accept(timer);
+    guarded(key -> onIdleTimer()).accept(timer);
   }
 
-  /** While it is not the client's turn its clock stands still; it starts anew with the turn. */
-  private void onQuiet() {
+  /**
+   * Checks the inactivity timeout, which runs only while the session waits for the client and
+   * restarts each time.
+   */
+  private void onIdleTimer() {
     boolean isClientsTurn =
-        isIdle() && waiting.isEmpty() && hasBeenPulled(frames) && !isClosed(frames);
-    if (isClientsTurn && !isAnswering) {
+        isIdle() && inputQueue.isEmpty() && hasBeenPulled(frames) && !isClosed(frames);
+    if (isClientsTurn && !isIdleClockPaused) {
       long limitNanos = protocol.timeout(state).toNanos();
-      if (System.nanoTime() - quietSinceNanos >= limitNanos) {
-        isAnswering = true;
-        give(protocol.timedOut());
+      if (System.nanoTime() - idleSinceNanos >= limitNanos) {
+        isIdleClockPaused = true;
+        applyInput(protocol.timedOut());
       }
     }
   }
@@ -394,7 +404,10 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   private void nothing(Done done) {}
 
-  /** An action, and whatever can be done after it, where a bug costs this connection only. */
+  /**
+   * Wraps an action so that it is followed by {@link #proceed}, and a bug in it aborts only this
+   * connection.
+   */
   private <T> Consumer<T> guarded(Consumer<T> action) {
     return argument -> {
       try {
@@ -406,8 +419,8 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     };
   }
 
-  private void fail(String what, Throwable cause) {
-    LOG.error("{}: {}: resetting the connection", connection.id(), what, cause);
-    failStage(new ConnectionAbortedException(what));
+  private void fail(String description, Throwable cause) {
+    LOG.error("{}: {}: resetting the connection", connection.id(), description, cause);
+    failStage(new ConnectionAbortedException(description));
   }
 }

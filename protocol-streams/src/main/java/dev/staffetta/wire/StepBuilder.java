@@ -12,15 +12,15 @@ import java.util.List;
  *
  * <p>Mutable; confined to one call of the session's state machine, on its thread.
  *
- * @param <T> the protocol's turn
+ * @param <T> the protocol's subclass
  * @param <S> the session's state, immutable
  * @param <R> replies
- * @param <P> what effects are carried out with
+ * @param <P> the environment in which effects run
  */
 public abstract class StepBuilder<T extends StepBuilder<T, S, R, P>, S, R, P> {
   private final Instant now;
   private final List<R> replies = new ArrayList<>(2);
-  private final List<PendingEffect<T, P, ?>> asked = new ArrayList<>(2);
+  private final List<PendingEffect<T, P, ?>> effects = new ArrayList<>(2);
   private S state;
 
   protected StepBuilder(S state, Instant now) {
@@ -28,38 +28,38 @@ public abstract class StepBuilder<T extends StepBuilder<T, S, R, P>, S, R, P> {
     this.now = now;
   }
 
-  /** All that was decided. */
+  /** Builds the step from everything collected. */
   public final SessionStep<S, R, PendingEffect<T, P, ?>> step() {
-    return new SessionStep<>(state, replies, asked);
+    return new SessionStep<>(state, replies, effects);
   }
 
   public final Instant now() {
     return now;
   }
 
-  /** The session as it stands by now. */
+  /** The session's state, including the changes made in this step. */
   public final S state() {
     return state;
   }
 
-  /** The session from now on. */
+  /** Sets the session's new state. */
   public final void state(S newState) {
     state = newState;
   }
 
-  /** Says something, after all that was said before. */
+  /** Queues a reply after the earlier ones. */
   public final void emit(R reply) {
     replies.add(reply);
   }
 
-  /** Asks for something and goes on with the answer, or otherwise when that is no. */
+  /** Requests an effect, with the continuations for its result and for a refusal. */
   public final <A> void ask(
       SessionEffect<P, A> effect, Continuation<T, A> then, Continuation<T, Refusal> refused) {
-    asked.add(new PendingEffect<>(effect, then, refused));
+    effects.add(new PendingEffect<>(effect, then, refused));
   }
 
-  /** Starts what nobody waits for. */
+  /** Requests an effect whose outcome is ignored. */
   public final void start(SessionEffect<P, ?> effect) {
-    ask(effect, (turn, answer) -> {}, (turn, refusal) -> {});
+    ask(effect, (step, result) -> {}, (step, refusal) -> {});
   }
 }

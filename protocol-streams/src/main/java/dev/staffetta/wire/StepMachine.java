@@ -6,20 +6,20 @@ import java.time.Instant;
  * A {@link SessionMachine} whose inputs apply themselves to the protocol's step builder. All
  * protocols here are written this way.
  *
- * @param <T> the protocol's turn
+ * @param <T> the protocol's step builder
  * @param <S> state, immutable
  * @param <R> replies
- * @param <P> what effects are carried out with
+ * @param <P> the environment in which effects run
  */
 public interface StepMachine<T extends StepBuilder<T, S, R, P>, S, R, P>
     extends SessionMachine<S, SessionInput<T>, R, PendingEffect<T, P, ?>> {
-  /** A new connection's turn, with the greeting. */
+  /** Builds the first step of a new connection, with the greeting. */
   T greeting(ConnectionInfo connection, Instant now);
 
-  /** A turn that begins as the session stands. */
+  /** Creates a step builder that starts from this state. */
   T newStep(S state, Instant now);
 
-  /** Whether the farewell was said: whatever comes then is nobody's. */
+  /** Whether the session has closed, so that further inputs are ignored. */
   boolean isClosed(S state);
 
   @Override
@@ -30,10 +30,10 @@ public interface StepMachine<T extends StepBuilder<T, S, R, P>, S, R, P>
   @Override
   default SessionStep<S, R, PendingEffect<T, P, ?>> on(
       S state, SessionInput<T> input, Instant now) {
-    T turn = newStep(state, now);
+    T builder = newStep(state, now);
     if (!isClosed(state)) {
-      input.on(turn);
+      input.on(builder);
     }
-    return turn.step();
+    return builder.step();
   }
 }

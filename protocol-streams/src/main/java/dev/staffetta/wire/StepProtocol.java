@@ -13,13 +13,13 @@ public interface StepProtocol<T extends StepBuilder<T, S, R, P>, S, F, R, P>
   @Override
   StepMachine<T, S, R, P> machine();
 
-  /** What the effects of this connection are carried out with; see {@link #effects}. */
+  /** Creates the environment in which this connection's effects run; see {@link #effects}. */
   P environment(SessionBackchannel<SessionInput<T>> session);
 
   @Override
   default Function<PendingEffect<T, P, ?>, CompletionStage<SessionInput<T>>> effects(
       SessionBackchannel<SessionInput<T>> session) {
-    P surroundings = environment(session);
-    return asked -> asked.run(surroundings);
+    P environment = environment(session);
+    return pending -> pending.run(environment);
   }
 }

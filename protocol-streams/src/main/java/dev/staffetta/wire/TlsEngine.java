@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * shared by all connections of a thread.
  */
 final class TlsEngine {
-  /** At most this much plain text is put into records, or taken out of them, in one call. */
+  /** The maximum amount of plain text encrypted or decrypted in one call. */
   static final int CHUNK_IN_BYTES = 32 * 1024;
 
-  /** Larger than two of the largest records that an engine may ask room for (33 KiB). */
+  /** Larger than twice the largest record buffer that an engine may ask for (33 KiB). */
   private static final int SCRATCH_IN_BYTES = 80 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsEngine.class);
@@ -29,23 +29,24 @@ final class TlsEngine {
   private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
   private static final class Scratch {
-    final ByteBuffer from = ByteBuffer.allocate(SCRATCH_IN_BYTES);
-    final ByteBuffer to = ByteBuffer.allocate(SCRATCH_IN_BYTES);
+    final ByteBuffer input = ByteBuffer.allocate(SCRATCH_IN_BYTES);
+    final ByteBuffer output = ByteBuffer.allocate(SCRATCH_IN_BYTES);
   }
 
-  /** Records, and how much of the plain text offered is in them. */
+  /** Encrypted records, and how many bytes of the offered plain text they contain. */
   record Wrapped(ByteString records, int taken) {}
 
   private final SSLEngine engine;
   private ByteString ciphertext = ByteString.emptyByteString();
-  private boolean isStarved = true;
+  private boolean needsCiphertext = true;
   private boolean isEstablished;
   private boolean isOutputClosed;
 
-  /** An engine of the server's side, unless it was made one of the client's. */
+  /** Wraps an engine, which acts as the server unless it is in client mode. */
   TlsEngine(SSLEngine engine) {
     this.engine = engine;
-    engine.setUseClientMode(engine.getUseClientMode()); // It has no side until it is told one.
+    engine.setUseClientMode(
+        engine.getUseClientMode()); // An SSLEngine has no mode until one is set explicitly.
   }
 
   void begin() throws SSLException {
@@ -57,7 +58,7 @@ final class TlsEngine {
     return isEstablished;
   }
 
-  /** Whether the client said that it sends no more (close_notify). */
+  /** Whether the peer has sent close_notify. */
   boolean isInputEnded() {
     return engine.isInboundDone();
   }
@@ -67,9 +68,9 @@ final class TlsEngine {
     return engine.isOutboundDone();
   }
 
-  /** Whether {@link #unwrap} can do nothing without more ciphertext. */
+  /** Whether {@link #unwrap} needs more ciphertext to make progress. */
   boolean needsInput() {
-    return isStarved;
+    return needsCiphertext;
   }
 
   /** Whether {@link #runTask} must come next. */
@@ -77,7 +78,7 @@ final class TlsEngine {
     return engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK;
   }
 
-  /** Whether the engine itself has something to send. */
+  /** Whether the engine has a TLS message of its own to send. */
   boolean needsWrap() {
     return engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && !engine.isOutboundDone();
   }
@@ -85,11 +86,11 @@ final class TlsEngine {
   /** Takes ciphertext from the network. */
   void offer(ByteString bytes) {
     ciphertext = ciphertext.isEmpty() ? bytes : ciphertext.concat(bytes).compact();
-    isStarved = ciphertext.isEmpty();
+    needsCiphertext = ciphertext.isEmpty();
   }
 
   /**
-   * Runs what takes long (keys, signatures) elsewhere.
+   * Runs the engine's slow tasks (keys, signatures) on an executor.
    *
    * @param done called when the engine may be used again
    */
@@ -107,17 +108,19 @@ final class TlsEngine {
         });
   }
 
-  /** Opens the next records; empty when there was only handshake in them, or no whole one. */
+  /**
+   * Decrypts the next records; empty if they held only handshake data, or no record is complete.
+   */
   ByteString unwrap() throws SSLException {
     // A copy, because the engine decrypts in place.
-    ByteBuffer from = SCRATCH.get().from.clear();
+    ByteBuffer from = SCRATCH.get().input.clear();
     ciphertext.copyToBuffer(from);
     from.flip();
-    ByteBuffer to = SCRATCH.get().to.clear();
+    ByteBuffer to = SCRATCH.get().output.clear();
     boolean wantsMore = true;
     while (wantsMore) {
       SSLEngineResult result = guarded(() -> engine.unwrap(from, to));
-      learn(result);
+      trackHandshake(result);
       wantsMore =
           result.getStatus() == SSLEngineResult.Status.OK
               && result.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
@@ -127,45 +130,49 @@ final class TlsEngine {
         throw new SSLException("TLS record too large");
       }
       if (result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW) {
-        isStarved = from.limit() == ciphertext.size();
+        needsCiphertext = from.limit() == ciphertext.size();
       }
       if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
-        isStarved = true;
+        needsCiphertext = true;
       }
     }
     ciphertext = ciphertext.drop(from.position());
-    isStarved |= ciphertext.isEmpty();
-    return taken(to);
+    needsCiphertext |= ciphertext.isEmpty();
+    return toByteString(to);
   }
 
-  /** Makes records of the engine's own messages and, once established, of the plain text. */
+  /**
+   * Produces records for the engine's own messages and, once the handshake is done, for the plain
+   * text.
+   */
   Wrapped wrap(ByteString plain) throws SSLException {
     ByteBuffer from = plain.take(CHUNK_IN_BYTES).asByteBuffer();
-    ByteBuffer to = SCRATCH.get().to.clear();
-    int room = engine.getSession().getPacketBufferSize();
+    ByteBuffer to = SCRATCH.get().output.clear();
+    int packetBufferSize = engine.getSession().getPacketBufferSize();
     boolean wantsMore = true;
-    while (wantsMore && to.remaining() >= room) {
+    while (wantsMore && to.remaining() >= packetBufferSize) {
       SSLEngineResult result = guarded(() -> engine.wrap(from, to));
-      learn(result);
+      trackHandshake(result);
       wantsMore =
           result.getStatus() == SSLEngineResult.Status.OK
               && (needsWrap() || (isEstablished && from.hasRemaining()))
               && result.bytesProduced() > 0;
     }
-    return new Wrapped(taken(to), from.position());
+    return new Wrapped(toByteString(to), from.position());
   }
 
-  /** Starts the orderly end: the next {@link #wrap} gives close_notify. */
+  /** Starts the orderly shutdown: the next {@link #wrap} produces close_notify. */
   void closeOutput() {
     isOutputClosed = true;
     engine.closeOutbound();
   }
 
-  /** After a failure: the alert that tells the client, where there is one. */
+  /** Returns the alert to send after a failure; empty if there is none. */
   ByteString alert() {
     closeOutput();
     ByteString alert = ByteString.emptyByteString();
-    // A failure in a task is thrown again at the first call after it, and only then has its alert.
+    // A task's failure is rethrown by the first call after it; only the next call produces the
+    // alert.
     for (int attempt = 0; attempt < 2 && alert.isEmpty() && needsWrap(); attempt++) {
       try {
         alert = wrap(ByteString.emptyByteString()).records();
@@ -180,7 +187,10 @@ final class TlsEngine {
     SSLEngineResult run() throws SSLException;
   }
 
-  /** Whatever an engine throws on hostile input is a broken connection, and no more. */
+  /**
+   * Converts runtime exceptions caused by hostile input into an SSLException, which fails only this
+   * connection.
+   */
   private static SSLEngineResult guarded(Call call) throws SSLException {
     try {
       return call.run();
@@ -189,15 +199,15 @@ final class TlsEngine {
     }
   }
 
-  private void learn(SSLEngineResult result) throws SSLException {
+  private void trackHandshake(SSLEngineResult result) throws SSLException {
     HandshakeStatus status = result.getHandshakeStatus();
     if (status == HandshakeStatus.FINISHED) {
       isEstablished = true;
       return;
     }
-    // TLS 1.3 has no renegotiation, and uses the status for key updates (RFC 8446 4.6.3). Before it
-    // a new handshake on an old connection costs the server more than the client, and nobody needs
-    // it: refused, as RFC 7525 3.5 allows.
+    // TLS 1.3 has no renegotiation, and uses the status for key updates (RFC 8446 4.6.3). In
+    // earlier versions renegotiation costs the server more than the client and is not needed, so it
+    // is refused, as RFC 7525 3.5 allows.
     boolean isIdle = status == HandshakeStatus.NOT_HANDSHAKING;
     boolean isEnding =
         isOutputClosed || result.getStatus() == SSLEngineResult.Status.CLOSED || isInputEnded();
@@ -210,7 +220,7 @@ final class TlsEngine {
     return engine.getSession().getProtocol().equals("TLSv1.3");
   }
 
-  private static ByteString taken(ByteBuffer buffer) {
+  private static ByteString toByteString(ByteBuffer buffer) {
     return ByteString.fromByteBuffer(buffer.flip());
   }
 }

@@ -30,26 +30,27 @@ final class TlsStage
     extends AbstractGraphStageWithMaterializedValue<
         BidiShape<SessionOutput, ByteString, ByteString, ByteString>, TlsStage.NetworkEnd> {
   /**
-   * The connection's end that faces the network, from outside; for any thread.
+   * A thread-safe handle for the network end of the connection.
    *
-   * @param ended completes when the connection is gone, never fails
-   * @param abort resets it now
-   * @param abortSoon resets it unless it is gone within {@link TlsStageLogic#FINAL_WRITE_TIMEOUT}
+   * @param ended completes when the connection has closed; never fails
+   * @param abort resets the connection now
+   * @param abortSoon resets the connection unless it closes within {@link
+   *     TlsStageLogic#FINAL_WRITE_TIMEOUT}
    */
   record NetworkEnd(CompletionStage<Done> ended, Runnable abort, Runnable abortSoon) {}
 
   private final ConnectionInfo connection;
-  private final ConnectionFlow terms;
+  private final ConnectionFlow flowSettings;
 
   private final Inlet<SessionOutput> sessionIn = Inlet.create("TlsStage.sessionIn");
   private final Outlet<ByteString> networkOut = Outlet.create("TlsStage.networkOut");
   private final Inlet<ByteString> networkIn = Inlet.create("TlsStage.networkIn");
   private final Outlet<ByteString> sessionOut = Outlet.create("TlsStage.sessionOut");
 
-  /** For one connection; an engine is asked for once, when TLS starts. */
-  TlsStage(ConnectionInfo connection, ConnectionFlow terms) {
+  /** Creates the stage for one connection; an engine is requested once, when TLS starts. */
+  TlsStage(ConnectionInfo connection, ConnectionFlow flowSettings) {
     this.connection = connection;
-    this.terms = terms;
+    this.flowSettings = flowSettings;
   }
 
   @Override
@@ -60,7 +61,7 @@ final class TlsStage
   @Override
   public Pair<GraphStageLogic, NetworkEnd> createLogicAndMaterializedValuePair(
       Attributes attributes) {
-    TlsStageLogic logic = new TlsStageLogic(shape(), connection, terms);
+    TlsStageLogic logic = new TlsStageLogic(shape(), connection, flowSettings);
     return Pair.create(logic, logic.networkEnd());
   }
 }

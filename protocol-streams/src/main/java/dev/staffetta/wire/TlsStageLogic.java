@@ -20,16 +20,22 @@ import org.slf4j.LoggerFactory;
 final class TlsStageLogic extends TimerGraphStageLogic {
   private static final Logger LOG = LoggerFactory.getLogger(TlsStage.class);
 
-  /** With so much waiting for the network nothing more is taken from the session. */
+  /** No more output is taken from the session while this much is waiting for the network. */
   static final int PENDING_IN_BYTES = 16 * 1024;
 
-  /** One write to the network is no larger, so that a slow client is seen to make progress. */
+  /** The maximum size of one write, so that a slow client's progress can be observed. */
   private static final int WRITE_IN_BYTES = TlsEngine.CHUNK_IN_BYTES;
 
-  /** A client that sends more than this after the end is not listened to any longer. */
+  /**
+   * The maximum input discarded after this side has closed; beyond it, the connection is closed at
+   * once.
+   */
   private static final long LINGER_IN_BYTES = 1024 * 1024;
 
-  /** For what a session that must end is still told, however slowly its client reads. */
+  /**
+   * The time allowed for the last replies of a session that is forced to end, however slowly its
+   * client reads.
+   */
   static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(3);
 
   private enum Timer {
@@ -39,17 +45,17 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     LAST_WORDS
   }
 
-  /** Which of the session's words have gone out. */
+  /** The progress of sending the session's output. */
   private enum SendState {
     OPEN,
-    /** The session is done: what waits is sent, then the end. */
+    /** The session is done: pending output is sent, then the stream is closed. */
     ENDING,
-    /** All is sent; the client may end its side. */
+    /** Everything is sent; waiting for the client to close its side. */
     ENDED
   }
 
   private final ConnectionInfo connection;
-  private final ConnectionFlow terms;
+  private final ConnectionFlow flowSettings;
   private final ConnectionLimits limits;
 
   private final Inlet<SessionOutput> sessionIn;
@@ -58,43 +64,43 @@ final class TlsStageLogic extends TimerGraphStageLogic {
   private final Outlet<ByteString> sessionOut;
 
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private final AsyncCallback<Done> taskDone = createAsyncCallback(this::onTaskDone);
-  private final AsyncCallback<Done> gathered = createAsyncCallback(this::onGathered);
-  private final AsyncCallback<String> aborted = createAsyncCallback(this::abort);
-  private final AsyncCallback<Done> mustEnd =
+  private final AsyncCallback<Done> taskDoneCallback = createAsyncCallback(this::onTaskDone);
+  private final AsyncCallback<Done> flushCallback = createAsyncCallback(this::onFlush);
+  private final AsyncCallback<String> abortCallback = createAsyncCallback(this::abort);
+  private final AsyncCallback<Done> forcedEndCallback =
       createAsyncCallback(done -> scheduleOnce(Timer.LAST_WORDS, FINAL_WRITE_TIMEOUT));
 
   /** Null while the connection is in plain text. */
-  private TlsEngine tls;
+  private TlsEngine tlsEngine;
 
-  /** What waits for the network: plain text of the session, or an alert when all is lost. */
-  private ByteString pending = ByteString.emptyByteString();
+  /** Output waiting for the network: the session's plain text, or an alert after a TLS failure. */
+  private ByteString pendingOutput = ByteString.emptyByteString();
 
-  /** What was received and not yet asked for. */
-  private ByteString undelivered = ByteString.emptyByteString();
+  /** Input that the session has not demanded yet. */
+  private ByteString undeliveredInput = ByteString.emptyByteString();
 
-  /** StartTls came, but the plain text before it is still pending. */
+  /** TLS was requested, but the plain text before it is still pending. */
   private boolean isTlsDue;
 
-  private boolean isGathering;
+  private boolean isFlushScheduled;
   private boolean isTaskRunning;
   private boolean isCloseNotified;
 
-  /** Nothing that the session says can be sent any more. */
-  private boolean isMute;
+  /** Whether the TLS output is closed, so that the session's output is discarded. */
+  private boolean isOutputDiscarded;
 
-  private SendState sending = SendState.OPEN;
+  private SendState sendState = SendState.OPEN;
   private long lastWriteAtNanos;
   private long lingeredInBytes;
 
   TlsStageLogic(
       BidiShape<SessionOutput, ByteString, ByteString, ByteString> shape,
       ConnectionInfo connection,
-      ConnectionFlow terms) {
+      ConnectionFlow flowSettings) {
     super(shape);
     this.connection = connection;
-    this.terms = terms;
-    this.limits = terms.limits();
+    this.flowSettings = flowSettings;
+    this.limits = flowSettings.limits();
     this.sessionIn = shape.in1();
     this.networkOut = shape.out1();
     this.networkIn = shape.in2();
@@ -105,12 +111,12 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     setHandler(sessionOut, new SessionPullHandler());
   }
 
-  /** This end of the connection, from outside. */
+  /** Returns the thread-safe handle for this end of the connection. */
   TlsStage.NetworkEnd networkEnd() {
     return new TlsStage.NetworkEnd(
         ended,
-        () -> aborted.invoke("aborted by the server"),
-        () -> mustEnd.invoke(Done.getInstance()));
+        () -> abortCallback.invoke("aborted by the server"),
+        () -> forcedEndCallback.invoke(Done.getInstance()));
   }
 
   @Override
@@ -130,8 +136,8 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     return new AbstractInHandler() {
       @Override
       public void onPush() {
-        take(grab(sessionIn));
-        gather();
+        onSessionOutput(grab(sessionIn));
+        scheduleFlush();
       }
 
       @Override
@@ -152,10 +158,10 @@ final class TlsStageLogic extends TimerGraphStageLogic {
 
       @Override
       public void onUpstreamFinish() {
-        if (sending == SendState.ENDED) {
+        if (sendState == SendState.ENDED) {
           completeStage();
-        } else if (tls != null && !tls.isEstablished()) {
-          giveUp("the client disconnected during the handshake");
+        } else if (tlsEngine != null && !tlsEngine.isEstablished()) {
+          failTls("the client disconnected during the handshake");
         }
         proceed();
       }
@@ -175,7 +181,7 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     }
   }
 
-  /** When the session reads no more, what it has sent still goes out. */
+  /** Keeps sending the session's output after the session has stopped reading. */
   private final class SessionPullHandler extends PullHandler {
     @Override
     public void onDownstreamFinish(Throwable cause) {
@@ -183,27 +189,30 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     }
   }
 
-  /** What the session can say at once goes out as one, behind all else that the stream does now. */
-  private void gather() {
-    if (pending.size() >= PENDING_IN_BYTES || isTlsDue || sending != SendState.OPEN) {
+  /**
+   * Defers the write until the stream has processed its current events, so that output produced
+   * together is sent together.
+   */
+  private void scheduleFlush() {
+    if (pendingOutput.size() >= PENDING_IN_BYTES || isTlsDue || sendState != SendState.OPEN) {
       proceed();
       return;
     }
-    askSession();
-    if (!isGathering) {
-      isGathering = true;
-      gathered.invoke(Done.getInstance());
+    pullSession();
+    if (!isFlushScheduled) {
+      isFlushScheduled = true;
+      flushCallback.invoke(Done.getInstance());
     }
   }
 
-  private void onGathered(Done done) {
-    isGathering = false;
+  private void onFlush(Done done) {
+    isFlushScheduled = false;
     proceed();
   }
 
-  private void take(SessionOutput outgoing) {
+  private void onSessionOutput(SessionOutput outgoing) {
     if (outgoing instanceof SessionOutput.Bytes bytes) {
-      pending = isMute ? pending : pending.concat(bytes.bytes());
+      pendingOutput = isOutputDiscarded ? pendingOutput : pendingOutput.concat(bytes.bytes());
     } else if (outgoing instanceof SessionOutput.StartTls) {
       startTls();
     } else if (outgoing instanceof SessionOutput.Close) {
@@ -214,107 +223,109 @@ final class TlsStageLogic extends TimerGraphStageLogic {
   }
 
   private void startTls() {
-    if (tls != null) {
+    if (tlsEngine != null) {
       throw new IllegalStateException("TLS is already active");
     }
-    tls = new TlsEngine(terms.engines().get());
+    tlsEngine = new TlsEngine(flowSettings.engines().get());
     isTlsDue = true;
   }
 
   private void end() {
-    if (sending == SendState.OPEN) {
-      sending = SendState.ENDING;
-      if (tls != null && !tls.isEstablished()) {
-        // The last words need the handshake, but the end does not wait for it as long.
+    if (sendState == SendState.OPEN) {
+      sendState = SendState.ENDING;
+      if (tlsEngine != null && !tlsEngine.isEstablished()) {
+        // The final output needs the handshake, but closing waits for it only as long as the linger
+        // timeout.
         scheduleOnce(Timer.HANDSHAKE, limits.linger());
       }
     }
   }
 
   private void receive(ByteString bytes) {
-    if (sending == SendState.ENDED) {
+    if (sendState == SendState.ENDED) {
       lingeredInBytes += bytes.size();
       if (lingeredInBytes > LINGER_IN_BYTES) {
         completeStage();
       }
-    } else if (tls != null) {
-      tls.offer(bytes);
+    } else if (tlsEngine != null) {
+      tlsEngine.offer(bytes);
     } else {
-      undelivered = bytes;
+      undeliveredInput = bytes;
     }
   }
 
-  /** Does all that can be done now: the one place that decides what happens next. */
+  /** Makes all progress that is possible now: the only place that decides what happens next. */
   private void proceed() {
     try {
       while (!isTaskRunning && (send() || deliver())) {
-        // Until both say that they wait for somebody.
+        // Loop until both directions have to wait.
       }
     } catch (SSLException e) {
-      giveUp(e.getMessage());
+      failTls(e.getMessage());
       proceed();
       return;
     }
-    askSession();
-    askNetwork();
+    pullSession();
+    pullNetwork();
   }
 
-  /** Does one step towards the network, if it can. */
+  /** Performs one step of sending to the network, if possible. */
   private boolean send() throws SSLException {
-    if (isTlsDue && pending.isEmpty()) {
+    if (isTlsDue && pendingOutput.isEmpty()) {
       isTlsDue = false;
-      tls.begin();
+      tlsEngine.begin();
       scheduleOnce(
-          Timer.HANDSHAKE, sending == SendState.OPEN ? limits.handshake() : limits.linger());
+          Timer.HANDSHAKE, sendState == SendState.OPEN ? limits.handshake() : limits.linger());
       return true;
     }
-    boolean inPlain = tls == null || isTlsDue;
-    if (!inPlain && tls.needsTask()) {
+    boolean inPlain = tlsEngine == null || isTlsDue;
+    if (!inPlain && tlsEngine.needsTask()) {
       isTaskRunning = true;
       runTask();
       return false;
     }
-    if (sending == SendState.ENDED || !isAvailable(networkOut)) {
+    if (sendState == SendState.ENDED || !isAvailable(networkOut)) {
       return false;
     }
-    if (inPlain && !pending.isEmpty()) {
-      write(pending.take(WRITE_IN_BYTES));
-      pending = pending.drop(WRITE_IN_BYTES);
+    if (inPlain && !pendingOutput.isEmpty()) {
+      write(pendingOutput.take(WRITE_IN_BYTES));
+      pendingOutput = pendingOutput.drop(WRITE_IN_BYTES);
       return true;
     }
-    if (!inPlain && (tls.needsWrap() || (tls.isEstablished() && !pending.isEmpty()))) {
+    if (!inPlain
+        && (tlsEngine.needsWrap() || (tlsEngine.isEstablished() && !pendingOutput.isEmpty()))) {
       return wrap();
     }
-    return sending == SendState.ENDING && pending.isEmpty() && sendEnd();
+    return sendState == SendState.ENDING && pendingOutput.isEmpty() && sendEnd();
   }
 
   private boolean wrap() throws SSLException {
     TlsEngine.Wrapped wrapped =
-        tls.wrap(tls.isEstablished() ? pending : ByteString.emptyByteString());
-    pending = pending.drop(wrapped.taken());
-    if (tls.isOutputEnded()) {
-      // Nothing can follow close_notify, and before TLS 1.3 it is sent as soon as the client's
-      // comes. The session goes on with what the client sent before, as if it was heard.
-      isMute = true;
-      pending = ByteString.emptyByteString();
+        tlsEngine.wrap(tlsEngine.isEstablished() ? pendingOutput : ByteString.emptyByteString());
+    pendingOutput = pendingOutput.drop(wrapped.taken());
+    if (tlsEngine.isOutputEnded()) {
+      // Nothing can follow close_notify, which before TLS 1.3 is sent as soon as the client's
+      // arrives. The session still processes earlier input, but its output is discarded.
+      isOutputDiscarded = true;
+      pendingOutput = ByteString.emptyByteString();
     }
     if (wrapped.records().isEmpty()) {
-      return tls.isOutputEnded();
+      return tlsEngine.isOutputEnded();
     }
     write(wrapped.records());
     return true;
   }
 
   private boolean sendEnd() {
-    if (tls != null && !tls.isEstablished()) {
-      return false; // What was said before the end waits for the handshake, and that has a limit.
+    if (tlsEngine != null && !tlsEngine.isEstablished()) {
+      return false; // Earlier output waits for the handshake, which has its own timeout.
     }
-    if (tls != null && !isCloseNotified) {
+    if (tlsEngine != null && !isCloseNotified) {
       isCloseNotified = true;
-      tls.closeOutput();
+      tlsEngine.closeOutput();
       return true;
     }
-    sending = SendState.ENDED;
+    sendState = SendState.ENDED;
     complete(networkOut);
     complete(sessionOut);
     if (isClosed(networkIn)) {
@@ -335,7 +346,8 @@ final class TlsStageLogic extends TimerGraphStageLogic {
 
   private void runTask() {
     try {
-      tls.runTask(terms.handshakes(), () -> taskDone.invoke(Done.getInstance()));
+      tlsEngine.runTask(
+          flowSettings.handshakes(), () -> taskDoneCallback.invoke(Done.getInstance()));
     } catch (RejectedExecutionException e) {
       abort("handshake refused: the node is shutting down");
     }
@@ -346,20 +358,20 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     proceed();
   }
 
-  /** Does one step towards the session, if it can. */
+  /** Performs one step of delivering input to the session, if possible. */
   private boolean deliver() throws SSLException {
-    boolean inPlain = tls == null || isTlsDue;
-    boolean isHandshaking = !inPlain && !tls.isEstablished();
-    if (sending == SendState.ENDED || (isClosed(sessionOut) && !isHandshaking)) {
-      undelivered = ByteString.emptyByteString();
+    boolean inPlain = tlsEngine == null || isTlsDue;
+    boolean isHandshaking = !inPlain && !tlsEngine.isEstablished();
+    if (sendState == SendState.ENDED || (isClosed(sessionOut) && !isHandshaking)) {
+      undeliveredInput = ByteString.emptyByteString();
       return false;
     }
-    if (!undelivered.isEmpty()) {
+    if (!undeliveredInput.isEmpty()) {
       if (!isAvailable(sessionOut)) {
         return false;
       }
-      push(sessionOut, undelivered);
-      undelivered = ByteString.emptyByteString();
+      push(sessionOut, undeliveredInput);
+      undeliveredInput = ByteString.emptyByteString();
       return true;
     }
     if (inPlain) {
@@ -369,79 +381,79 @@ final class TlsStageLogic extends TimerGraphStageLogic {
       return false;
     }
     boolean isWanted = isAvailable(sessionOut) || isHandshaking;
-    if (!isWanted || tls.needsTask() || tls.needsWrap()) {
+    if (!isWanted || tlsEngine.needsTask() || tlsEngine.needsWrap()) {
       return false;
     }
-    if (tls.isInputEnded() || (tls.needsInput() && isClosed(networkIn))) {
-      // With or without close_notify: a protocol knows by itself whether a command or a message
-      // was whole, so a truncated stream is no more than the end.
+    if (tlsEngine.isInputEnded() || (tlsEngine.needsInput() && isClosed(networkIn))) {
+      // With or without close_notify: each protocol detects incomplete commands and messages
+      // itself, so a truncated stream is just the end of input.
       complete(sessionOut);
       return false;
     }
-    if (tls.needsInput()) {
+    if (tlsEngine.needsInput()) {
       return false;
     }
-    undelivered = tls.unwrap();
-    if (tls.isEstablished()) {
+    undeliveredInput = tlsEngine.unwrap();
+    if (tlsEngine.isEstablished()) {
       cancelTimer(Timer.HANDSHAKE);
     }
     return true;
   }
 
-  private void askSession() {
-    boolean hasRoom = pending.size() < PENDING_IN_BYTES && !isTlsDue;
-    if (sending == SendState.OPEN && hasRoom && !isClosed(sessionIn)) {
+  private void pullSession() {
+    boolean hasRoom = pendingOutput.size() < PENDING_IN_BYTES && !isTlsDue;
+    if (sendState == SendState.OPEN && hasRoom && !isClosed(sessionIn)) {
       if (!hasBeenPulled(sessionIn)) {
         pull(sessionIn);
       }
-    } else if (sending != SendState.OPEN && !isClosed(sessionIn)) {
+    } else if (sendState != SendState.OPEN && !isClosed(sessionIn)) {
       cancel(sessionIn);
     }
   }
 
-  private void askNetwork() {
+  private void pullNetwork() {
     if (isClosed(networkIn) || hasBeenPulled(networkIn)) {
       return;
     }
-    boolean isHandshaking = tls != null && !isTlsDue && !tls.isEstablished();
-    boolean isWanted = isAvailable(sessionOut) && undelivered.isEmpty();
-    boolean isNeeded = tls == null || isTlsDue || tls.needsInput();
-    if (sending == SendState.ENDED || (isNeeded && (isWanted || isHandshaking))) {
+    boolean isHandshaking = tlsEngine != null && !isTlsDue && !tlsEngine.isEstablished();
+    boolean isWanted = isAvailable(sessionOut) && undeliveredInput.isEmpty();
+    boolean isNeeded = tlsEngine == null || isTlsDue || tlsEngine.needsInput();
+    if (sendState == SendState.ENDED || (isNeeded && (isWanted || isHandshaking))) {
       pull(networkIn);
     }
   }
 
-  /** The TLS connection is beyond repair: the client gets an alert, the session its end. */
-  private void giveUp(String why) {
-    terms.tlsFailed().accept(why);
-    LOG.debug("{}: TLS with {} failed: {}", connection.id(), connection.remote(), why);
+  /** Handles a fatal TLS failure: sends the client an alert and ends the session's input. */
+  private void failTls(String reason) {
+    flowSettings.tlsFailed().accept(reason);
+    LOG.debug("{}: TLS with {} failed: {}", connection.id(), connection.remote(), reason);
     cancelTimer(Timer.HANDSHAKE);
     if (isTaskRunning) {
-      abort(why); // The engine is in other hands, so there is no alert to be had.
+      abort(reason); // A delegated task is using the engine, so no alert can be produced.
       return;
     }
-    pending = tls.alert();
-    tls = null;
+    pendingOutput = tlsEngine.alert();
+    tlsEngine = null;
     isTlsDue = false;
-    sending = SendState.ENDING;
-    undelivered = ByteString.emptyByteString();
+    sendState = SendState.ENDING;
+    undeliveredInput = ByteString.emptyByteString();
     complete(sessionOut);
   }
 
-  private void abort(String why) {
-    LOG.debug("{}: connection reset: {}", connection.id(), why);
-    failStage(new ConnectionAbortedException(why));
+  private void abort(String reason) {
+    LOG.debug("{}: connection reset: {}", connection.id(), reason);
+    failStage(new ConnectionAbortedException(reason));
   }
 
   @Override
   public void onTimer(Object timer) {
-    if (timer == Timer.HANDSHAKE && tls != null && !tls.isEstablished()) {
-      giveUp("no handshake within " + limits.handshake());
+    if (timer == Timer.HANDSHAKE && tlsEngine != null && !tlsEngine.isEstablished()) {
+      failTls("no handshake within " + limits.handshake());
       proceed();
     } else if (timer == Timer.WRITE && !isClosed(networkOut) && !isAvailable(networkOut)) {
-      Duration since = Duration.ofNanos(System.nanoTime() - lastWriteAtNanos);
-      if (since.compareTo(limits.write()) < 0) {
-        scheduleOnce(Timer.WRITE, limits.write().minus(since));
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - lastWriteAtNanos);
+      if (elapsed.compareTo(limits.write()) < 0) {
+        scheduleOnce(Timer.WRITE, limits.write().minus(elapsed));
       } else {
         abort("write timeout: the client read nothing for " + limits.write());
       }

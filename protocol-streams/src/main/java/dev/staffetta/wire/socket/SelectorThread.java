@@ -25,8 +25,11 @@ final class SelectorThread {
   private final Selector selector;
   private final Thread thread;
 
-  /** Who waits until what was closed is free again. Guarded by this, as is the next. */
-  private List<CompletableFuture<Void>> sweeps = new ArrayList<>();
+  /**
+   * Futures that complete once the channels closed so far are released. Guarded by this object's
+   * lock, as is the closed flag.
+   */
+  private List<CompletableFuture<Void>> releaseWaiters = new ArrayList<>();
 
   private boolean isClosed;
 
@@ -37,43 +40,49 @@ final class SelectorThread {
 
   static SelectorThread start(String name) {
     try {
-      SelectorThread watch = new SelectorThread(Selector.open(), name);
-      watch.thread.setDaemon(true);
-      watch.thread.start();
-      return watch;
+      SelectorThread selectorThread = new SelectorThread(Selector.open(), name);
+      selectorThread.thread.setDaemon(true);
+      selectorThread.thread.start();
+      return selectorThread;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot open the socket selector", e);
     }
   }
 
-  /** Takes a channel over: it is closed by what this gives, with the watch, or when this fails. */
+  /**
+   * Takes ownership of a channel. It is closed by the returned registration, with this thread, or
+   * if registering fails.
+   */
   synchronized Registration register(SelectableChannel channel) throws IOException {
     try {
       if (isClosed) {
         throw new ClosedChannelException();
       }
-      Registration watched =
+      Registration registration =
           new Registration(channel.configureBlocking(false).register(selector, 0));
-      watched.key.attach(watched);
-      return watched;
+      registration.key.attach(registration);
+      return registration;
     } catch (IOException e) {
       close(channel);
       throw e;
     }
   }
 
-  /** Completes when the system has all back that was closed before, ports too. */
+  /**
+   * Completes when the operating system has released all channels closed so far, including their
+   * ports.
+   */
   synchronized CompletionStage<Void> whenClosedReleased() {
     if (isClosed) {
       return CompletableFuture.completedStage(null);
     }
-    CompletableFuture<Void> swept = new CompletableFuture<>();
-    sweeps.add(swept);
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    releaseWaiters.add(released);
     selector.wakeup();
-    return swept;
+    return released;
   }
 
-  /** Closes all its channels, and waits until they are. */
+  /** Closes all registered channels and waits for the thread to end. */
   void close() {
     synchronized (this) {
       isClosed = true;
@@ -84,17 +93,17 @@ final class SelectorThread {
 
   private void run() {
     while (isOpen()) {
-      List<CompletableFuture<Void>> due = takeSweeps();
+      List<CompletableFuture<Void>> due = takeReleaseWaiters();
       try {
         if (due.isEmpty()) {
-          selector.select(SelectorThread::tell);
+          selector.select(SelectorThread::dispatch);
         } else {
-          selector.selectNow(SelectorThread::tell);
+          selector.selectNow(SelectorThread::dispatch);
         }
       } catch (IOException e) {
         LOG.error("Socket selector failed", e);
       }
-      due.forEach(sweep -> sweep.complete(null));
+      due.forEach(waiter -> waiter.complete(null));
     }
     selector.keys().forEach(key -> close(key.channel()));
     try {
@@ -102,31 +111,31 @@ final class SelectorThread {
     } catch (IOException e) {
       LOG.debug("Cannot close the socket selector", e);
     }
-    takeSweeps().forEach(sweep -> sweep.complete(null));
+    takeReleaseWaiters().forEach(waiter -> waiter.complete(null));
   }
 
   private synchronized boolean isOpen() {
     return !isClosed;
   }
 
-  private synchronized List<CompletableFuture<Void>> takeSweeps() {
-    if (sweeps.isEmpty()) {
+  private synchronized List<CompletableFuture<Void>> takeReleaseWaiters() {
+    if (releaseWaiters.isEmpty()) {
       return List.of();
     }
-    List<CompletableFuture<Void>> due = sweeps;
-    sweeps = new ArrayList<>();
+    List<CompletableFuture<Void>> due = releaseWaiters;
+    releaseWaiters = new ArrayList<>();
     return due;
   }
 
-  private static void tell(SelectionKey key) {
-    Registration watched = (Registration) key.attachment();
+  private static void dispatch(SelectionKey key) {
+    Registration registration = (Registration) key.attachment();
     try {
-      watched.tell(key.readyOps());
+      registration.dispatch(key.readyOps());
     } catch (CancelledKeyException e) {
-      // Its owner has closed it meanwhile.
+      // The channel's owner closed it meanwhile.
     } catch (RuntimeException bug) {
       LOG.error("Internal error while handling a socket; closing it", bug);
-      watched.close();
+      registration.close();
     }
   }
 
@@ -138,60 +147,66 @@ final class SelectorThread {
     }
   }
 
-  /** A channel under this watch. What it is given runs on the watch's thread, and must not wait. */
+  /**
+   * A channel registered with this selector. Its callbacks run on the selector thread and must not
+   * block.
+   */
   final class Registration {
 
     private final SelectionKey key;
 
-    /** Guarded by this, as is the next. */
-    private BooleanSupplier reader = () -> false;
+    /** Guarded by this registration's lock, as is the one-shot callback. */
+    private BooleanSupplier readCallback = () -> false;
 
-    private Runnable waiter = () -> {};
+    private Runnable oneShotCallback = () -> {};
 
     private Registration(SelectionKey key) {
       this.key = key;
     }
 
     /**
-     * Has a reader called whenever there is something to read, until it says false. While it goes
-     * on, neither the system nor this thread has to be told anything.
+     * Calls a reader whenever the channel is readable, until it returns false. Staying registered
+     * avoids a system call and a selector wakeup per read.
      */
-    synchronized void whileReadable(BooleanSupplier goesOn) {
-      reader = goesOn;
-      want(SelectionKey.OP_READ);
+    synchronized void whileReadable(BooleanSupplier callback) {
+      readCallback = callback;
+      addInterest(SelectionKey.OP_READ);
     }
 
     /**
-     * Has something run when the channel is ready.
+     * Runs a callback once when the channel is ready.
      *
-     * @param operation of a {@link SelectionKey}, but reading; one is waited for at a time
+     * @param operation a {@link SelectionKey} operation other than reading; only one can be awaited
+     *     at a time
      */
     synchronized void once(int operation, Runnable ready) {
-      waiter = ready;
-      want(operation);
+      oneShotCallback = ready;
+      addInterest(operation);
     }
 
-    private void want(int operation) {
+    private void addInterest(int operation) {
       try {
         key.interestOpsOr(operation);
         selector.wakeup();
       } catch (CancelledKeyException e) {
-        // Closed: it will never be ready.
+        // The channel is closed and will never be ready.
       }
     }
 
-    private synchronized void tell(int ready) {
+    private synchronized void dispatch(int ready) {
       int wanted = ready & key.interestOps();
-      if ((wanted & SelectionKey.OP_READ) != 0 && !reader.getAsBoolean()) {
+      if ((wanted & SelectionKey.OP_READ) != 0 && !readCallback.getAsBoolean()) {
         key.interestOpsAnd(~SelectionKey.OP_READ);
       }
       if ((wanted & ~SelectionKey.OP_READ) != 0) {
         key.interestOpsAnd(SelectionKey.OP_READ);
-        waiter.run();
+        oneShotCallback.run();
       }
     }
 
-    /** The system has it back only when the watch has looked again. */
+    /**
+     * Closes the channel. The operating system releases it only after the selector's next select.
+     */
     void close() {
       SelectorThread.close(key.channel());
       selector.wakeup();

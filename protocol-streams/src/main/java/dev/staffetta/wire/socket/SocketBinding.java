@@ -21,106 +21,110 @@ public final class SocketBinding {
 
   private static final Logger LOG = LoggerFactory.getLogger(SocketBinding.class);
 
-  /** Then those who are connected have their turn. */
+  /** After accepting this many connections, the thread yields to existing ones. */
   private static final int ACCEPT_BATCH_SIZE = 16;
 
-  /** Where none can be accepted, as without a file to spare; clients wait in the backlog. */
+  /**
+   * The pause after accept fails, for example when out of file descriptors; clients wait in the
+   * backlog.
+   */
   private static final long ACCEPT_PAUSE_MILLIS = 1000;
 
   private final ServerSocketChannel channel;
-  private final SelectorThread watch;
-  private final SelectorThread.Registration watched;
+  private final SelectorThread selectorThread;
+  private final SelectorThread.Registration registration;
   private final int sendBufferInBytes;
-  private final Supplier<SelectorThread> watches;
+  private final Supplier<SelectorThread> selectorThreads;
   private final Executor dispatcher;
-  private final Consumer<TcpConnection> accepted;
+  private final Consumer<TcpConnection> onAccepted;
 
   private SocketBinding(
       int sendBufferInBytes,
-      Supplier<SelectorThread> watches,
+      Supplier<SelectorThread> selectorThreads,
       Executor dispatcher,
-      Consumer<TcpConnection> accepted)
+      Consumer<TcpConnection> onAccepted)
       throws IOException {
     this.channel = ServerSocketChannel.open();
-    this.watch = watches.get();
-    this.watched = watch.register(channel);
+    this.selectorThread = selectorThreads.get();
+    this.registration = selectorThread.register(channel);
     this.sendBufferInBytes = sendBufferInBytes;
-    this.watches = watches;
+    this.selectorThreads = selectorThreads;
     this.dispatcher = dispatcher;
-    this.accepted = accepted;
+    this.onAccepted = onAccepted;
   }
 
   static SocketBinding open(
       InetSocketAddress address,
       int backlog,
       int sendBufferInBytes,
-      Supplier<SelectorThread> watches,
+      Supplier<SelectorThread> selectorThreads,
       Executor dispatcher,
-      Consumer<TcpConnection> accepted)
+      Consumer<TcpConnection> onAccepted)
       throws IOException {
     if (address.isUnresolved()) {
       throw new UnknownHostException(address.getHostString());
     }
-    SocketBinding binding = new SocketBinding(sendBufferInBytes, watches, dispatcher, accepted);
+    SocketBinding binding =
+        new SocketBinding(sendBufferInBytes, selectorThreads, dispatcher, onAccepted);
     try {
       binding.channel.bind(address, backlog);
     } catch (IOException | RuntimeException e) {
-      binding.watched.close();
+      binding.registration.close();
       throw e;
     }
-    binding.await();
+    binding.awaitAccept();
     return binding;
   }
 
-  /** Where it listens, or did. */
+  /** The local address that the socket is or was bound to. */
   public InetSocketAddress address() {
     return (InetSocketAddress) channel.socket().getLocalSocketAddress();
   }
 
-  /** Takes no more connections, and those that are open go on; completes when the port is free. */
+  /** Stops accepting connections, leaving open ones running; completes when the port is free. */
   public CompletionStage<Void> unbind() {
-    watched.close();
-    return watch.whenClosedReleased();
+    registration.close();
+    return selectorThread.whenClosedReleased();
   }
 
-  private void await() {
-    watched.once(SelectionKey.OP_ACCEPT, () -> dispatcher.execute(this::acceptSome));
+  private void awaitAccept() {
+    registration.once(SelectionKey.OP_ACCEPT, () -> dispatcher.execute(this::acceptBatch));
   }
 
-  private void acceptSome() {
+  private void acceptBatch() {
     try {
       for (int i = 0; i < ACCEPT_BATCH_SIZE; i++) {
         SocketChannel next = channel.accept();
         if (next == null) {
           break;
         }
-        serve(next, watches.get().register(next));
+        serve(next, selectorThreads.get().register(next));
       }
-      await();
+      awaitAccept();
     } catch (IOException e) {
       if (channel.isOpen()) {
         LOG.warn("Cannot accept a connection on {}: {}", address(), e.getMessage());
         CompletableFuture.delayedExecutor(ACCEPT_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-            .execute(this::await);
+            .execute(this::awaitAccept);
       }
     }
   }
 
-  private void serve(SocketChannel connection, SelectorThread.Registration its) {
+  private void serve(SocketChannel connection, SelectorThread.Registration clientRegistration) {
     try {
       connection.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      // What is sent is gathered already; the end of an answer must not wait for the client's
-      // acknowledgement of its beginning, which it may put off for 40 ms.
+      // Output is already batched; the end of a reply must not wait for the client's delayed ACK of
+      // its start, which can take 40 ms.
       connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
       connection.setOption(StandardSocketOptions.SO_SNDBUF, sendBufferInBytes);
-      accepted.accept(new TcpConnection(connection, its));
+      onAccepted.accept(new TcpConnection(connection, clientRegistration));
     } catch (IOException e) {
       LOG.debug("A client on {} disconnected immediately", address(), e);
-      its.close();
+      clientRegistration.close();
     } catch (RuntimeException bug) {
       LOG.error(
           "Internal error while accepting a client on {}; closing the connection", address(), bug);
-      its.close();
+      clientRegistration.close();
     }
   }
 }

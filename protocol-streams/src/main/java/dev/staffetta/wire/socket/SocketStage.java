@@ -28,31 +28,34 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   private static final int BUFFER_IN_BYTES = 64 * 1024;
 
-  /** After so much it waits for the watch though it need not: others want its thread, too. */
+  /**
+   * After transferring this much, the stage waits for the selector even if it need not, to yield
+   * its thread.
+   */
   private static final int YIELD_AFTER_BYTES = 256 * 1024;
 
-  /** Shared by the connections of a thread: an idle one has no buffer. */
+  /** Shared by all connections on a thread, so that an idle connection holds no buffer. */
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_IN_BYTES));
 
-  /** Who reads next. */
+  /** Which side performs the next read. */
   private enum Reader {
-    /** The stage, when it is asked: the watch does not look. */
+    /** The stage reads when it is pulled; the selector is not watching. */
     STAGE,
-    /** The watch, when something comes: the stage was asked. */
+    /** The selector thread reads when data arrives; the stage has been pulled. */
     WATCH,
-    /** Nobody has asked yet, and the watch looks on. */
+    /** There is no demand yet, but the selector is still watching. */
     NOBODY
   }
 
   private final Inlet<ByteString> toPeer = Inlet.create("SocketStage.toPeer");
   private final Outlet<ByteString> fromPeer = Outlet.create("SocketStage.fromPeer");
   private final SocketChannel channel;
-  private final SelectorThread.Registration watched;
+  private final SelectorThread.Registration registration;
 
-  SocketStage(SocketChannel channel, SelectorThread.Registration watched) {
+  SocketStage(SocketChannel channel, SelectorThread.Registration registration) {
     this.channel = channel;
-    this.watched = watched;
+    this.registration = registration;
   }
 
   @Override
@@ -67,17 +70,23 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   private final class Logic extends GraphStageLogic {
 
-    private final AtomicReference<Reader> reader = new AtomicReference<>(Reader.STAGE);
-    private final AsyncCallback<ByteString> received = createAsyncCallback(this::onReceived);
-    private final AsyncCallback<Done> inputEnded = createAsyncCallback(done -> onInputEnded());
-    private final AsyncCallback<IOException> lost = createAsyncCallback(this::onLost);
-    private final AsyncCallback<Done> hasRoom = createAsyncCallback(done -> write());
+    private final AtomicReference<Reader> nextReader = new AtomicReference<>(Reader.STAGE);
+    private final AsyncCallback<ByteString> receivedCallback =
+        createAsyncCallback(this::onReceived);
+    private final AsyncCallback<Done> inputEndedCallback =
+        createAsyncCallback(done -> onInputEnded());
+    private final AsyncCallback<IOException> connectionLostCallback =
+        createAsyncCallback(this::onLost);
+    private final AsyncCallback<Done> writableCallback = createAsyncCallback(done -> write());
 
-    /** What the operating system has not taken yet. Of the stage's thread, as are the next. */
-    private ByteString unsent = ByteString.emptyByteString();
+    /**
+     * Output that the operating system has not accepted yet. Confined to the stage's thread, as are
+     * the fields below.
+     */
+    private ByteString unsentBytes = ByteString.emptyByteString();
 
-    private int movedInBytes;
-    private boolean isEndedInOrder;
+    private int bytesSinceYield;
+    private boolean isClosedGracefully;
 
     Logic() {
       super(SocketStage.this.shape());
@@ -86,13 +95,13 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              unsent = grab(toPeer);
+              unsentBytes = grab(toPeer);
               write();
             }
 
             @Override
             public void onUpstreamFinish() {
-              if (unsent.isEmpty()) {
+              if (unsentBytes.isEmpty()) {
                 endOutput();
               }
             }
@@ -102,8 +111,8 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              if (!reader.compareAndSet(Reader.NOBODY, Reader.WATCH)) {
-                readHere();
+              if (!nextReader.compareAndSet(Reader.NOBODY, Reader.WATCH)) {
+                readOnStage();
               }
             }
 
@@ -120,59 +129,59 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     @Override
     public void preStart() {
-      // The last bytes may be on their way when both ports are closed.
+      // The last bytes may still be unsent when both stream ports are closed.
       setKeepGoing(true);
       pull(toPeer);
     }
 
-    private void readHere() {
+    private void readOnStage() {
       try {
-        ByteBuffer piece = BUFFER.get().clear();
-        int count = isTurnOver() ? 0 : channel.read(piece);
+        ByteBuffer buffer = BUFFER.get().clear();
+        int count = shouldYield() ? 0 : channel.read(buffer);
         if (count > 0) {
-          movedInBytes += count;
-          push(fromPeer, copy(piece));
+          bytesSinceYield += count;
+          push(fromPeer, copy(buffer));
         } else if (count < 0) {
           onInputEnded();
         } else {
-          reader.set(Reader.WATCH);
-          watched.whileReadable(this::readByWatch);
+          nextReader.set(Reader.WATCH);
+          registration.whileReadable(this::readOnSelector);
         }
       } catch (IOException e) {
         onLost(e);
       }
     }
 
-    private boolean isTurnOver() {
-      boolean isOver = movedInBytes >= YIELD_AFTER_BYTES;
-      movedInBytes = isOver ? 0 : movedInBytes;
-      return isOver;
+    private boolean shouldYield() {
+      boolean mustYield = bytesSinceYield >= YIELD_AFTER_BYTES;
+      bytesSinceYield = mustYield ? 0 : bytesSinceYield;
+      return mustYield;
     }
 
-    /** On the watch's thread; whether that is to look on. */
-    private boolean readByWatch() {
-      if (reader.compareAndSet(Reader.NOBODY, Reader.STAGE)) {
+    /** Reads on the selector thread; returns whether it should keep watching. */
+    private boolean readOnSelector() {
+      if (nextReader.compareAndSet(Reader.NOBODY, Reader.STAGE)) {
         return false;
       }
       try {
-        ByteBuffer piece = BUFFER.get().clear();
-        int count = channel.read(piece);
+        ByteBuffer buffer = BUFFER.get().clear();
+        int count = channel.read(buffer);
         if (count > 0) {
-          reader.set(Reader.NOBODY);
-          received.invoke(copy(piece));
+          nextReader.set(Reader.NOBODY);
+          receivedCallback.invoke(copy(buffer));
         } else if (count < 0) {
-          inputEnded.invoke(Done.getInstance());
+          inputEndedCallback.invoke(Done.getInstance());
         }
         return count >= 0;
       } catch (IOException e) {
-        lost.invoke(e);
+        connectionLostCallback.invoke(e);
         return false;
       }
     }
 
-    private ByteString copy(ByteBuffer piece) {
-      byte[] bytes = new byte[piece.position()];
-      piece.get(0, bytes);
+    private ByteString copy(ByteBuffer buffer) {
+      byte[] bytes = new byte[buffer.position()];
+      buffer.get(0, bytes);
       return ByteString.fromArrayUnsafe(bytes);
     }
 
@@ -189,14 +198,15 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private void write() {
       try {
-        while (!unsent.isEmpty()) {
-          ByteBuffer piece = BUFFER.get().clear();
-          unsent.copyToBuffer(piece);
-          int count = channel.write(piece.flip());
-          unsent = unsent.drop(count);
-          movedInBytes += count;
-          if (piece.hasRemaining() || isTurnOver()) {
-            watched.once(SelectionKey.OP_WRITE, () -> hasRoom.invoke(Done.getInstance()));
+        while (!unsentBytes.isEmpty()) {
+          ByteBuffer buffer = BUFFER.get().clear();
+          unsentBytes.copyToBuffer(buffer);
+          int count = channel.write(buffer.flip());
+          unsentBytes = unsentBytes.drop(count);
+          bytesSinceYield += count;
+          if (buffer.hasRemaining() || shouldYield()) {
+            registration.once(
+                SelectionKey.OP_WRITE, () -> writableCallback.invoke(Done.getInstance()));
             return;
           }
         }
@@ -221,28 +231,31 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void closeIfDone() {
-      if (isClosed(fromPeer) && isClosed(toPeer) && unsent.isEmpty()) {
-        isEndedInOrder = true;
+      if (isClosed(fromPeer) && isClosed(toPeer) && unsentBytes.isEmpty()) {
+        isClosedGracefully = true;
         completeStage();
       }
     }
 
-    /** To cancel with the cause would be a failure of who sends; he learns it by what he reads. */
-    private void onLost(IOException why) {
-      fail(fromPeer, why);
+    /**
+     * Fails only the read side: cancelling with the cause would fail the sender, which learns of
+     * the loss by reading.
+     */
+    private void onLost(IOException cause) {
+      fail(fromPeer, cause);
       completeStage();
     }
 
     @Override
     public void postStop() {
       try {
-        if (!isEndedInOrder) {
+        if (!isClosedGracefully) {
           channel.setOption(StandardSocketOptions.SO_LINGER, 0);
         }
       } catch (IOException e) {
-        // It is gone already.
+        // The socket is already closed.
       } finally {
-        watched.close();
+        registration.close();
       }
     }
   }

@@ -14,10 +14,11 @@ public final class TcpConnection {
   private final InetSocketAddress remote;
   private final SocketStage stage;
 
-  TcpConnection(SocketChannel channel, SelectorThread.Registration watched) throws IOException {
+  TcpConnection(SocketChannel channel, SelectorThread.Registration registration)
+      throws IOException {
     this.local = (InetSocketAddress) channel.getLocalAddress();
     this.remote = (InetSocketAddress) channel.getRemoteAddress();
-    this.stage = new SocketStage(channel, watched);
+    this.stage = new SocketStage(channel, registration);
   }
 
   public InetSocketAddress local() {
@@ -29,11 +30,11 @@ public final class TcpConnection {
   }
 
   /**
-   * From what is sent to what is received; to be run once.
+   * The flow from bytes to send to bytes received; must be run only once.
    *
-   * <p>It asks for more only when the operating system has all it was given, and reads only what is
-   * asked for. Each direction ends by itself; the connection is closed when both have, and reset
-   * when the stream fails. It fails with an {@link IOException} when the connection is lost.
+   * <p>It pulls more only when the operating system has accepted all earlier output, and reads only
+   * on demand. Each direction ends independently; the connection is closed when both have, and
+   * reset when the stream fails. It fails with an {@link IOException} when the connection is lost.
    */
   public Flow<ByteString, ByteString, NotUsed> flow() {
     return Flow.fromGraph(stage);

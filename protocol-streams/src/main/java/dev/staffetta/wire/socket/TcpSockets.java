@@ -27,7 +27,7 @@ import org.apache.pekko.actor.Extension;
  */
 public final class TcpSockets implements Extension {
 
-  /** A watch only reads; what is read takes several times as long to understand. */
+  /** A selector thread only reads, and processing the input takes several times as long. */
   private static final int PROCESSORS_PER_SELECTOR = 4;
 
   private static final AbstractExtensionId<TcpSockets> ID =
@@ -39,65 +39,66 @@ public final class TcpSockets implements Extension {
       };
 
   private final Executor dispatcher;
-  private final List<SelectorThread> watches;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final List<SelectorThread> selectorThreads;
+  private final AtomicInteger nextSelectorIndex = new AtomicInteger();
 
   private TcpSockets(ExtendedActorSystem system) {
     int count = Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_SELECTOR);
     this.dispatcher = system.dispatcher();
-    this.watches =
+    this.selectorThreads =
         IntStream.rangeClosed(1, count)
             .mapToObj(number -> SelectorThread.start(system.name() + "-sockets-" + number))
             .toList();
-    Runnable closeAll = () -> watches.forEach(SelectorThread::close);
+    Runnable closeAll = () -> selectorThreads.forEach(SelectorThread::close);
     system.registerOnTermination(closeAll);
   }
 
-  /** Those of this system. */
+  /** Returns the instance of an actor system. */
   public static TcpSockets of(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
   /**
-   * Listens.
+   * Listens on an address.
    *
-   * @param backlog connections that the operating system holds until they are accepted
-   * @param sendBufferInBytes of the operating system, a connection
-   * @param accepted is given each connection, one after the other on the actors' threads, and must
-   *     run its flow
-   * @throws IOException when the address cannot be had
+   * @param backlog the number of connections that the operating system holds until they are
+   *     accepted
+   * @param sendBufferInBytes the socket send buffer size of each connection
+   * @param onAccepted receives each connection, one at a time on the actors' threads, and must run
+   *     its flow
+   * @throws IOException if the address cannot be bound
    */
   public SocketBinding listen(
       InetSocketAddress address,
       int backlog,
       int sendBufferInBytes,
-      Consumer<TcpConnection> accepted)
+      Consumer<TcpConnection> onAccepted)
       throws IOException {
     return SocketBinding.open(
-        address, backlog, sendBufferInBytes, this::nextWatch, dispatcher, accepted);
+        address, backlog, sendBufferInBytes, this::nextSelectorThread, dispatcher, onAccepted);
   }
 
   /**
-   * Connects.
+   * Opens an outbound connection.
    *
-   * @param source the own address; empty: any
-   * @return on the actors' threads, a connection whose flow must be run; fails with an {@link
-   *     IOException} where there is none in time
+   * @param source the local address to bind; empty for any
+   * @return a connection whose flow must be run, on the actors' threads; fails with an {@link
+   *     IOException} on error or timeout
    */
   public CompletionStage<TcpConnection> connect(
       InetSocketAddress remote, Optional<InetSocketAddress> source, Duration timeout) {
     CompletableFuture<TcpConnection> connected = new CompletableFuture<>();
     try {
       SocketChannel channel = SocketChannel.open();
-      SelectorThread.Registration watched = nextWatch().register(channel);
+      SelectorThread.Registration registration = nextSelectorThread().register(channel);
       var unused =
-          connected.whenComplete((socket, failure) -> closeIfFailed(watched, failure != null));
+          connected.whenComplete((socket, failure) -> closeIfFailed(registration, failure != null));
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       if (source.isPresent()) {
         channel.bind(source.get());
       }
       channel.connect(remote);
-      finishConnecting(channel, watched, connected);
+      finishConnecting(channel, registration, connected);
     } catch (IOException | RuntimeException e) {
       connected.completeExceptionally(e);
     }
@@ -105,37 +106,39 @@ public final class TcpSockets implements Extension {
     var unused =
         inTime
             .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .exceptionally(late -> tooLate(connected));
+            .exceptionally(late -> failWithTimeout(connected));
     return connected.thenApplyAsync(socket -> socket, dispatcher);
   }
 
-  private static void closeIfFailed(SelectorThread.Registration watched, boolean hasFailed) {
+  private static void closeIfFailed(SelectorThread.Registration registration, boolean hasFailed) {
     if (hasFailed) {
-      watched.close();
+      registration.close();
     }
   }
 
   private static void finishConnecting(
       SocketChannel channel,
-      SelectorThread.Registration watched,
+      SelectorThread.Registration registration,
       CompletableFuture<TcpConnection> connected) {
     try {
       if (channel.finishConnect()) {
-        connected.complete(new TcpConnection(channel, watched));
+        connected.complete(new TcpConnection(channel, registration));
       } else {
-        watched.once(SelectionKey.OP_CONNECT, () -> finishConnecting(channel, watched, connected));
+        registration.once(
+            SelectionKey.OP_CONNECT, () -> finishConnecting(channel, registration, connected));
       }
     } catch (IOException e) {
       connected.completeExceptionally(e);
     }
   }
 
-  private static Void tooLate(CompletableFuture<TcpConnection> connected) {
+  private static Void failWithTimeout(CompletableFuture<TcpConnection> connected) {
     connected.completeExceptionally(new SocketTimeoutException("connection timed out"));
     return null;
   }
 
-  private SelectorThread nextWatch() {
-    return watches.get(Math.floorMod(turn.getAndIncrement(), watches.size()));
+  private SelectorThread nextSelectorThread() {
+    return selectorThreads.get(
+        Math.floorMod(nextSelectorIndex.getAndIncrement(), selectorThreads.size()));
   }
 }
