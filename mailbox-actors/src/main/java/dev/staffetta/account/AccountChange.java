@@ -6,7 +6,7 @@ import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
@@ -224,8 +224,8 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       String account = EntityPartitioner.nameOf(persistenceId);
       return endsPushSubscriptions
           ? List.of(
-              KeyChange.delete(StoreKeys.note(account, AccountNoteStore.PUSH)),
-              KeyChange.delete(StoreKeys.accountWithNote(AccountNoteStore.PUSH, account)))
+              KeyChange.delete(StoreKeys.note(account, AccountDataStore.PUSH)),
+              KeyChange.delete(StoreKeys.accountWithNote(AccountDataStore.PUSH, account)))
           : List.of();
     }
 
@@ -257,7 +257,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   record Retained() implements AccountChange, KeyChangingEvent {
     /** The notes that have something run or sent in the account's name. */
     private static final List<String> ACTIVE_NOTES =
-        List.of("answers", AccountNoteStore.PUSH, "search", "submissions");
+        List.of("answers", AccountDataStore.PUSH, "search", "submissions");
 
     @Override
     public AccountState applyTo(AccountState state) {

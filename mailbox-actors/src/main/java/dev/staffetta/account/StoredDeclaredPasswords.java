@@ -10,7 +10,7 @@ import dev.staffetta.account.password.SaltedDigest;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DeclaredPasswords;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,17 +31,17 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
 
   private final CredentialStore credentials;
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final PasswordVerifier passwords;
   private final SessionRevoker sessions;
 
   public StoredDeclaredPasswords(
       CredentialStore credentials,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       PasswordVerifier passwords,
       SessionRevoker sessions) {
     this.credentials = credentials;
-    this.notes = notes;
+    this.accountData = accountData;
     this.passwords = passwords;
     this.sessions = sessions;
   }
@@ -60,7 +60,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
 
   @Override
   public CompletionStage<Boolean> hasHash(AccountId account, String hash) {
-    return notes
+    return accountData
         .read(account, NOTE)
         .thenCompose(
             note ->
@@ -113,10 +113,10 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   }
 
   private CompletionStage<Void> write(AccountId account, Optional<ByteString> fingerprint) {
-    return notes.change(
+    return accountData.change(
         account,
         NOTE,
-        before -> new AccountNoteStore.Change<Void>(fingerprint, Optional.empty(), null));
+        before -> new AccountDataStore.Change<Void>(fingerprint, Optional.empty(), null));
   }
 
   private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {

@@ -3,7 +3,7 @@ package dev.staffetta.limits;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
@@ -26,14 +26,14 @@ public final class QuotaWarningSender {
   private static final Logger log = LoggerFactory.getLogger(QuotaWarningSender.class);
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final Directory directory;
   private final Mailboxes mailboxes;
   private final Spool spool;
 
   public QuotaWarningSender(
-      AccountNoteStore notes, Directory directory, Mailboxes mailboxes, Spool spool) {
-    this.notes = notes;
+      AccountDataStore accountData, Directory directory, Mailboxes mailboxes, Spool spool) {
+    this.accountData = accountData;
     this.directory = directory;
     this.mailboxes = mailboxes;
     this.spool = spool;
@@ -42,12 +42,12 @@ public final class QuotaWarningSender {
   /** Delivers warnings from now on. */
   public void start() {
     for (String note : List.of(QuotaWarnings.ACCOUNT_NOTE, QuotaWarnings.DOMAIN_NOTE)) {
-      notes.onDue(note, account -> deliverDue(account, note));
+      accountData.onDue(note, account -> deliverDue(account, note));
     }
   }
 
   private CompletionStage<Void> deliverDue(AccountId key, String note) {
-    return notes
+    return accountData
         .read(key, note)
         .thenCompose(
             stored ->
@@ -71,11 +71,11 @@ public final class QuotaWarningSender {
                                             : DONE)
                                 .thenCompose(
                                     done ->
-                                        notes.<Void>change(
+                                        accountData.<Void>change(
                                             key,
                                             note,
                                             now ->
-                                                AccountNoteStore.Change.none(
+                                                AccountDataStore.Change.none(
                                                     now.equals(stored)
                                                         ? Optional.of(warning.delivered().encode())
                                                         : now,

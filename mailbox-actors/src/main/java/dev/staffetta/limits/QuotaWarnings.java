@@ -5,7 +5,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Quotas;
 import java.time.Instant;
@@ -45,7 +45,7 @@ public final class QuotaWarnings {
   /** Lets the message that was admitted be stored, and joins the checks of a busy account. */
   private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
 
-  private final RecentNotes notes;
+  private final RecentAccountData accountData;
   private final Quotas quotas;
   private final DomainSettingsStore settings;
   private final RecipientResolver recipients;
@@ -55,12 +55,12 @@ public final class QuotaWarnings {
   private final Set<String> scheduled = ConcurrentHashMap.newKeySet();
 
   public QuotaWarnings(
-      RecentNotes notes,
+      RecentAccountData accountData,
       Quotas quotas,
       DomainSettingsStore settings,
       RecipientResolver recipients,
       BooleanSupplier isUpgraded) {
-    this.notes = notes;
+    this.accountData = accountData;
     this.quotas = quotas;
     this.settings = settings;
     this.recipients = recipients;
@@ -166,15 +166,15 @@ public final class QuotaWarnings {
     Instant now = Instant.now();
     ByteString warning =
         new QuotaWarning(ContentId.random(), now, quota.used(), quota.limit(), false).encode();
-    return notes
+    return accountData
         .all()
         .change(
             account,
             note,
             stored ->
                 stored.isPresent()
-                    ? AccountNoteStore.Change.none(stored, null)
-                    : new AccountNoteStore.Change<>(Optional.of(warning), Optional.of(now), null));
+                    ? AccountDataStore.Change.none(stored, null)
+                    : new AccountDataStore.Change<>(Optional.of(warning), Optional.of(now), null));
   }
 
   private CompletionStage<Void> rearmIfLow(AccountId account, Quotas.Quota quota) {
@@ -188,19 +188,19 @@ public final class QuotaWarnings {
   }
 
   private CompletionStage<Void> rearm(AccountId account, String note) {
-    return notes
+    return accountData
         .read(account, note)
         .thenCompose(
             seen ->
                 seen.isEmpty()
                     ? DONE
-                    : notes
+                    : accountData
                         .all()
                         .change(
                             account,
                             note,
                             now ->
-                                AccountNoteStore.Change.none(
+                                AccountDataStore.Change.none(
                                     now.equals(seen) ? Optional.empty() : now, null)));
   }
 

@@ -5,7 +5,7 @@ import dev.staffetta.account.AccountCommand;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.sharding.EntitySharding;
@@ -25,7 +25,7 @@ public final class SendingRateLimiter implements SendingLimits {
   private static final int UNSET = -1;
 
   private final EntitySharding shards;
-  private final RecentNotes notes;
+  private final RecentAccountData accountData;
   private final DomainSettingsStore settings;
   private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
   private final RollingUpgradeGate upgrade;
@@ -33,17 +33,17 @@ public final class SendingRateLimiter implements SendingLimits {
 
   public SendingRateLimiter(
       EntitySharding shards,
-      RecentNotes notes,
+      RecentAccountData accountData,
       DomainSettingsStore settings,
       Function<AccountId, CompletionStage<AccountId>> currentAddress,
       RollingUpgradeGate upgrade,
       Clock clock) {
     this.shards = shards;
-    this.notes = notes;
+    this.accountData = accountData;
     this.settings = settings;
     this.currentAddress = currentAddress;
     this.upgrade = upgrade;
-    this.domains = new DomainRecipientCounter(notes.store(), clock);
+    this.domains = new DomainRecipientCounter(accountData.store(), clock);
   }
 
   /** See {@link dev.staffetta.ports.Accounts#countRecipient}. */
@@ -56,7 +56,7 @@ public final class SendingRateLimiter implements SendingLimits {
                     .cached(current.domain())
                     .thenCompose(
                         domain ->
-                            notes
+                            accountData
                                 .read(current, NOTE)
                                 .thenCompose(own -> count(current, decode(own), domain))));
   }
@@ -68,7 +68,7 @@ public final class SendingRateLimiter implements SendingLimits {
 
   @Override
   public CompletionStage<SendingLimits.Limits> of(AccountId account) {
-    return notes.all().read(account, NOTE).thenApply(SendingRateLimiter::decode);
+    return accountData.all().read(account, NOTE).thenApply(SendingRateLimiter::decode);
   }
 
   @Override
@@ -76,10 +76,10 @@ public final class SendingRateLimiter implements SendingLimits {
     return upgrade.orRefuse(
         Feature.DOMAIN_SENDING_LIMITS,
         () ->
-            notes
+            accountData
                 .all()
                 .change(
-                    account, NOTE, before -> AccountNoteStore.Change.none(encode(limits), null)));
+                    account, NOTE, before -> AccountDataStore.Change.none(encode(limits), null)));
   }
 
   /** The account comes first, so that one over its own limit cannot use up its domain's. */

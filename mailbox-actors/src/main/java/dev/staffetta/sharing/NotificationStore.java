@@ -6,7 +6,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.ShareNotification;
 import dev.staffetta.model.ShareNotifications;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharing.proto.SharingProto;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,15 +15,15 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /** Keeps each user's {@link ShareNotifications} in an account note. */
-record NotificationStore(AccountNoteStore notes, ChangeFeed changes) {
+record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
   private static final String NAME = "share-notifications";
 
   CompletionStage<ShareNotifications> read(AccountId user) {
-    return notes.read(user, NAME).thenApply(NotificationStore::decode);
+    return accountData.read(user, NAME).thenApply(NotificationStore::decode);
   }
 
   CompletionStage<Void> change(AccountId user, UnaryOperator<ShareNotifications> change) {
-    return notes
+    return accountData
         .change(
             user,
             NAME,
@@ -31,8 +31,8 @@ record NotificationStore(AccountNoteStore notes, ChangeFeed changes) {
               ShareNotifications before = decode(stored);
               ShareNotifications after = change.apply(before);
               return after.equals(before)
-                  ? AccountNoteStore.Change.none(stored, false)
-                  : new AccountNoteStore.Change<>(
+                  ? AccountDataStore.Change.none(stored, false)
+                  : new AccountDataStore.Change<>(
                       Optional.of(encode(after)), Optional.empty(), true);
             })
         .thenAccept(

@@ -7,7 +7,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharing.proto.SharingProto;
 import dev.staffetta.sharing.proto.SharingProto.SentCopy;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /** Remembers which messages have lately been put into a team's Sent folder, and by whom. */
-record SentCopyLog(AccountNoteStore notes, Clock clock) {
+record SentCopyLog(AccountDataStore accountData, Clock clock) {
   /** The longest time between sending a message and saving it that still gives one copy. */
   static final Duration WINDOW = Duration.ofHours(1);
 
@@ -38,7 +38,7 @@ record SentCopyLog(AccountNoteStore notes, Clock clock) {
   }
 
   CompletionStage<Optional<SentCopy>> find(MailboxId sent, long fingerprint) {
-    return notes
+    return accountData
         .read(sent.account(), NAME)
         .thenApply(
             note ->
@@ -57,7 +57,7 @@ record SentCopyLog(AccountNoteStore notes, Clock clock) {
             .setIsByServer(isByServer)
             .setFiledMillis(clock.millis())
             .build();
-    return notes.change(
+    return accountData.change(
         sent.account(),
         NAME,
         note -> {
@@ -65,7 +65,7 @@ record SentCopyLog(AccountNoteStore notes, Clock clock) {
           recent(note).stream().limit(MAX_ENTRIES - 1).forEach(all::add);
           byte[] stored =
               SharingProto.SentCopies.newBuilder().addAllCopies(all).build().toByteArray();
-          return new AccountNoteStore.Change<>(
+          return new AccountDataStore.Change<>(
               Optional.of(ByteString.fromArrayUnsafe(stored)), Optional.empty(), true);
         });
   }

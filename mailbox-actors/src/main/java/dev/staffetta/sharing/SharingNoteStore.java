@@ -4,7 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.account.Account;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.keys.StoreKeys;
@@ -35,7 +35,7 @@ final class SharingNoteStore {
   record Changed(SharingNote before, SharingNote after) {}
 
   private final Store store;
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final ChangeFeed changes;
   private final Cache<AccountId, Entry> cache =
       CacheBuilder.newBuilder()
@@ -45,9 +45,9 @@ final class SharingNoteStore {
           .expireAfterWrite(REMOTE_ABSENCE_AGE)
           .build();
 
-  SharingNoteStore(Store store, AccountNoteStore notes, ChangeFeed changes) {
+  SharingNoteStore(Store store, AccountDataStore accountData, ChangeFeed changes) {
     this.store = store;
-    this.notes = notes;
+    this.accountData = accountData;
     this.changes = changes;
   }
 
@@ -75,19 +75,19 @@ final class SharingNoteStore {
 
   /** With all acknowledged changes. */
   CompletionStage<SharingNote> current(AccountId account) {
-    return notes.read(account, SharingNote.NAME).thenApply(SharingNote::parse);
+    return accountData.read(account, SharingNote.NAME).thenApply(SharingNote::parse);
   }
 
   /** Changes a note atomically, and announces that, also if the outcome is unknown. */
   CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingNote> change) {
-    return notes
+    return accountData
         .change(
             account,
             SharingNote.NAME,
             stored -> {
               SharingNote before = SharingNote.parse(stored);
               SharingNote after = change.apply(before);
-              return new AccountNoteStore.Change<>(
+              return new AccountDataStore.Change<>(
                   after.equals(before) ? stored : after.toBytes(),
                   Optional.empty(),
                   new Changed(before, after));

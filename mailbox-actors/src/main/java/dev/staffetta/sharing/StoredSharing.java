@@ -13,11 +13,11 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.ShareNotification;
 import dev.staffetta.model.ShareNotifications;
 import dev.staffetta.model.TeamGrant;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
@@ -59,7 +59,7 @@ public final class StoredSharing implements Sharing {
    */
   public record Dependencies(
       Store store,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       Folders folders,
       AccountLocator accounts,
       DomainSettingsStore domainSettings,
@@ -71,12 +71,12 @@ public final class StoredSharing implements Sharing {
     this.clock = clock;
     this.upgrade = new RollingUpgradeGate(system);
     this.changes = new ChangeFeed(system);
-    this.notes = new SharingNoteStore(with.store(), with.notes(), changes);
+    this.notes = new SharingNoteStore(with.store(), with.accountData(), changes);
     this.principals = new Principals(with.accounts(), with.domainSettings());
     this.resolver = new AccessResolver(notes, principals, changes);
     this.watcher = new AccessWatcher(resolver, notes);
     this.writer = new GrantWriter(notes, new GranteeIndex(notes, principals), principals, folders);
-    this.notifications = new NotificationStore(with.notes(), changes);
+    this.notifications = new NotificationStore(with.accountData(), changes);
     watcher.start(system, changes);
   }
 

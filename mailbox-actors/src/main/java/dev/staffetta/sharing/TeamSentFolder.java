@@ -8,13 +8,13 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharing.proto.SharingProto.SentCopy;
 import java.time.Clock;
 import java.time.Instant;
@@ -48,13 +48,13 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
       Folders folders,
       Mailboxes mailboxes,
       Quotas quotas,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       Clock clock) {
     this.sharing = sharing;
     this.folders = folders;
     this.mailboxes = mailboxes;
     this.quotas = quotas;
-    this.copies = new SentCopyLog(notes, clock);
+    this.copies = new SentCopyLog(accountData, clock);
     this.clock = clock;
   }
 

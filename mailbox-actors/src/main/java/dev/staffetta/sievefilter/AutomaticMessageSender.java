@@ -7,7 +7,7 @@ import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.EnvelopeOptions.ForRecipient;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimSigningService;
@@ -39,7 +39,7 @@ public final class AutomaticMessageSender {
 
   private static final ByteString RETURN_PATH = ByteString.fromString("Return-Path: <>\r\n");
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final DeliveryService deliveries;
   private final Accounts accounts;
   private final DkimSigningService signatures;
@@ -49,12 +49,12 @@ public final class AutomaticMessageSender {
   private final Map<AccountId, CompletionStage<Void>> rounds = new ConcurrentHashMap<>();
 
   private AutomaticMessageSender(
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       DeliveryService deliveries,
       Accounts accounts,
       DkimSigningService signatures,
       Clock clock) {
-    this.notes = notes;
+    this.accountData = accountData;
     this.deliveries = deliveries;
     this.accounts = accounts;
     this.signatures = signatures;
@@ -63,14 +63,14 @@ public final class AutomaticMessageSender {
 
   /** One that sends, from now on, also what other nodes took. */
   public static AutomaticMessageSender start(
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       DeliveryService deliveries,
       Accounts accounts,
       DkimSigningService signatures,
       Clock clock) {
     AutomaticMessageSender desk =
-        new AutomaticMessageSender(notes, deliveries, accounts, signatures, clock);
-    notes.onDue(AutomaticMessageLog.NOTE, desk::sendInTurn);
+        new AutomaticMessageSender(accountData, deliveries, accounts, signatures, clock);
+    accountData.onDue(AutomaticMessageLog.NOTE, desk::sendInTurn);
     return desk;
   }
 
@@ -82,7 +82,7 @@ public final class AutomaticMessageSender {
    */
   public CompletionStage<Boolean> submit(AccountId account, AutomaticMessage answer) {
     Instant now = clock.instant();
-    return notes
+    return accountData
         .read(account, AutomaticMessageLog.NOTE)
         .thenCompose(
             note ->
@@ -104,7 +104,7 @@ public final class AutomaticMessageSender {
   }
 
   private CompletionStage<Boolean> write(AccountId account, AutomaticMessage answer, Instant now) {
-    return notes
+    return accountData
         .change(
             account,
             AutomaticMessageLog.NOTE,
@@ -112,9 +112,9 @@ public final class AutomaticMessageSender {
               AutomaticMessageLog before = AutomaticMessageLog.of(note);
               AutomaticMessageLog.Decision decision = before.decide(answer, now);
               return decision == AutomaticMessageLog.Decision.SENT
-                  ? new AccountNoteStore.Change<>(
+                  ? new AccountDataStore.Change<>(
                       before.with(answer, now).note(), Optional.of(now), decision)
-                  : AccountNoteStore.Change.none(note, decision);
+                  : AccountDataStore.Change.none(note, decision);
             })
         .thenApply(
             decision -> {
@@ -150,7 +150,7 @@ public final class AutomaticMessageSender {
   }
 
   private CompletionStage<Void> sendWaiting(AccountId account) {
-    return notes
+    return accountData
         .read(account, AutomaticMessageLog.NOTE)
         .thenCompose(
             note -> {
@@ -164,11 +164,11 @@ public final class AutomaticMessageSender {
   }
 
   private CompletionStage<Void> forget(AccountId account, List<RulesProto.Waiting> sent) {
-    return notes.change(
+    return accountData.change(
         account,
         AutomaticMessageLog.NOTE,
         note ->
-            new AccountNoteStore.Change<>(
+            new AccountDataStore.Change<>(
                 AutomaticMessageLog.of(note).without(sent).note(), Optional.empty(), null));
   }
 

@@ -3,7 +3,7 @@ package dev.staffetta.sievefilter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sieve.SieveResult.TrackedId;
 import dev.staffetta.sievefilter.proto.RulesProto;
 import java.time.Instant;
@@ -28,17 +28,17 @@ public final class DuplicateTracker {
 
   private static final String NOTE = "duplicates";
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
 
   private record Entry(long untilSeconds, int delivery) {}
 
-  public DuplicateTracker(AccountNoteStore notes) {
-    this.notes = notes;
+  public DuplicateTracker(AccountDataStore accountData) {
+    this.accountData = accountData;
   }
 
   /** The IDs that other deliveries than this one have recorded. */
   CompletionStage<Set<Long>> seenBefore(AccountId account, ContentId delivery, Instant now) {
-    return notes
+    return accountData
         .read(account, NOTE)
         .thenApply(
             note -> {
@@ -51,7 +51,7 @@ public final class DuplicateTracker {
   /** May be repeated. */
   CompletionStage<Void> record(
       AccountId account, ContentId delivery, List<TrackedId> ids, Instant now) {
-    return notes.change(
+    return accountData.change(
         account,
         NOTE,
         note -> {
@@ -65,7 +65,7 @@ public final class DuplicateTracker {
               entries.put(id.id(), new Entry(now.plus(id.lifetime()).getEpochSecond(), first));
             }
           }
-          return new AccountNoteStore.Change<>(
+          return new AccountDataStore.Change<>(
               Optional.of(format(entries)), Optional.empty(), null);
         });
   }

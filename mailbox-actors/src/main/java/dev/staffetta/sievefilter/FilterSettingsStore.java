@@ -6,7 +6,7 @@ import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class FilterSettingsStore {
   private static final Logger log = LoggerFactory.getLogger(FilterSettingsStore.class);
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final FilteredAccountRegistry known;
   private final BooleanSupplier isUpgraded;
   private final BooleanSupplier hasNewExtensions;
@@ -52,8 +52,8 @@ public final class FilterSettingsStore {
    *     it rewrites the note
    */
   public FilterSettingsStore(
-      AccountNoteStore notes, FilteredAccountRegistry known, BooleanSupplier isUpgraded) {
-    this(notes, known, isUpgraded, isUpgraded);
+      AccountDataStore accountData, FilteredAccountRegistry known, BooleanSupplier isUpgraded) {
+    this(accountData, known, isUpgraded, isUpgraded);
   }
 
   /**
@@ -61,18 +61,18 @@ public final class FilterSettingsStore {
    *     CompiledSieveScript#newExtensions}
    */
   public FilterSettingsStore(
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       FilteredAccountRegistry known,
       BooleanSupplier isUpgraded,
       BooleanSupplier hasNewExtensions) {
     this.hasNewExtensions = hasNewExtensions;
     this.isUpgraded = isUpgraded;
-    this.notes = notes;
+    this.accountData = accountData;
     this.known = known;
   }
 
   CompletionStage<AccountFilterSettings> of(AccountId account) {
-    return notes.read(account, AccountFilterSettings.NOTE).thenApply(AccountFilterSettings::of);
+    return accountData.read(account, AccountFilterSettings.NOTE).thenApply(AccountFilterSettings::of);
   }
 
   /** Tells the domain of an account that is listed again whether the account has filters. */
@@ -184,7 +184,7 @@ public final class FilterSettingsStore {
    */
   private CompletionStage<AccountFilterSettings> change(
       AccountId account, UnaryOperator<AccountFilterSettings> change, OptionalLong begun) {
-    return notes
+    return accountData
         .change(
             account,
             AccountFilterSettings.NOTE,
@@ -193,10 +193,10 @@ public final class FilterSettingsStore {
               AccountFilterSettings after = change.apply(before);
               boolean isBeginning = after.isActive() && !before.isActive();
               if (isBeginning && begun.orElse(0) <= before.time()) {
-                return AccountNoteStore.Change.none(note, new UpdateResult(before, after, false));
+                return AccountDataStore.Change.none(note, new UpdateResult(before, after, false));
               }
               AccountFilterSettings kept = isBeginning ? after.at(begun.getAsLong()) : after;
-              return new AccountNoteStore.Change<>(
+              return new AccountDataStore.Change<>(
                   kept.equals(before) ? note : Optional.of(kept.note()),
                   Optional.empty(),
                   new UpdateResult(before, kept, true));

@@ -7,7 +7,7 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Rights;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.sieve.SieveProgram;
@@ -27,12 +27,12 @@ public final class SieveMailboxReader {
 
   private final Folders folders;
   private final Sharing sharing;
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
 
-  public SieveMailboxReader(Folders folders, Sharing sharing, AccountNoteStore notes) {
+  public SieveMailboxReader(Folders folders, Sharing sharing, AccountDataStore accountData) {
     this.folders = folders;
     this.sharing = sharing;
-    this.notes = notes;
+    this.accountData = accountData;
   }
 
   /** RFC 5490 3.1: either of the two rights will do. */
@@ -42,7 +42,7 @@ public final class SieveMailboxReader {
 
   /** The folders of the accounts that these IMAP names refer to. */
   public CompletionStage<VisibleFolders> visibleFolders(AccountId account, List<String> names) {
-    return new VisibleFoldersReader(folders, sharing, notes).forNames(account, names);
+    return new VisibleFoldersReader(folders, sharing, accountData).forNames(account, names);
   }
 
   /** As much of the account's own data as the scripts look at. */
@@ -80,7 +80,7 @@ public final class SieveMailboxReader {
     for (AccountId owner : program.needsAnnotations() ? owners : List.<AccountId>of()) {
       all =
           all.thenCombine(
-              notes.read(owner, MetadataAnnotations.NOTE_NAME),
+              accountData.read(owner, MetadataAnnotations.NOTE_NAME),
               (found, note) -> {
                 found.put(owner, MetadataAnnotations.read(note));
                 return found;

@@ -21,12 +21,12 @@ import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailProtocol;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharding.EntitySharding;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
@@ -61,7 +61,7 @@ final class AuthenticationServices implements AutoCloseable {
       Authenticator.AccountProvisioner newcomers,
       ProviderRegistry providers,
       OidcClient oidc,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       SendingRateLimiter rates,
       Clock clock,
       MeterRegistry registry) {
@@ -74,7 +74,7 @@ final class AuthenticationServices implements AutoCloseable {
             ProviderAccessGuard.endSessions(logins, revocations, account, LogoutReason.REVOKED);
     AccountLinks links =
         new AccountLinks(
-            notes,
+            accountData,
             providers,
             oidc,
             account ->

@@ -6,10 +6,10 @@ import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.QuotaWarnings;
-import dev.staffetta.limits.RecentNotes;
+import dev.staffetta.limits.RecentAccountData;
 import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.limits.StoredUsageReport;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.EntitySharding;
@@ -35,14 +35,14 @@ final class LimitServices {
       Store store,
       EntitySharding shards,
       AccountSettings settings,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       DomainSettingsStore domainSettings,
       RecipientResolver recipients,
       AccountAddresses addresses,
       Supplier<DirectoryListing> listing,
       Clock clock) {
     RollingUpgradeGate upgrade = new RollingUpgradeGate(system);
-    RecentNotes recentNotes = new RecentNotes(store, notes);
+    RecentAccountData recentData = new RecentAccountData(store, accountData);
     StoredQuotas stored = new StoredQuotas(store, shards, settings.quota());
     this.usage =
         new StoredUsageReport(listing, stored, domainSettings, Materializer.matFromSystem(system));
@@ -52,13 +52,13 @@ final class LimitServices {
             domainSettings,
             usage,
             new QuotaWarnings(
-                recentNotes,
+                recentData,
                 stored,
                 domainSettings,
                 recipients,
                 upgrade.of(Feature.QUOTA_WARNINGS)));
     this.rates =
         new SendingRateLimiter(
-            shards, recentNotes, domainSettings, addresses::withCurrentAddress, upgrade, clock);
+            shards, recentData, domainSettings, addresses::withCurrentAddress, upgrade, clock);
   }
 }

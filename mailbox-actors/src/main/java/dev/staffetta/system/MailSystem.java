@@ -16,7 +16,6 @@ import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.NodeProfile;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
@@ -46,6 +45,7 @@ import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.UsageReport;
 import dev.staffetta.ports.VacationSettingsStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.relay.route.MxRouteResolver;
 import dev.staffetta.relay.route.RouteResolver;
@@ -254,8 +254,8 @@ public final class MailSystem implements AutoCloseable {
   }
 
   /** What is remembered for accounts beside their mail. */
-  public AccountNoteStore notes() {
-    return parts.notes;
+  public AccountDataStore accountData() {
+    return parts.accountData;
   }
 
   /** Rules by which accounts have their mail sorted. */

@@ -29,7 +29,7 @@ import dev.staffetta.domain.recipient.ShardedDomainSettings;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.domain.rotation.DkimKeyRotator;
 import dev.staffetta.domain.rotation.RotationSchedule;
-import dev.staffetta.emailindex.BroadcastingAccountNoteStore;
+import dev.staffetta.emailindex.AccountDataBroadcast;
 import dev.staffetta.emailindex.ShardedChangeFeed;
 import dev.staffetta.emailindex.ShardedEmailIndex;
 import dev.staffetta.fulltext.IndexedContentStore;
@@ -55,7 +55,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DirectoryListing;
@@ -140,7 +140,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ChangeFeed changeFeed;
   final ContentStore contents;
   final AdmissionControl admission;
-  final AccountNoteStore notes;
+  final AccountDataStore accountData;
   final FilterSettingsStore rules;
   final ReplicaTextIndex texts;
   final ClusterDeliveryService deliveries;
@@ -219,12 +219,12 @@ final class MailSystemWiring implements AutoCloseable {
                     shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
                     MailboxCommand.DeleteEmpty::new),
             (account, which) -> undelete().beforeFolderDeletion(account, which));
-    BroadcastingAccountNoteStore broadcastNotes =
-        new BroadcastingAccountNoteStore(
+    AccountDataBroadcast broadcast =
+        new AccountDataBroadcast(
             system, StoredAccountNoteStore.start(system, store, clock));
-    this.notes = broadcastNotes;
+    this.accountData = broadcast;
     RecipientResolver recipients = new RecipientResolver(system, store, shards);
-    AccountAddresses addresses = new AccountAddresses(recipients, notes);
+    AccountAddresses addresses = new AccountAddresses(recipients, accountData);
     this.dkimKeyRestorer = new DkimKeyRestorer(shards);
     this.loginRestorer = new LoginRestorer(shards, new RollingUpgradeGate(system));
     DomainSettingsStore storedSettings =
@@ -240,7 +240,7 @@ final class MailSystemWiring implements AutoCloseable {
         new StoredSharing(
             system,
             new StoredSharing.Dependencies(
-                store, notes, unsharedFolders, addresses, domainSettings, this::listing),
+                store, accountData, unsharedFolders, addresses, domainSettings, this::listing),
             clock);
     this.folders = sharing.inheritingFolders();
     this.limits =
@@ -249,7 +249,7 @@ final class MailSystemWiring implements AutoCloseable {
             store,
             shards,
             settings.accounts(),
-            notes,
+            accountData,
             domainSettings,
             recipients,
             addresses,
@@ -270,12 +270,12 @@ final class MailSystemWiring implements AutoCloseable {
                 new OutboundAddressFilter(settings.relay().dns().allowedNetworks())::allows,
                 clock,
                 metering.registry()),
-            notes,
+            accountData,
             limits.rates,
             clock,
             metering.registry());
     DomainQuotas quotas = limits.quotas;
-    this.teamSent = new TeamSentFolder(sharing, folders, mailboxes, quotas, notes, clock);
+    this.teamSent = new TeamSentFolder(sharing, folders, mailboxes, quotas, accountData, clock);
     this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
     this.readers =
         SpamFilterService.start(
@@ -291,7 +291,7 @@ final class MailSystemWiring implements AutoCloseable {
 
     this.declaredPasswords =
         new StoredDeclaredPasswords(
-            new CredentialStore(system, shards), notes, logins.passwords(), logins.revocations());
+            new CredentialStore(system, shards), accountData, logins.passwords(), logins.revocations());
     this.directory =
         new ShardedDirectory(
             system,
@@ -326,14 +326,14 @@ final class MailSystemWiring implements AutoCloseable {
 
               @Override
               public void changed(AccountId account) {
-                broadcastNotes.announce(account);
+                broadcast.announce(account);
               }
             });
     this.signatures =
         new ShardedDkimSigningService(shards, clock, Materializer.matFromSystem(system));
     this.rules =
         new FilterSettingsStore(
-            notes,
+            accountData,
             new SieveFlagUpdater(shards, addresses),
             new RollingUpgradeGate(system).of(Feature.SENDER_LISTS),
             new RollingUpgradeGate(system).of(Feature.SIEVE_METADATA));
@@ -349,7 +349,7 @@ final class MailSystemWiring implements AutoCloseable {
                 mailboxes,
                 contents,
                 rules,
-                notes,
+                accountData,
                 new AccountRetention(shards, logins.passwords())),
             new RollingUpgradeGate(system).of(Feature.UNDELETE));
     this.deliveryLog =
@@ -394,15 +394,15 @@ final class MailSystemWiring implements AutoCloseable {
             new SieveFilterRunner(
                 rules,
                 operatorScripts,
-                new DuplicateTracker(notes),
-                new SieveMailboxReader(folders, sharing, notes),
+                new DuplicateTracker(accountData),
+                new SieveMailboxReader(folders, sharing, accountData),
                 new VacationReplyComposer(directory::resolvesTo, this::mayShow),
                 Materializer.matFromSystem(system),
                 blocking,
                 ZoneId.systemDefault()),
             sending ->
                 AutomaticMessageSender.start(
-                    notes, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
+                    accountData, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
             new ListCopies(outside.names(), signatures, Materializer.matFromSystem(system)),
             settings.delivery().forwardingKey(),
             new DeliveringDsnSender.Settings(
@@ -498,9 +498,9 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     undelete.start();
-    new PendingMoves(notes, mailboxes, clock).start();
+    new PendingMoves(accountData, mailboxes, clock).start();
     providers.start(system);
-    new QuotaWarningSender(notes, directory, mailboxes, spool).start();
+    new QuotaWarningSender(accountData, directory, mailboxes, spool).start();
     DkimKeyRotator rotator =
         new DkimKeyRotator(
             directory,

@@ -6,7 +6,7 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /** Gives a restored folder or account its METADATA annotations (RFC 5464) back. Thread-safe. */
-public record AnnotationRestorer(AccountNoteStore notes, Folders folders) {
+public record AnnotationRestorer(AccountDataStore accountData, Folders folders) {
   /**
    * Adds the entries that a mailbox lacks. False if they would exceed the account's limits.
    *
@@ -34,7 +34,7 @@ public record AnnotationRestorer(AccountNoteStore notes, Folders folders) {
         .thenApply(tree -> DeletedFolders.names(tree).keySet())
         .thenCompose(
             existing ->
-                notes.change(
+                accountData.change(
                     account,
                     MetadataAnnotations.NOTE_NAME,
                     note -> {
@@ -42,7 +42,7 @@ public record AnnotationRestorer(AccountNoteStore notes, Folders folders) {
                           withMissing(MetadataAnnotations.read(note), mailbox, saved)
                               .makeRoom(existing);
                       boolean fits = after.isWithinLimits();
-                      return AccountNoteStore.Change.none(fits ? after.toNote() : note, fits);
+                      return AccountDataStore.Change.none(fits ? after.toNote() : note, fits);
                     }));
   }
 
@@ -64,11 +64,11 @@ public record AnnotationRestorer(AccountNoteStore notes, Folders folders) {
 
   private CompletionStage<Boolean> change(
       AccountId account, UnaryOperator<MetadataAnnotations> change) {
-    return notes.change(
+    return accountData.change(
         account,
         MetadataAnnotations.NOTE_NAME,
         note ->
-            AccountNoteStore.Change.none(
+            AccountDataStore.Change.none(
                 change.apply(MetadataAnnotations.read(note)).toNote(), true));
   }
 

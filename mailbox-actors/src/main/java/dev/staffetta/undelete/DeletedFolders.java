@@ -7,8 +7,8 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.store.deleted.StoredValues;
@@ -40,8 +40,8 @@ final class DeletedFolders {
       RetentionPolicy policy,
       Folders folders,
       ShardedMailboxes mailboxes,
-      AccountNoteStore notes) {
-    this.annotations = new AnnotationRestorer(notes, folders);
+      AccountDataStore accountData) {
+    this.annotations = new AnnotationRestorer(accountData, folders);
     this.records = records;
     this.policy = policy;
     this.folders = folders;

@@ -9,10 +9,10 @@ import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.clock.ClockGuard;
@@ -48,7 +48,7 @@ public final class Undelete {
       ShardedMailboxes mailboxes,
       ContentStore contents,
       FilterSettingsStore filters,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       AccountRetention entities) {}
 
   /**
@@ -64,7 +64,7 @@ public final class Undelete {
     ShardedDirectory directory = with.directory();
     this.policy = new RetentionPolicy(settings, directory, with.domains(), isUpgraded, clock);
     this.folders =
-        new DeletedFolders(records, policy, with.folders(), with.mailboxes(), with.notes());
+        new DeletedFolders(records, policy, with.folders(), with.mailboxes(), with.accountData());
     this.restorer = new MessageRestorer(records, with.mailboxes(), clock.earliest());
     DeletedMailReader reader = new DeletedMailReader(records, policy, with.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();

@@ -80,7 +80,7 @@ class NotifyClusterTest {
             mail.folders(),
             mail.sharing(),
             mail.directory(),
-            mail.notes(),
+            mail.accountData(),
             mail.mailboxes(),
             mail.emailIndex(),
             mail.contents(),

@@ -11,7 +11,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.TeamGrant;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.system.RunningMailSystem;
@@ -199,7 +199,7 @@ class StoredSharingTest {
     await(sharing.share(team, bob, FULL));
     assertThat(await(sharing.sharedWith(bob))).hasSize(1);
 
-    SharingNote bobs = SharingNote.parse(await(mail.notes().read(bob, SharingNote.NAME)));
+    SharingNote bobs = SharingNote.parse(await(mail.accountData().read(bob, SharingNote.NAME)));
     Map<Long, Rights> many = new HashMap<>();
     for (long number = 100; many.size() < Sharing.MAX_FOLDER_GRANTS; number++) {
       many.put(number, Rights.READ);
@@ -235,12 +235,12 @@ class StoredSharingTest {
   /** Changes a note behind the back of all caches. */
   private void edit(AccountId account, UnaryOperator<SharingNote> change) {
     await(
-        mail.notes()
+        mail.accountData()
             .change(
                 account,
                 SharingNote.NAME,
                 stored ->
-                    new AccountNoteStore.Change<>(
+                    new AccountDataStore.Change<>(
                         change.apply(SharingNote.parse(stored)).toBytes(),
                         Optional.empty(),
                         true)));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.sieve.SieveResult.TrackedId;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,7 @@ class DuplicateTrackerTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final DuplicateTracker tracker = new DuplicateTracker(new MemoryAccountNoteStore());
+  private final DuplicateTracker tracker = new DuplicateTracker(new MemoryAccountDataStore());
 
   @Test
   void anIdIsSeenByOtherDeliveriesUntilItExpires() {

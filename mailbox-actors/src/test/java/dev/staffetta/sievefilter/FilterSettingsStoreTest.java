@@ -11,7 +11,7 @@ import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +34,14 @@ class FilterSettingsStoreTest {
           Optional.of(""),
           Optional.of("<p>away"));
 
-  private final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
+  private final MemoryAccountDataStore accountData = new MemoryAccountDataStore();
   private final Heard heard = new Heard();
-  private final FilterSettingsStore kept = new FilterSettingsStore(notes, heard, () -> true);
+  private final FilterSettingsStore kept = new FilterSettingsStore(accountData, heard, () -> true);
 
   @Test
   void aScriptThatAnOlderNodeCouldNotRunWaitsForTheUpgrade() {
     SieveScriptStore scripts =
-        new FilterSettingsStore(notes, heard, () -> true, () -> false).scripts();
+        new FilterSettingsStore(accountData, heard, () -> true, () -> false).scripts();
     AccountId account = new AccountId("early@example.com");
 
     assertThatThrownBy(
@@ -134,7 +134,7 @@ class FilterSettingsStoreTest {
 
   @Test
   void senderListsWaitForTheEndOfARollingUpgrade() {
-    SenderListStore lists = new FilterSettingsStore(notes, heard, () -> false).senderLists();
+    SenderListStore lists = new FilterSettingsStore(accountData, heard, () -> false).senderLists();
 
     assertThatExceptionOfType(CompletionException.class)
         .isThrownBy(() -> join(lists.change(ALICE, before -> before)))

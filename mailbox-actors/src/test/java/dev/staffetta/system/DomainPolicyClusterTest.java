@@ -276,7 +276,7 @@ class DomainPolicyClusterTest {
   }
 
   private Optional<ByteString> note(AccountId account) {
-    return await(mail(0).notes().read(account, "quota-warning"));
+    return await(mail(0).accountData().read(account, "quota-warning"));
   }
 
   private static void eventually(Callable<Boolean> condition) {

@@ -11,7 +11,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AliasDomains;
 import dev.staffetta.ports.Aliases;
@@ -147,12 +147,12 @@ class IdentitiesTest {
     running.account("second@three.example");
     // What a node leaves that dies after it has recorded the intent.
     await(
-        mail.notes()
+        mail.accountData()
             .change(
                 bob,
                 "identity",
                 none ->
-                    new AccountNoteStore.Change<>(
+                    new AccountDataStore.Change<>(
                         Optional.of(
                             ByteString.fromString("bob@three.example\nrob@three.example\n1\n2")),
                         Optional.of(Instant.now()),
@@ -162,7 +162,7 @@ class IdentitiesTest {
         .atMost(RunningMailSystem.timeout())
         .until(
             () ->
-                await(mail.notes().read(bob, "identity"))
+                await(mail.accountData().read(bob, "identity"))
                     .orElseThrow()
                     .utf8String()
                     .equals("rob@three.example"));
@@ -212,7 +212,7 @@ class IdentitiesTest {
     deliver(carol.address());
     assertThat(count(carol, "INBOX")).isEqualTo(1);
     assertThat(queues.accepted).isEmpty();
-    assertThat(await(mail.notes().read(carol, "answers"))).isEmpty();
+    assertThat(await(mail.accountData().read(carol, "answers"))).isEmpty();
     assertRefused(suspensions.resume(carol, false), "only the operator");
     assertRefused(suspensions.suspend(carol, new Suspension(false, false)), "only the operator");
 

@@ -254,7 +254,7 @@ class ImportLimitsTest {
     await(directory.hasRoom(other.account(), 1));
     awaitMessages(MailboxId.inboxOf(other.account()), 1);
     for (String note : List.of("quota-warning", "domain-storage-warning")) {
-      assertThat(await(running.mail().notes().read(account, note))).as(note).isEmpty();
+      assertThat(await(running.mail().accountData().read(account, note))).as(note).isEmpty();
     }
 
     await(directory.setQuota(account, OptionalLong.of(size)));

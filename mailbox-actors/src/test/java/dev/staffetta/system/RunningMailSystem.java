@@ -176,7 +176,7 @@ public final class RunningMailSystem implements AutoCloseable {
             mail.folders(),
             mail.sharing(),
             mail.directory(),
-            mail.notes(),
+            mail.accountData(),
             mail.mailboxes(),
             mail.emailIndex(),
             mail.contents(),

@@ -21,7 +21,7 @@ import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.TeamGrant;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.SpooledMessage;
@@ -810,12 +810,12 @@ class SieveDeliveryTest {
     await(
         running
             .mail()
-            .notes()
+            .accountData()
             .change(
                 id(name),
                 MetadataAnnotations.NOTE_NAME,
                 note ->
-                    new AccountNoteStore.Change<>(
+                    new AccountDataStore.Change<>(
                         MetadataAnnotations.read(note)
                             .with(number, Map.of(entry, Optional.of(ByteString.fromString(value))))
                             .toNote(),

@@ -310,7 +310,7 @@ class UndeleteTest {
       await(folders.create(alice, "Work/Empty", Optional.empty()));
       await(folders.subscribe(alice, "Work/Täxes"));
       FolderTree before = fixture.tree(alice);
-      AnnotationRestorer annotations = new AnnotationRestorer(mail.notes(), folders);
+      AnnotationRestorer annotations = new AnnotationRestorer(mail.accountData(), folders);
       Map<String, ByteString> comment = Map.of("/private/comment", ByteString.fromString("kept"));
       await(annotations.addMissing(alice, fixture.folder(alice, "Archive").number(), comment));
       for (String name : List.of("Work/Täxes", "Work/Empty", "Archive")) {
@@ -331,7 +331,7 @@ class UndeleteTest {
       assertThat(after.folders().get("Archive").use()).contains(SpecialUse.ARCHIVE);
       assertThat(
               MetadataAnnotations.read(
-                      await(mail.notes().read(alice, MetadataAnnotations.NOTE_NAME)))
+                      await(mail.accountData().read(alice, MetadataAnnotations.NOTE_NAME)))
                   .byMailbox())
           .isEqualTo(
               Map.of(MailboxId.INBOX, comment, fixture.folder(alice, "Archive").number(), comment));

@@ -92,7 +92,7 @@ public final class AccountChangeFeeds {
     Feed(AccountId account) {
       this.account = account;
       Runnable noMails = ports.mails().subscribe(account, this::changed);
-      Runnable noNotes = ports.notes().subscribe(account, this::noted);
+      Runnable noNotes = ports.accountData().subscribe(account, this::noted);
       this.stopFollowing =
           () -> {
             noNotes.run();

@@ -82,7 +82,9 @@ final class UserChangeFeed {
     Runnable stopOwn = feeds.listen(user, feed::onOwnStates);
     // The user's subscriptions to shared mailboxes are in a note.
     Runnable stopNotes =
-        ports.notes().subscribe(user, () -> feed.sharedAccounts().forEach(SharedAccount::refresh));
+        ports
+            .accountData()
+            .subscribe(user, () -> feed.sharedAccounts().forEach(SharedAccount::refresh));
     FIRST_REPORT_TIMEOUT.execute(feed::stopWaiting);
     return () -> {
       stopGrants.run();

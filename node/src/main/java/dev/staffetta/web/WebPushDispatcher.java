@@ -72,8 +72,8 @@ final class WebPushDispatcher {
                       context.pushKey())
                   ::send,
               (pause, next) -> later(context.system(), pause, next));
-      context.ports().notes().onDue(PushSubscriptions.NOTE_NAME, desk::askForCodes);
-      context.ports().notes().runWhilePresent(PushSubscriptions.NOTE_NAME, desk::follow);
+      context.ports().accountData().onDue(PushSubscriptions.NOTE_NAME, desk::askForCodes);
+      context.ports().accountData().runWhilePresent(PushSubscriptions.NOTE_NAME, desk::follow);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has TLS", e);
     }
@@ -91,7 +91,7 @@ final class WebPushDispatcher {
   private CompletionStage<Void> askForCodes(AccountId account) {
     return PushSubscriptions.change(
             account,
-            ports.notes(),
+            ports.accountData(),
             Optional.empty(),
             all -> {
               Set<ObjectNode> asked = new HashSet<>();
@@ -275,7 +275,7 @@ final class WebPushDispatcher {
       told.remove(id);
       return PushSubscriptions.change(
           account,
-          ports.notes(),
+          ports.accountData(),
           Optional.empty(),
           all -> {
             all.byId().remove(id);

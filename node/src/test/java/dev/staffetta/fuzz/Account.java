@@ -27,7 +27,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.QuotaAdministration;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
@@ -91,7 +91,7 @@ final class Account {
             mail.spool(),
             mail.deliveries(),
             new DirectSubmission(submission, materializer, Clock.systemUTC()),
-            new MemoryAccountNoteStore(),
+            new MemoryAccountDataStore(),
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
@@ -123,7 +123,7 @@ final class Account {
             mail.folders(),
             mail.sharing(),
             mail.directory(),
-            ports.notes(),
+            ports.accountData(),
             mail.mailboxes(),
             ports.mails(),
             mail.contents(),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.EmailIndex;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
@@ -67,11 +67,11 @@ final class AccountChangeFeedsTest {
           return asked;
         };
     Function<Object[], Runnable> follow = arguments -> () -> {};
-    return listen(port(AccountNoteStore.class, Map.of("subscribe", follow, "read", read)));
+    return listen(port(AccountDataStore.class, Map.of("subscribe", follow, "read", read)));
   }
 
   @SuppressWarnings("unchecked")
-  private Consumer<EmailIndex.AccountStates> listen(AccountNoteStore notes) {
+  private Consumer<EmailIndex.AccountStates> listen(AccountDataStore accountData) {
     EmailIndex mails =
         port(
             EmailIndex.class,
@@ -92,7 +92,7 @@ final class AccountChangeFeedsTest {
             null,
             null,
             null,
-            notes,
+            accountData,
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
@@ -137,16 +137,16 @@ final class AccountChangeFeedsTest {
   /** RFC 8620 7.1: whatever has a state is told of when it changes. */
   @Test
   void whatIsNoMailIsToldToo() {
-    AccountNoteStore notes = new MemoryAccountNoteStore();
-    Consumer<EmailIndex.AccountStates> changes = listen(notes);
+    AccountDataStore accountData = new MemoryAccountDataStore();
+    Consumer<EmailIndex.AccountStates> changes = listen(accountData);
     changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
     DataTypeStates before = told.remove();
     ByteString another = ByteString.fromString("{\"Ia0\":{\"id\":\"Ia0\",\"mayDelete\":true}}");
-    notes
+    accountData
         .change(
             alice,
             "identities",
-            none -> new AccountNoteStore.Change<>(Optional.of(another), Optional.empty(), none))
+            none -> new AccountDataStore.Change<>(Optional.of(another), Optional.empty(), none))
         .toCompletableFuture()
         .join();
     DataTypeStates after = told.remove();

@@ -7,10 +7,10 @@ import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.EmailIndex;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
@@ -51,7 +51,7 @@ final class WebPushDispatcherTest {
                 });
     MemoryMailSystem memory = new MemoryMailSystem();
     memory.addAccount(ALICE.address(), "secret");
-    AccountNoteStore notes = new MemoryAccountNoteStore();
+    AccountDataStore accountData = new MemoryAccountDataStore();
     ObjectNode devices = JmapJson.object();
     for (String id : List.of("dead", "phone", "revoked")) {
       devices
@@ -64,12 +64,12 @@ final class WebPushDispatcherTest {
     // "dead" has no credential, as release 6960ab24 stored subscriptions.
     devices.withObjectProperty("phone").put("credential", AuthenticatedSession.OWN_PASSWORD);
     devices.withObjectProperty("revoked").put("credential", "a removed app password");
-    notes
+    accountData
         .change(
             ALICE,
             PushSubscriptions.NOTE_NAME,
             none ->
-                new AccountNoteStore.Change<>(
+                new AccountDataStore.Change<>(
                     Optional.of(ByteString.fromArray(JmapJson.write(devices))),
                     Optional.empty(),
                     0))
@@ -86,7 +86,7 @@ final class WebPushDispatcherTest {
             null,
             null,
             null,
-            notes,
+            accountData,
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),

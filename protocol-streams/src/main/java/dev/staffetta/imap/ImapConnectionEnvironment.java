@@ -23,7 +23,6 @@ import dev.staffetta.mime.BinaryPolicy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
@@ -33,6 +32,7 @@ import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionBackchannel;
@@ -93,7 +93,8 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
     this.threads = new MessageThreader(search, ports.contents(), materializer);
     this.taken = taken;
     this.guard = guard;
-    this.visibleFolders = new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.notes());
+    this.visibleFolders =
+        new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.accountData());
     this.session = session;
   }
 
@@ -163,8 +164,8 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   }
 
   @Override
-  public AccountNoteStore notes() {
-    return ports.notes();
+  public AccountDataStore accountData() {
+    return ports.accountData();
   }
 
   @Override

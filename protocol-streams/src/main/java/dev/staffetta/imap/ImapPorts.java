@@ -1,6 +1,5 @@
 package dev.staffetta.imap;
 
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
@@ -11,6 +10,7 @@ import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 
 /** The ports that IMAP needs. */
 public record ImapPorts(
@@ -18,7 +18,7 @@ public record ImapPorts(
     Folders folders,
     Sharing sharing,
     Quotas quotas,
-    AccountNoteStore notes,
+    AccountDataStore accountData,
     Mailboxes mailboxes,
     EmailIndex mails,
     ContentStore contents,

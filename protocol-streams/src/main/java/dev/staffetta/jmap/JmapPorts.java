@@ -3,7 +3,6 @@ package dev.staffetta.jmap;
 import dev.staffetta.jmap.sharing.SharedEmailIndex;
 import dev.staffetta.jmap.sharing.SharedFolders;
 import dev.staffetta.model.Access;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
@@ -16,13 +15,14 @@ import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.smtp.submission.DirectSubmission;
 import org.apache.pekko.stream.Materializer;
 
 /**
  * The ports that methods need.
  *
- * @param notes what clients have set that is no mail
+ * @param accountData what clients have set that is no mail
  * @param materializer runs the streams of messages
  * @param recoveryEpoch names the last rollback of the store behind the ports; 0: there was none
  */
@@ -36,7 +36,7 @@ public record JmapPorts(
     Spool spool,
     DeliveryService deliveries,
     DirectSubmission submission,
-    AccountNoteStore notes,
+    AccountDataStore accountData,
     SieveScriptStore scripts,
     VacationSettingsStore absence,
     SenderListStore senderLists,
@@ -54,7 +54,7 @@ public record JmapPorts(
       Spool spool,
       DeliveryService deliveries,
       DirectSubmission submission,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       SieveScriptStore scripts,
       VacationSettingsStore absence,
       SenderListStore senderLists,
@@ -70,7 +70,7 @@ public record JmapPorts(
         spool,
         deliveries,
         submission,
-        notes,
+        accountData,
         scripts,
         absence,
         senderLists,
@@ -90,15 +90,15 @@ public record JmapPorts(
     }
     return new JmapPorts(
         accounts,
-        access.isOwn() ? folders : new SharedFolders(folders, notes, sharing, access.user()),
+        access.isOwn() ? folders : new SharedFolders(folders, accountData, sharing, access.user()),
         directory,
         mailboxes,
-        new SharedEmailIndex(mails, notes, sharing, access.user(), tracksShareWith),
+        new SharedEmailIndex(mails, accountData, sharing, access.user(), tracksShareWith),
         contents,
         spool,
         deliveries,
         submission,
-        notes,
+        accountData,
         scripts,
         absence,
         senderLists,

@@ -12,6 +12,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +35,7 @@ import org.apache.pekko.util.ByteString;
  * newer than the step. So two moves in opposite directions never take each other's original for a
  * copy.
  */
-public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock clock) {
+public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Clock clock) {
   public static final String NOTE_NAME = "pending-moves";
 
   private static final long MAX_UID = 0xFFFF_FFFFL;
@@ -87,7 +88,7 @@ public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock cl
 
   /** Completes interrupted moves from now on. Once for each node. */
   public void start() {
-    notes.onDue(NOTE_NAME, this::completeAll);
+    accountData.onDue(NOTE_NAME, this::completeAll);
   }
 
   /**
@@ -121,7 +122,7 @@ public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock cl
 
   private CompletionStage<Void> completeAll(AccountId source) {
     long expired = clock.instant().minus(EXPIRY).toEpochMilli();
-    return notes
+    return accountData
         .read(source, NOTE_NAME)
         .thenApply(note -> parse(source, note))
         .thenCompose(
@@ -199,7 +200,7 @@ public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock cl
    */
   private CompletionStage<List<Step>> change(
       AccountId source, UnaryOperator<List<Step>> change, boolean checksLater) {
-    return notes.change(
+    return accountData.change(
         source,
         NOTE_NAME,
         note -> {
@@ -210,7 +211,7 @@ public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock cl
                   .map(steps -> steps.stream().map(Step::toLine).collect(Collectors.joining("\n")))
                   .map(ByteString::fromString);
           Optional<Instant> due = after.filter(any -> checksLater).map(any -> nextCheck());
-          return new AccountNoteStore.Change<>(after, due, before);
+          return new AccountDataStore.Change<>(after, due, before);
         });
   }
 

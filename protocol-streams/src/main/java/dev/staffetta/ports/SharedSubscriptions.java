@@ -4,6 +4,7 @@ import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,14 +40,14 @@ public final class SharedSubscriptions {
   }
 
   /** A user's subscriptions. It costs a read of the store, so ask only for a user with grants. */
-  public static CompletionStage<SharedSubscriptions> read(AccountNoteStore notes, AccountId user) {
-    return notes.read(user, NOTE_NAME).thenApply(SharedSubscriptions::of);
+  public static CompletionStage<SharedSubscriptions> read(AccountDataStore accountData, AccountId user) {
+    return accountData.read(user, NOTE_NAME).thenApply(SharedSubscriptions::of);
   }
 
   /** Records a choice. The caller checks that the user may see the folder. */
   public static CompletionStage<Boolean> set(
-      AccountNoteStore notes, AccountId user, MailboxId folder, boolean isSubscribed) {
-    return notes.change(
+      AccountDataStore accountData, AccountId user, MailboxId folder, boolean isSubscribed) {
+    return accountData.change(
         user,
         NOTE_NAME,
         note -> {
@@ -57,10 +58,10 @@ public final class SharedSubscriptions {
             lines.remove(lines.iterator().next());
           }
           ByteString changed = ByteString.fromString(String.join("\n", lines));
-          if (changed.size() > AccountNoteStore.MAX_BYTES) {
+          if (changed.size() > AccountDataStore.MAX_BYTES) {
             throw new Refusal(Refusal.Code.LIMIT, "too many subscriptions to shared folders");
           }
-          return AccountNoteStore.Change.none(Optional.of(changed), isSubscribed);
+          return AccountDataStore.Change.none(Optional.of(changed), isSubscribed);
         });
   }
 

@@ -13,7 +13,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QuotaAdministration;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.wire.ConnectionInfo;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ public final class ImapFixture {
   public final MemoryMailSystem mail;
   public final AccountId alice;
   public final AccountId mrc;
-  final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
+  final MemoryAccountDataStore accountData = new MemoryAccountDataStore();
   private final ImapSettings settings;
 
   public ImapFixture() {
@@ -83,7 +83,7 @@ public final class ImapFixture {
             mail.folders(),
             mail.sharing(),
             mail.directory(),
-            notes,
+            accountData,
             mailboxes,
             mail.mails(materializer()),
             mail.contents(),

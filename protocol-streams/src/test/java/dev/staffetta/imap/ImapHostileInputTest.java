@@ -15,7 +15,7 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.TextIndex;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.wire.LocalServer;
 import java.time.Duration;
 import java.util.List;
@@ -197,7 +197,7 @@ class ImapHostileInputTest {
                     fixture.mail.folders(),
                     fixture.mail.sharing(),
                     fixture.mail.directory(),
-                    new MemoryAccountNoteStore(),
+                    new MemoryAccountDataStore(),
                     fixture.mail.mailboxes(),
                     fixture.mail.mails(ImapFixture.materializer()),
                     contents,

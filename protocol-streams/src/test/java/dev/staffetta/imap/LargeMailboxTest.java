@@ -70,7 +70,8 @@ class LargeMailboxTest {
   private void open() {
     say("a SELECT INBOX");
     answer(
-        new VisibleFoldersReader(fixture.mail.folders(), fixture.mail.sharing(), fixture.notes)
+        new VisibleFoldersReader(
+                fixture.mail.folders(), fixture.mail.sharing(), fixture.accountData)
             .all(fixture.alice)
             .toCompletableFuture()
             .join());

@@ -106,14 +106,14 @@ class SharedMailboxFailuresTest {
 
     assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(2, 2);
     assertThat(
-            fixture.notes.read(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join())
+            fixture.accountData.read(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join())
         .isEmpty();
   }
 
   private void completePendingMoves(Duration later) {
-    new PendingMoves(fixture.notes, mail.mailboxes(), Clock.offset(Clock.systemUTC(), later))
+    new PendingMoves(fixture.accountData, mail.mailboxes(), Clock.offset(Clock.systemUTC(), later))
         .start();
-    fixture.notes.look(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
+    fixture.accountData.look(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
   }
 
   @Test

@@ -10,7 +10,7 @@ import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
@@ -255,7 +255,7 @@ class SieveAndVacationRequestsTest {
             mail.spool(),
             mail.deliveries(),
             null,
-            new MemoryAccountNoteStore(),
+            new MemoryAccountDataStore(),
             scripts,
             absence,
             senders,

@@ -3,7 +3,7 @@ package dev.staffetta.account.oidc;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.OidcSettings;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ public final class AccountLinks {
   public static final Duration UNCHECKED_LIFETIME = AccountLink.UNCHECKED_LIFETIME;
 
   private static final Logger log = LoggerFactory.getLogger(AccountLinks.class);
-  private static final String NOTE = AccountNoteStore.OIDC;
+  private static final String NOTE = AccountDataStore.OIDC;
 
   /** An unused refresh token is used this often, so that it does not expire from idleness. */
   private static final Duration KEEP_ALIVE = Duration.ofHours(12);
@@ -66,7 +66,7 @@ public final class AccountLinks {
     OTHER_USER
   }
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final ProviderRegistry providers;
   private final OidcClient client;
   private final Function<AccountId, CompletionStage<Void>> onRefused;
@@ -80,12 +80,12 @@ public final class AccountLinks {
    * @param onRefused ends the sessions of an account
    */
   public AccountLinks(
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       ProviderRegistry providers,
       OidcClient client,
       Function<AccountId, CompletionStage<Void>> onRefused,
       Clock clock) {
-    this.notes = notes;
+    this.accountData = accountData;
     this.providers = providers;
     this.client = client;
     this.onRefused = onRefused;
@@ -143,7 +143,7 @@ public final class AccountLinks {
       OidcClient.Login login,
       String session) {
     Instant now = clock.instant();
-    return notes.change(
+    return accountData.change(
         account,
         NOTE,
         note -> {
@@ -175,15 +175,15 @@ public final class AccountLinks {
                   nextAttempt,
                   false,
                   Optional.empty());
-          return new AccountNoteStore.Change<>(
+          return new AccountDataStore.Change<>(
               link.toNote(), token.map(any -> nextKeepAlive(account)), token.isPresent());
         });
   }
 
   /** Forgets the link and its refresh token. */
   public CompletionStage<Boolean> unlink(AccountId account) {
-    return notes.change(
-        account, NOTE, note -> AccountNoteStore.Change.none(Optional.empty(), note.isPresent()));
+    return accountData.change(
+        account, NOTE, note -> AccountDataStore.Change.none(Optional.empty(), note.isPresent()));
   }
 
   /** See {@link SingleSignOn#requireRecentLogin}. */
@@ -213,7 +213,7 @@ public final class AccountLinks {
    * @param locator gives an account's current address, and so its domain
    */
   public void startKeepAlive(Function<AccountId, CompletionStage<Optional<AccountId>>> locator) {
-    notes.onDue(
+    accountData.onDue(
         NOTE,
         stored ->
             locator
@@ -227,13 +227,13 @@ public final class AccountLinks {
 
   /** Does not wait for the provider, which would delay other accounts' due notes. */
   private CompletionStage<Void> keepAlive(AccountId account) {
-    return notes
+    return accountData
         .<Boolean>change(
             account,
             NOTE,
             note -> {
               Optional<String> token = AccountLink.read(note).flatMap(AccountLink::refreshToken);
-              return new AccountNoteStore.Change<>(
+              return new AccountDataStore.Change<>(
                   note, token.map(any -> nextKeepAlive(account)), token.isPresent());
             })
         .thenCompose(
@@ -290,7 +290,7 @@ public final class AccountLinks {
   /** Empty if there is nothing to do, or another node is doing it. */
   private CompletionStage<Optional<AccountLink>> takeLease(
       OidcSettings provider, AccountId account) {
-    return notes.change(
+    return accountData.change(
         account,
         NOTE,
         note -> {
@@ -299,7 +299,7 @@ public final class AccountLinks {
               AccountLink.read(note)
                   .filter(link -> link.isDue(provider, now))
                   .map(link -> link.withNextAttempt(now.plus(LEASE)));
-          return AccountNoteStore.Change.none(leased.map(AccountLink::toNote).orElse(note), leased);
+          return AccountDataStore.Change.none(leased.map(AccountLink::toNote).orElse(note), leased);
         });
   }
 
@@ -362,7 +362,7 @@ public final class AccountLinks {
   /** Changes nothing if a login has replaced the refresh token meanwhile. */
   private CompletionStage<Optional<AccountLink>> update(
       AccountId account, AccountLink leased, UnaryOperator<AccountLink> change) {
-    return notes.change(
+    return accountData.change(
         account,
         NOTE,
         note -> {
@@ -373,7 +373,7 @@ public final class AccountLinks {
                           link.refreshToken().equals(leased.refreshToken())
                               ? change.apply(link)
                               : link);
-          return AccountNoteStore.Change.none(after.flatMap(AccountLink::toNote), after);
+          return AccountDataStore.Change.none(after.flatMap(AccountLink::toNote), after);
         });
   }
 
@@ -382,7 +382,7 @@ public final class AccountLinks {
   }
 
   private CompletionStage<Optional<AccountLink>> read(AccountId account) {
-    return notes.read(account, NOTE).thenApply(AccountLink::read);
+    return accountData.read(account, NOTE).thenApply(AccountLink::read);
   }
 
   private static String context(AccountId account) {

@@ -5,7 +5,7 @@ import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +22,11 @@ import java.util.function.UnaryOperator;
 public final class AccountAddresses implements AccountLocator {
 
   private final RecipientResolver recipients;
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
 
-  public AccountAddresses(RecipientResolver recipients, AccountNoteStore notes) {
+  public AccountAddresses(RecipientResolver recipients, AccountDataStore accountData) {
     this.recipients = recipients;
-    this.notes = notes;
+    this.accountData = accountData;
   }
 
   @Override
@@ -76,7 +76,7 @@ public final class AccountAddresses implements AccountLocator {
   }
 
   CompletionStage<AddressNote> note(AccountId account) {
-    return notes.read(account, AddressNote.NAME).thenApply(note -> AddressNote.read(account, note));
+    return accountData.read(account, AddressNote.NAME).thenApply(note -> AddressNote.read(account, note));
   }
 
   /**
@@ -87,20 +87,20 @@ public final class AccountAddresses implements AccountLocator {
    */
   CompletionStage<AddressNote> changeNote(
       AccountId account, UnaryOperator<AddressNote> change, Optional<Instant> due) {
-    return notes.change(
+    return accountData.change(
         account,
         AddressNote.NAME,
         stored -> {
           AddressNote before = AddressNote.read(account, stored);
           AddressNote after = change.apply(before);
           return after.equals(before)
-              ? AccountNoteStore.Change.none(stored, after)
-              : new AccountNoteStore.Change<>(after.toNote(), due, after);
+              ? AccountDataStore.Change.none(stored, after)
+              : new AccountDataStore.Change<>(after.toNote(), due, after);
         });
   }
 
   void onRenameDue(Function<AccountId, CompletionStage<Void>> resume) {
-    notes.onDue(AddressNote.NAME, resume);
+    accountData.onDue(AddressNote.NAME, resume);
   }
 
   private CompletionStage<Optional<LocatedAccount>> at(AccountId account) {

@@ -2,7 +2,7 @@ package dev.staffetta.store.accountdata;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
 import dev.staffetta.store.keys.StoreKeys;
@@ -22,7 +22,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
-/** Implements {@link AccountNoteStore} in the store, in the partition of each account. */
+/** Implements {@link AccountDataStore} in the store, in the partition of each account. */
 public final class StoredAccountNoteStore {
   /** Of those who change the same note at the same moment, all but one try again. */
   private static final int ATTEMPTS = 20;
@@ -49,7 +49,7 @@ public final class StoredAccountNoteStore {
   /** The account is removed: another one of its address has none of this. May be repeated. */
   public static CompletionStage<Done> deleteAll(Store store, AccountId account) {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    for (String name : AccountNoteStore.NAMES) {
+    for (String name : AccountDataStore.NAMES) {
       batch.delete(StoreKeys.note(account.key(), name));
       batch.delete(StoreKeys.accountWithNote(name, account.key()));
     }
@@ -58,29 +58,29 @@ public final class StoredAccountNoteStore {
         .thenApply(written -> Done.getInstance());
   }
 
-  /** See {@link AccountNoteStore#read}. */
+  /** See {@link AccountDataStore#read}. */
   public CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
     return store
         .getAtLeader(partition(account), List.of(StoreKeys.note(account.key(), name)))
         .thenApply(values -> values.get(0).map(ByteString::fromArrayUnsafe));
   }
 
-  /** See {@link AccountNoteStore#change}. */
+  /** See {@link AccountDataStore#change}. */
   public <R> CompletionStage<R> change(
       AccountId account,
       String name,
-      Function<Optional<ByteString>, AccountNoteStore.Change<R>> change) {
+      Function<Optional<ByteString>, AccountDataStore.Change<R>> change) {
     return CompareAndSet.retry(ATTEMPTS, () -> tryChange(account, name, change));
   }
 
   private <R> CompletionStage<R> tryChange(
       AccountId account,
       String name,
-      Function<Optional<ByteString>, AccountNoteStore.Change<R>> change) {
+      Function<Optional<ByteString>, AccountDataStore.Change<R>> change) {
     return read(account, name)
         .thenCompose(
             before -> {
-              AccountNoteStore.Change<R> wanted = change.apply(before);
+              AccountDataStore.Change<R> wanted = change.apply(before);
               if (wanted.note().equals(before) && wanted.due().isEmpty()) {
                 return CompletableFuture.completedStage(wanted.answer());
               }
@@ -94,7 +94,7 @@ public final class StoredAccountNoteStore {
       AccountId account,
       String name,
       Optional<ByteString> before,
-      AccountNoteStore.Change<?> wanted) {
+      AccountDataStore.Change<?> wanted) {
     byte[] key = StoreKeys.note(account.key(), name);
     WriteBatch.Builder batch =
         WriteBatch.builder().requireUnchanged(key, before.map(ByteString::toArray));
@@ -122,23 +122,23 @@ public final class StoredAccountNoteStore {
   }
 
   private static ByteString checked(ByteString note) {
-    if (note.size() > AccountNoteStore.MAX_BYTES) {
+    if (note.size() > AccountDataStore.MAX_BYTES) {
       throw new Refusal(Refusal.Code.LIMIT, "too much is remembered already");
     }
     return note;
   }
 
-  /** See {@link AccountNoteStore#onDue}. */
+  /** See {@link AccountDataStore#onDue}. */
   public void whenDue(String name, Function<AccountId, CompletionStage<Void>> look) {
     looks.put(name, look);
   }
 
-  /** See {@link AccountNoteStore#clockLead}. */
+  /** See {@link AccountDataStore#clockLead}. */
   public Duration clockLead() {
     return store.clock().lead();
   }
 
-  /** See {@link AccountNoteStore#runWhilePresent}. */
+  /** See {@link AccountDataStore#runWhilePresent}. */
   public void whileThere(String name, Function<AccountId, Runnable> begin) {
     standing.whileThere(name, begin);
   }

@@ -53,7 +53,7 @@ public final class AccessControl {
       MailSystem mail, AdminRecords records, DomainRemovals removals, Clock clock) {
     this.tokens = new TokenStore(records);
     this.tenancies = new Tenancies(mail.domainSettings(), removals);
-    this.administrators = new Administrators(mail.notes(), records, tenancies, clock);
+    this.administrators = new Administrators(mail.accountData(), records, tenancies, clock);
     this.sessions = mail.browserSessions();
     this.directory = mail.directory();
     this.clock = clock;

@@ -5,7 +5,7 @@ import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
 final class Administrators {
   static final int MAX_PER_DOMAIN = 100;
 
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
   private final AdminRecords records;
   private final Tenancies tenancies;
   private final Clock clock;
@@ -46,8 +46,8 @@ final class Administrators {
   /** An entry of a domain's list. The account's address may be out of date. */
   record Administrator(AccountId account, Grant grant) {}
 
-  Administrators(AccountNoteStore notes, AdminRecords records, Tenancies tenancies, Clock clock) {
-    this.notes = notes;
+  Administrators(AccountDataStore accountData, AdminRecords records, Tenancies tenancies, Clock clock) {
+    this.accountData = accountData;
     this.records = records;
     this.tenancies = tenancies;
     this.clock = clock;
@@ -141,16 +141,16 @@ final class Administrators {
   /** Returns the grants before the change. */
   private CompletionStage<List<Grant>> change(
       AccountId account, UnaryOperator<List<Grant>> change) {
-    return notes.change(
+    return accountData.change(
         account,
-        AccountNoteStore.ADMINISTRATOR,
+        AccountDataStore.ADMINISTRATOR,
         note -> {
           List<Grant> before = decode(note);
           Optional<ByteString> after =
               Optional.of(change.apply(before))
                   .filter(grants -> !grants.isEmpty())
                   .map(grants -> ByteString.fromArrayUnsafe(AdminRecords.encode(new Note(grants))));
-          return AccountNoteStore.Change.none(after, before);
+          return AccountDataStore.Change.none(after, before);
         });
   }
 
@@ -177,8 +177,8 @@ final class Administrators {
   }
 
   private CompletionStage<List<Grant>> unexpired(AccountId account) {
-    return notes
-        .read(account, AccountNoteStore.ADMINISTRATOR)
+    return accountData
+        .read(account, AccountDataStore.ADMINISTRATOR)
         .thenApply(note -> decode(note).stream().filter(one -> !hasExpired(one)).toList());
   }
 

@@ -6,7 +6,7 @@ import dev.staffetta.backup.proto.AccountMark;
 import dev.staffetta.backup.proto.AccountOrigin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.system.MailSystem;
 import java.util.Collections;
 import java.util.Optional;
@@ -35,7 +35,7 @@ record AccountMatcher(MailSystem mail) {
 
   AccountMark mark(AccountId account) {
     return RestoreMark.ofAccount(
-        await(mail.notes().read(account, AccountNoteStore.RESTORE)).map(ByteString::toArray));
+        await(mail.accountData().read(account, AccountDataStore.RESTORE)).map(ByteString::toArray));
   }
 
   private Optional<AccountId> byKey(AccountId saved) {

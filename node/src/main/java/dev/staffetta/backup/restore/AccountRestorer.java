@@ -12,7 +12,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.sievefilter.SavedFilterSettings;
@@ -29,7 +29,7 @@ import org.apache.pekko.util.ByteString;
 final class AccountRestorer {
   /** The notes that a recreated account gets from its step. */
   static final List<String> NOTES =
-      List.of(SavedFilterSettings.NOTE, "identities", AccountNoteStore.OIDC);
+      List.of(SavedFilterSettings.NOTE, "identities", AccountDataStore.OIDC);
 
   private final MailSystem mail;
   private final Directory directory;
@@ -169,7 +169,7 @@ final class AccountRestorer {
       await(mail.scripts().change(account, none -> saved.scripts()));
       await(mail.vacationSettings().change(account, none -> saved.vacation()));
       await(mail.senderLists().change(account, none -> saved.senders()));
-    } else if (name.equals(AccountNoteStore.OIDC)) {
+    } else if (name.equals(AccountDataStore.OIDC)) {
       SavedAccountLink.awaitingLogin(note).ifPresent(link -> write(account, name, link));
     } else if (NOTES.contains(name)) {
       write(account, name, note);
@@ -177,13 +177,13 @@ final class AccountRestorer {
   }
 
   private void write(AccountId account, AccountMark.Builder mark) {
-    write(account, AccountNoteStore.RESTORE, FolderRestorer.bytes(mark.build().toByteString()));
+    write(account, AccountDataStore.RESTORE, FolderRestorer.bytes(mark.build().toByteString()));
   }
 
   private void write(AccountId account, String name, ByteString note) {
     await(
-        mail.notes()
-            .change(account, name, old -> AccountNoteStore.Change.none(Optional.of(note), true)));
+        mail.accountData()
+            .change(account, name, old -> AccountDataStore.Change.none(Optional.of(note), true)));
   }
 
   private static OptionalLong quota(boolean isSet, long bytes) {

@@ -134,7 +134,7 @@ final class FolderRestorer {
       long mailbox,
       Map<String, com.google.protobuf.ByteString> saved) {
     return await(
-        new AnnotationRestorer(mail.notes(), mail.folders())
+        new AnnotationRestorer(mail.accountData(), mail.folders())
             .addMissing(account, mailbox, Maps.transformValues(saved, FolderRestorer::bytes)));
   }
 

@@ -53,7 +53,10 @@ record GrantRestorer(MailSystem mail) {
     step.getToggledSubscriptionsList().stream()
         .flatMap(saved -> mailboxes.apply(saved).stream())
         .forEach(
-            id -> await(SharedSubscriptions.set(mail.notes(), grantee.get(), id, team.isEmpty())));
+            id ->
+                await(
+                    SharedSubscriptions.set(
+                        mail.accountData(), grantee.get(), id, team.isEmpty())));
     return reply.build();
   }
 

@@ -7,7 +7,7 @@ import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.PendingMoves;
 import dev.staffetta.ports.SharedSubscriptions;
 import dev.staffetta.sharing.SharingNote;
@@ -28,7 +28,7 @@ final class Omissions {
   /** The notes that come back by other steps than their account's. */
   private static final Set<String> RESTORED_NOTES =
       Set.of(
-          AccountNoteStore.RESTORE,
+          AccountDataStore.RESTORE,
           MetadataAnnotations.NOTE_NAME,
           SharedSubscriptions.NOTE_NAME,
           SharingNote.NAME,
@@ -48,9 +48,9 @@ final class Omissions {
   /** A note that is listed nowhere here is reported under its name. */
   private static final Map<String, String> OMITTED_NOTES =
       Map.of(
-          AccountNoteStore.ADMINISTRATOR,
+          AccountDataStore.ADMINISTRATOR,
           "the role as domain administrator (see 'staffetta admin add')",
-          AccountNoteStore.PUSH,
+          AccountDataStore.PUSH,
           "push subscriptions",
           "answers",
           "the record of vacation replies",
@@ -126,7 +126,7 @@ final class Omissions {
   }
 
   private void addNote(String name, String address) {
-    if (name.equals(AccountNoteStore.OIDC)) {
+    if (name.equals(AccountDataStore.OIDC)) {
       add("the single sign-on grant (passwords work again after a login at the provider)", address);
     } else if (!AccountRestorer.NOTES.contains(name)
         && !RESTORED_NOTES.contains(name)

@@ -9,7 +9,7 @@ import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import java.util.Optional;
@@ -44,7 +44,7 @@ final class SavedOrigins {
                                 .setAddress(row.address())
                                 .addLineage(id.key() + " " + account.inboxUidValidity())
                                 .addAllLineage(
-                                    RestoreMark.ofAccount(saved.note(id, AccountNoteStore.RESTORE))
+                                    RestoreMark.ofAccount(saved.note(id, AccountDataStore.RESTORE))
                                         .getLineageList())
                                 .setInboxUidValidity(account.inboxUidValidity())
                                 .addAllMailboxes(

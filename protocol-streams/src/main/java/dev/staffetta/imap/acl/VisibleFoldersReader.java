@@ -5,10 +5,10 @@ import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SharedSubscriptions;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ public final class VisibleFoldersReader {
 
   private final Folders folders;
   private final Sharing sharing;
-  private final AccountNoteStore notes;
+  private final AccountDataStore accountData;
 
   /**
    * The user, if no own folder lay in the namespace when they were last read. None can hide a
@@ -37,10 +37,10 @@ public final class VisibleFoldersReader {
    */
   private volatile Optional<AccountId> withoutCollisions = Optional.empty();
 
-  public VisibleFoldersReader(Folders folders, Sharing sharing, AccountNoteStore notes) {
+  public VisibleFoldersReader(Folders folders, Sharing sharing, AccountDataStore accountData) {
     this.folders = folders;
     this.sharing = sharing;
-    this.notes = notes;
+    this.accountData = accountData;
   }
 
   /** The folders of the accounts that these names refer to; without names, the user's own. */
@@ -109,7 +109,8 @@ public final class VisibleFoldersReader {
 
   private CompletionStage<VisibleFolders> withOthers(
       AccountId user, CompletionStage<FolderTree> own, List<Access> all) {
-    CompletionStage<SharedSubscriptions> subscriptions = SharedSubscriptions.read(notes, user);
+    CompletionStage<SharedSubscriptions> subscriptions =
+        SharedSubscriptions.read(accountData, user);
     return trees(all.stream())
         .thenCompose(
             others ->

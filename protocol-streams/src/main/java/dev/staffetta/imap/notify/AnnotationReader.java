@@ -32,7 +32,7 @@ record AnnotationReader(FolderScan.Target target, WatchedFolders folders) {
                   done ->
                       target
                           .ports()
-                          .notes()
+                          .accountData()
                           .read(ofOwner.get(0).account(), MetadataAnnotations.NOTE_NAME))
               .thenApply(MetadataAnnotations::read)
               .thenAccept(stored -> ofOwner.forEach(id -> entries.put(id, entriesOf(id, stored))));

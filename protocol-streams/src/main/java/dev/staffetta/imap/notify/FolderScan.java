@@ -136,7 +136,7 @@ final class FolderScan {
       return CompletableFuture.completedStage(null);
     }
     VisibleFoldersReader reader =
-        new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.notes());
+        new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.accountData());
     return (grants.isEmpty()
             ? reader.forNames(target.user(), List.of())
             : reader.all(target.user()))

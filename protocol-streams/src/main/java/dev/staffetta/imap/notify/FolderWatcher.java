@@ -196,7 +196,7 @@ public final class FolderWatcher {
     ImapPorts ports = target.ports();
     Runnable onOtherChange = () -> onChange(Optional.empty());
     List<Runnable> ends = new ArrayList<>();
-    ends.add(ports.notes().subscribe(account, onOtherChange));
+    ends.add(ports.accountData().subscribe(account, onOtherChange));
     if (account.equals(target.user()) && target.filter().mayMatchShared()) {
       ends.add(ports.sharing().subscribe(account, onOtherChange));
     }

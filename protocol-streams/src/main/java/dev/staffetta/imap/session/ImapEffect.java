@@ -16,7 +16,7 @@ import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
@@ -81,7 +81,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<MetadataAnnotations> run(ImapEnvironment surroundings) {
       return surroundings
-          .notes()
+          .accountData()
           .read(account, MetadataAnnotations.NOTE_NAME)
           .thenApply(MetadataAnnotations::read);
     }
@@ -102,7 +102,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<Boolean> run(ImapEnvironment surroundings) {
       return surroundings
-          .notes()
+          .accountData()
           .change(
               account,
               MetadataAnnotations.NOTE_NAME,
@@ -110,8 +110,8 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
                 MetadataAnnotations changed =
                     MetadataAnnotations.read(note).with(mailbox, values).makeRoom(mailboxes);
                 return changed.isWithinLimits()
-                    ? AccountNoteStore.Change.none(changed.toNote(), true)
-                    : AccountNoteStore.Change.none(note, false);
+                    ? AccountDataStore.Change.none(changed.toNote(), true)
+                    : AccountDataStore.Change.none(note, false);
               });
     }
   }

@@ -10,7 +10,6 @@ import dev.staffetta.imap.sort.ThreadNode;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
@@ -20,6 +19,7 @@ import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import java.net.InetAddress;
@@ -57,7 +57,7 @@ public interface ImapEnvironment {
   /** The connection's watchers for NOTIFY, whose snapshots become the session's inputs. */
   FolderWatchers folderWatchers();
 
-  AccountNoteStore notes();
+  AccountDataStore accountData();
 
   Mailboxes mailboxes();
 

@@ -164,7 +164,7 @@ final class SharedFolderHandler {
       implements SessionEffect<ImapEnvironment, Boolean> {
     @Override
     public CompletionStage<Boolean> run(ImapEnvironment environment) {
-      return SharedSubscriptions.set(environment.notes(), user, mailbox, isSubscribed);
+      return SharedSubscriptions.set(environment.accountData(), user, mailbox, isSubscribed);
     }
   }
 }

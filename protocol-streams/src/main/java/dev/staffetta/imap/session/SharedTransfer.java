@@ -39,7 +39,7 @@ record SharedTransfer(
             messages,
             to.id(),
             () -> check(environment),
-            new PendingMoves(environment.notes(), copier.mailboxes(), Clock.systemUTC()))
+            new PendingMoves(environment.accountData(), copier.mailboxes(), Clock.systemUTC()))
         : copier.copy(selected.id(), messages, to.id(), () -> check(environment));
   }
 

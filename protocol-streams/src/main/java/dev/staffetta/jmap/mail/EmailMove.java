@@ -47,7 +47,7 @@ final class EmailMove {
     this.from = from;
     this.to = to;
     this.pending =
-        new PendingMoves(from.ports().notes(), from.ports().mailboxes(), Clock.systemUTC());
+        new PendingMoves(from.ports().accountData(), from.ports().mailboxes(), Clock.systemUTC());
   }
 
   /**

@@ -47,7 +47,7 @@ public final class PushSubscriptionGet implements JmapMethod {
     GetArguments call =
         GetArguments.read(
             withAccountId(arguments, context), context, PROPERTIES, PROPERTIES::contains);
-    return PushSubscriptions.of(context.account(), context.ports().notes())
+    return PushSubscriptions.of(context.account(), context.ports().accountData())
         .thenApply(
             all -> {
               all.removeExpired(Instant.now());

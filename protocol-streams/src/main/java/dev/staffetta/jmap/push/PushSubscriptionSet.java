@@ -75,7 +75,7 @@ public final class PushSubscriptionSet implements JmapMethod {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     return PushSubscriptions.change(
             context.account(),
-            context.ports().notes(),
+            context.ports().accountData(),
             call.create().isEmpty() ? Optional.empty() : Optional.of(now),
             all -> {
               all.removeExpired(now);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  */
 public record PushSubscriptions(ObjectNode byId) {
   /** The name of the note. */
-  public static final String NOTE_NAME = AccountNoteStore.PUSH;
+  public static final String NOTE_NAME = AccountDataStore.PUSH;
 
   static final int MAX_SUBSCRIPTIONS = 20;
 
@@ -41,15 +41,15 @@ public record PushSubscriptions(ObjectNode byId) {
   }
 
   /** Those of an account. */
-  public static CompletionStage<PushSubscriptions> of(AccountId account, AccountNoteStore notes) {
-    return notes.read(account, NOTE_NAME).thenApply(PushSubscriptions::read);
+  public static CompletionStage<PushSubscriptions> of(AccountId account, AccountDataStore accountData) {
+    return accountData.read(account, NOTE_NAME).thenApply(PushSubscriptions::read);
   }
 
   /** Destroys those of an account whose credential is no longer valid; returns the others. */
   public static CompletionStage<PushSubscriptions> withoutRevoked(
       AccountId account, JmapPorts ports) {
     // Credentials are read second, so that they include that of every subscription read.
-    return of(account, ports.notes())
+    return of(account, ports.accountData())
         .thenCompose(
             all ->
                 all.byId.findValue(CREDENTIAL) == null
@@ -57,11 +57,11 @@ public record PushSubscriptions(ObjectNode byId) {
                     : ports
                         .accounts()
                         .validCredentials(account)
-                        .thenCompose(valid -> all.destroyAllBut(valid, account, ports.notes())));
+                        .thenCompose(valid -> all.destroyAllBut(valid, account, ports.accountData())));
   }
 
   private CompletionStage<PushSubscriptions> destroyAllBut(
-      Set<String> valid, AccountId account, AccountNoteStore notes) {
+      Set<String> valid, AccountId account, AccountDataStore accountData) {
     List<String> revoked =
         byId.properties().stream()
             .filter(
@@ -71,7 +71,7 @@ public record PushSubscriptions(ObjectNode byId) {
             .toList();
     return revoked.isEmpty()
         ? CompletableFuture.completedStage(this)
-        : change(account, notes, Optional.empty(), stored -> stored.byId.remove(revoked))
+        : change(account, accountData, Optional.empty(), stored -> stored.byId.remove(revoked))
             .thenApply(done -> new PushSubscriptions(byId.deepCopy().remove(revoked)));
   }
 
@@ -84,16 +84,16 @@ public record PushSubscriptions(ObjectNode byId) {
   /** Changes them; without any, nothing is noted. */
   public static <R> CompletionStage<R> change(
       AccountId account,
-      AccountNoteStore notes,
+      AccountDataStore accountData,
       Optional<Instant> due,
       Function<PushSubscriptions, R> change) {
-    return notes.change(
+    return accountData.change(
         account,
         NOTE_NAME,
         note -> {
           PushSubscriptions all = read(note);
           R answer = change.apply(all);
-          return new AccountNoteStore.Change<>(
+          return new AccountDataStore.Change<>(
               all.byId.isEmpty()
                   ? Optional.empty()
                   : Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all.byId))),

@@ -9,10 +9,10 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.SharedSubscriptions;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +25,13 @@ import java.util.stream.Collectors;
  * The email index as one user may see it, by their rights at the time of each call. The state of
  * the folder list also changes with those rights and with the user's own subscriptions.
  *
- * @param notes for the user's subscriptions
+ * @param accountData for the user's subscriptions
  * @param tracksShareWith whether that state changes with other users' rights too, where the user
  *     may see them
  */
 public record SharedEmailIndex(
     EmailIndex whole,
-    AccountNoteStore notes,
+    AccountDataStore accountData,
     Sharing sharing,
     AccountId user,
     boolean tracksShareWith)
@@ -60,7 +60,7 @@ public record SharedEmailIndex(
   @Override
   public EmailIndex restrictedTo(Set<Long> mailboxes) {
     return new SharedEmailIndex(
-        whole.restrictedTo(mailboxes), notes, sharing, user, tracksShareWith);
+        whole.restrictedTo(mailboxes), accountData, sharing, user, tracksShareWith);
   }
 
   @Override
@@ -91,7 +91,7 @@ public record SharedEmailIndex(
                   shares.access().isOwn()
                       ? all.thenApply(FolderList::folders)
                       : all.thenCombine(
-                          SharedSubscriptions.read(notes, user),
+                          SharedSubscriptions.read(accountData, user),
                           (list, own) -> visible(list, shares, own));
               return visible.thenApply(
                   folders -> new MailboxStateCodec(folders, shares.fingerprints(folders)));

@@ -7,10 +7,10 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SharedSubscriptions;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
  * Subscriptions are the user's own.
  */
 public record SharedFolders(
-    Folders folders, AccountNoteStore notes, Sharing sharing, AccountId user) implements Folders {
+    Folders folders, AccountDataStore accountData, Sharing sharing, AccountId user)
+    implements Folders {
   /** The owner's tree and the user's rights at one moment. */
   private record View(FolderTree tree, Access access, VisibleFolderNames names) {
     static View of(FolderTree tree, Access access) {
@@ -192,7 +193,7 @@ public record SharedFolders(
                           new Refusal(
                               Refusal.Code.NOPERM,
                               "only a mailbox that holds emails can be subscribed to"));
-          return SharedSubscriptions.set(notes, user, mailbox, isSubscribed)
+          return SharedSubscriptions.set(accountData, user, mailbox, isSubscribed)
               .thenAccept(stored -> {});
         });
   }

@@ -14,7 +14,7 @@ import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.smtp.submission.DirectSubmission;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,14 +225,14 @@ final class IdentitySet implements JmapMethod {
       JmapCallContext context, String id, Optional<ObjectNode> identity) {
     return context
         .ports()
-        .notes()
+        .accountData()
         .change(
             context.account(),
             SenderIdentities.NOTE_NAME,
             note -> {
               ObjectNode all = SenderIdentities.read(note);
               identity.ifPresentOrElse(one -> all.set(id, one), () -> all.remove(id));
-              return new AccountNoteStore.Change<Void>(
+              return new AccountDataStore.Change<Void>(
                   Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all))),
                   Optional.empty(),
                   null);

@@ -83,7 +83,7 @@ record SenderIdentities(Map<String, ObjectNode> all) {
                         Streams.stream(others).map(MailAddress::toString))
                     .toList())
         .thenCombine(
-            ports.notes().read(account, NOTE_NAME),
+            ports.accountData().read(account, NOTE_NAME),
             (addresses, note) -> of(account, addresses, read(note)));
   }
 

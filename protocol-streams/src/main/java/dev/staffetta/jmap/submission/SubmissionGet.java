@@ -46,7 +46,7 @@ final class SubmissionGet implements JmapMethod {
   static CompletionStage<SubmissionLog> log(JmapCallContext context) {
     return context
         .ports()
-        .notes()
+        .accountData()
         .read(context.account(), SubmissionLog.NOTE_NAME)
         .thenApply(SubmissionLog::read);
   }

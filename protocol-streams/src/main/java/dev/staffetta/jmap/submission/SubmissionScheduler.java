@@ -9,7 +9,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.report.DeliveryStatusNotification;
 import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
@@ -51,7 +51,7 @@ public final class SubmissionScheduler {
   public static void start(JmapPorts ports, Clock clock) {
     SubmissionScheduler outbox = new SubmissionScheduler(ports, clock);
     ports
-        .notes()
+        .accountData()
         .onDue(
             SubmissionLog.NOTE_NAME,
             account -> ports.directory().withCurrentAddress(account).thenCompose(outbox::look));
@@ -64,7 +64,7 @@ public final class SubmissionScheduler {
    */
   static Instant nextCheckTime(JmapPorts ports, Instant sendAt, Instant now) {
     Instant renewal = now.plus(RENEWAL_INTERVAL);
-    return (sendAt.isBefore(renewal) ? sendAt : renewal).plus(ports.notes().clockLead());
+    return (sendAt.isBefore(renewal) ? sendAt : renewal).plus(ports.accountData().clockLead());
   }
 
   /** Sends a mail now. */
@@ -123,7 +123,7 @@ public final class SubmissionScheduler {
   /** From here on it cannot be taken back: what is due, and what a crash has left half sent. */
   private CompletionStage<List<ObjectNode>> take(AccountId account) {
     return ports
-        .notes()
+        .accountData()
         .change(
             account,
             SubmissionLog.NOTE_NAME,
@@ -142,14 +142,14 @@ public final class SubmissionScheduler {
                 }
               }
               return due.isEmpty()
-                  ? AccountNoteStore.Change.none(note, due)
-                  : new AccountNoteStore.Change<>(log.toNote(), Optional.empty(), due);
+                  ? AccountDataStore.Change.none(note, due)
+                  : new AccountDataStore.Change<>(log.toNote(), Optional.empty(), due);
             });
   }
 
   /** A clock that has jumped ahead sends nothing early. */
   private Instant now() {
-    return clock.instant().minus(ports.notes().clockLead());
+    return clock.instant().minus(ports.accountData().clockLead());
   }
 
   private static Instant sendAt(ObjectNode submission) {
@@ -191,7 +191,7 @@ public final class SubmissionScheduler {
 
   private CompletionStage<Void> done(AccountId account, ObjectNode submission, String reply) {
     return ports
-        .notes()
+        .accountData()
         .change(
             account,
             SubmissionLog.NOTE_NAME,
@@ -205,7 +205,7 @@ public final class SubmissionScheduler {
                         sent.set("deliveryStatus", deliveryStatus(sent, reply));
                         log.put(sent);
                       });
-              return new AccountNoteStore.Change<Void>(log.toNote(), Optional.empty(), null);
+              return new AccountDataStore.Change<Void>(log.toNote(), Optional.empty(), null);
             });
   }
 
@@ -277,7 +277,7 @@ public final class SubmissionScheduler {
   /** Whatever waits on needs its mail, which may be deleted meanwhile. */
   private CompletionStage<Void> renew(AccountId account) {
     return ports
-        .notes()
+        .accountData()
         .read(account, SubmissionLog.NOTE_NAME)
         .thenCompose(
             note -> {
@@ -301,11 +301,11 @@ public final class SubmissionScheduler {
                 next.isEmpty()
                     ? CompletableFuture.completedStage(null)
                     : ports
-                        .notes()
+                        .accountData()
                         .change(
                             account,
                             SubmissionLog.NOTE_NAME,
-                            note -> new AccountNoteStore.Change<Void>(note, next, null)));
+                            note -> new AccountDataStore.Change<Void>(note, next, null)));
   }
 
   /** Has a mail's bytes stay for another hour. */

@@ -17,7 +17,7 @@ import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Rights;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.smtp.submission.DirectSubmission.SubmissionRejectedException;
 import java.time.Instant;
@@ -158,7 +158,7 @@ final class SubmissionSet implements JmapMethod {
                         summaries -> {
                           Instant now =
                               Instant.now()
-                                  .minus(context.ports().notes().clockLead())
+                                  .minus(context.ports().accountData().clockLead())
                                   .truncatedTo(ChronoUnit.SECONDS);
                           SubmissionRequest submission =
                               SubmissionRequest.read(
@@ -243,7 +243,7 @@ final class SubmissionSet implements JmapMethod {
       ObjectNode submission, Optional<Instant> due, JmapCallContext context) {
     return context
         .ports()
-        .notes()
+        .accountData()
         .change(
             context.account(),
             SubmissionLog.NOTE_NAME,
@@ -255,7 +255,7 @@ final class SubmissionSet implements JmapMethod {
                         "rateLimit", "too many messages are already scheduled for sending"));
               }
               log.put(submission);
-              return new AccountNoteStore.Change<>(log.toNote(), due, submission);
+              return new AccountDataStore.Change<>(log.toNote(), due, submission);
             });
   }
 
@@ -342,14 +342,14 @@ final class SubmissionSet implements JmapMethod {
       JmapCallContext context, Function<SubmissionLog, ObjectNode> change) {
     return context
         .ports()
-        .notes()
+        .accountData()
         .change(
             context.account(),
             SubmissionLog.NOTE_NAME,
             note -> {
               SubmissionLog log = SubmissionLog.read(note);
               ObjectNode answer = change.apply(log);
-              return new AccountNoteStore.Change<>(log.toNote(), Optional.empty(), answer);
+              return new AccountDataStore.Change<>(log.toNote(), Optional.empty(), answer);
             });
   }
 

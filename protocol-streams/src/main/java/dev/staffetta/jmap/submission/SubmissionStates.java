@@ -14,7 +14,7 @@ public final class SubmissionStates {
   /** Of {@code EmailSubmission}. */
   public static CompletionStage<String> submissions(AccountId account, JmapPorts ports) {
     return ports
-        .notes()
+        .accountData()
         .read(account, SubmissionLog.NOTE_NAME)
         .thenApply(note -> SubmissionLog.read(note).state());
   }

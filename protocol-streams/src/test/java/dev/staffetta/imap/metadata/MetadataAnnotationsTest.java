@@ -2,7 +2,7 @@ package dev.staffetta.imap.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +55,7 @@ class MetadataAnnotationsTest {
       more = full.with(1, Map.of("/private/" + i, value(MetadataAnnotations.MAX_VALUE_LENGTH)));
     }
     assertThat(full.of(1)).hasSize(15);
-    assertThat(full.toNote().orElseThrow().size()).isLessThan(AccountNoteStore.MAX_BYTES);
+    assertThat(full.toNote().orElseThrow().size()).isLessThan(AccountDataStore.MAX_BYTES);
   }
 
   private static Optional<ByteString> value(int size) {

@@ -23,7 +23,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DkimSigningService;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
@@ -56,7 +56,7 @@ final class JmapAccountFixture implements AutoCloseable {
   private final ActorSystem system = ActorSystem.create("mail-account");
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final AccountId account = mail.addAccount("alice@example.com", "secret");
-  private final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
+  private final MemoryAccountDataStore accountData = new MemoryAccountDataStore();
   private final JmapCallContext context;
 
   JmapAccountFixture() {
@@ -81,7 +81,7 @@ final class JmapAccountFixture implements AutoCloseable {
             mail.spool(),
             mail.deliveries(),
             submission(),
-            notes,
+            accountData,
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
@@ -121,8 +121,8 @@ final class JmapAccountFixture implements AutoCloseable {
     return context.settings();
   }
 
-  MemoryAccountNoteStore notes() {
-    return notes;
+  MemoryAccountDataStore accountData() {
+    return accountData;
   }
 
   MemoryMailSystem memory() {

@@ -237,7 +237,7 @@ final class SharedAccountTest {
     assertThat(
             sharing
                 .mail
-                .notes()
+                .accountData()
                 .read(sharing.alice, PendingMoves.NOTE_NAME)
                 .toCompletableFuture()
                 .join())
@@ -296,9 +296,9 @@ final class SharedAccountTest {
   }
 
   private void completePendingMoves() {
-    new PendingMoves(sharing.mail.notes(), sharing.mail.memory().mailboxes(), Clock.systemUTC())
+    new PendingMoves(sharing.mail.accountData(), sharing.mail.memory().mailboxes(), Clock.systemUTC())
         .start();
-    sharing.mail.notes().look(sharing.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
+    sharing.mail.accountData().look(sharing.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
   }
 
   @Test

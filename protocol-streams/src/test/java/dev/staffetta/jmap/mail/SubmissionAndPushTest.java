@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,7 +104,7 @@ class SubmissionAndPushTest {
   @Test
   void aClockThatIsAheadNeitherSendsAScheduledMessageNorPostponesIt() {
     Duration month = Duration.ofDays(30);
-    MemoryAccountNoteStore notes = alice.notes();
+    MemoryAccountDataStore accountData = alice.accountData();
     JsonNode answer =
         send(
             ", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '600'}}, 'rcptTo': [{'email': 'alice@example.com'}]}");
@@ -112,8 +112,8 @@ class SubmissionAndPushTest {
     String id = answer.at("/created/s/id").asText();
     SubmissionScheduler.start(alice.ports(), Clock.offset(Clock.systemUTC(), month));
 
-    notes.setClockLead(month);
-    notes.look(alice.account(), "submissions").toCompletableFuture().join();
+    accountData.setClockLead(month);
+    accountData.look(alice.account(), "submissions").toCompletableFuture().join();
     assertThat(undoStatus(id)).isEqualTo("pending");
     String sendAt =
         send(", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '10'}}, 'rcptTo': [{'email': 'alice@example.com'}]}")
@@ -121,8 +121,8 @@ class SubmissionAndPushTest {
             .asText();
     assertThat(Instant.parse(sendAt)).isBefore(Instant.now().minus(month).plusSeconds(11));
 
-    notes.setClockLead(Duration.ZERO);
-    notes.look(alice.account(), "submissions").toCompletableFuture().join();
+    accountData.setClockLead(Duration.ZERO);
+    accountData.look(alice.account(), "submissions").toCompletableFuture().join();
     assertThat(undoStatus(id)).isEqualTo("final");
   }
 

@@ -1,6 +1,8 @@
-package dev.staffetta.ports;
+package dev.staffetta.ports.accountdata;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.PendingMoves;
+import dev.staffetta.ports.SharedSubscriptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.apache.pekko.util.ByteString;
  * set. The bytes are opaque to the store. An acknowledged change is durable and visible on all
  * nodes.
  */
-public interface AccountNoteStore {
+public interface AccountDataStore {
   /** The name of the note with the push subscriptions: a password change deletes it. */
   String PUSH = "push";
 

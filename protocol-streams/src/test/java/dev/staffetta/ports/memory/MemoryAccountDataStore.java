@@ -1,7 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
-/** {@link AccountNoteStore} in a map; nothing is ever due by itself. */
-public final class MemoryAccountNoteStore implements AccountNoteStore {
+/** {@link AccountDataStore} in a map; nothing is ever due by itself. */
+public final class MemoryAccountDataStore implements AccountDataStore {
   private final Map<String, ByteString> notes = new HashMap<>();
   private final Map<String, Function<AccountId, CompletionStage<Void>>> looks = new HashMap<>();
 

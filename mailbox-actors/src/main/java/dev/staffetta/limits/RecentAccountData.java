@@ -1,7 +1,7 @@
 package dev.staffetta.limits;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import org.apache.pekko.util.ByteString;
  *
  * @param all for changes, and for reads that must be current
  */
-public record RecentNotes(Store store, AccountNoteStore all) {
+public record RecentAccountData(Store store, AccountDataStore all) {
   /** The note as it was at most two seconds ago. */
   CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
     return store

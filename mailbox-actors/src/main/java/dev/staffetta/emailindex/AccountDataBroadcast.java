@@ -2,7 +2,7 @@ package dev.staffetta.emailindex;
 
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharding.ClusterTopic;
 import dev.staffetta.store.accountdata.StoredAccountNoteStore;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
  * Account notes whose changes, such as the sending of a delayed message, are broadcast to all
  * nodes. A node that is unreachable at that moment misses the broadcast. Thread-safe.
  */
-public final class BroadcastingAccountNoteStore implements AccountNoteStore {
+public final class AccountDataBroadcast implements AccountDataStore {
   private static final String TOPIC = "notes";
 
   private final StoredAccountNoteStore notes;
@@ -27,7 +27,7 @@ public final class BroadcastingAccountNoteStore implements AccountNoteStore {
   private final ClusterTopic<AccountNoteChanged> everywhere;
 
   /** There is one of a node. */
-  public BroadcastingAccountNoteStore(ActorSystem<?> system, StoredAccountNoteStore notes) {
+  public AccountDataBroadcast(ActorSystem<?> system, StoredAccountNoteStore notes) {
     this.notes = notes;
     this.everywhere =
         new ClusterTopic<>(
