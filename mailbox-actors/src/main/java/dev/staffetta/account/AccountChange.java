@@ -6,8 +6,10 @@ import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharding.StateChange;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * A persisted event of an account. The format is defined in {@code account.proto} and must stay
@@ -221,11 +224,8 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      String account = EntityPartitioner.nameOf(persistenceId);
       return endsPushSubscriptions
-          ? List.of(
-              KeyChange.delete(StoreKeys.note(account, AccountDataStore.PUSH)),
-              KeyChange.delete(StoreKeys.accountWithNote(AccountDataStore.PUSH, account)))
+          ? deletions(persistenceId, AccountDataTypes.PUSH_SUBSCRIPTIONS).toList()
           : List.of();
     }
 
@@ -255,9 +255,6 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
   /** The account is removed, but keeps its mailboxes and credentials so that it can be restored. */
   record Retained() implements AccountChange, KeyChangingEvent {
-    /** The notes that have something run or sent in the account's name. */
-    private static final List<String> ACTIVE_NOTES =
-        List.of("answers", AccountDataStore.PUSH, "search", "submissions");
 
     @Override
     public AccountState applyTo(AccountState state) {
@@ -266,13 +263,10 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      String account = EntityPartitioner.nameOf(persistenceId);
-      List<KeyChange> keys = new ArrayList<>();
-      for (String name : ACTIVE_NOTES) {
-        keys.add(KeyChange.delete(StoreKeys.note(account, name)));
-        keys.add(KeyChange.delete(StoreKeys.accountWithNote(name, account)));
-      }
-      return keys;
+      return AccountDataTypes.all().stream()
+          .filter(type -> type.undelete() == AccountDataType.Undelete.DISCARD)
+          .flatMap(type -> deletions(persistenceId, type))
+          .toList();
     }
 
     /** It comes before the purge that frees the space. */
@@ -353,5 +347,11 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     public boolean freesSpace() {
       return true;
     }
+  }
+
+  private static Stream<KeyChangingEvent.KeyChange> deletions(
+      String persistenceId, AccountDataType type) {
+    return AccountDataKeys.valueAndIndex(EntityPartitioner.nameOf(persistenceId), type).stream()
+        .map(KeyChangingEvent.KeyChange::delete);
   }
 }

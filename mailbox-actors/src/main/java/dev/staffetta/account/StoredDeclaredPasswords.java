@@ -10,8 +10,10 @@ import dev.staffetta.account.password.SaltedDigest;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DeclaredPasswords;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,12 +22,13 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * {@link DeclaredPasswords} over the account entities. An imported hash is replaced by a better one
- * at the next login, so a note keeps its fingerprint until the password is really changed.
- * Thread-safe.
+ * at the next login, so its fingerprint is kept until the password is really changed. Thread-safe.
  */
 public final class StoredDeclaredPasswords implements DeclaredPasswords {
 
-  private static final String NOTE = "declared-password";
+  private static final AccountDataCodec<Optional<String>> FINGERPRINT =
+      AccountDataCodec.optional(
+          AccountDataTypes.DECLARED_PASSWORD, ByteString::utf8String, ByteString::fromString);
 
   /** Of the schemes that are quick to compute, those that have a salt. */
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
@@ -61,11 +64,11 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   @Override
   public CompletionStage<Boolean> hasHash(AccountId account, String hash) {
     return accountData
-        .read(account, NOTE)
+        .read(account, FINGERPRINT)
         .thenCompose(
-            note ->
-                note.isPresent()
-                    ? verify(account, note.get().utf8String(), hash)
+            fingerprint ->
+                fingerprint.isPresent()
+                    ? verify(account, fingerprint.get(), hash)
                     : credentials
                         .of(account)
                         .thenApply(known -> known.passwordHash().equals(parse(hash).toString())));
@@ -104,19 +107,13 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
             : CompletableFuture.completedStage(PasswordHash.weak(hash)))
         .thenCompose(
             fingerprint ->
-                write(account, Optional.of(ByteString.fromString(fingerprint.toString()))));
+                accountData.update(
+                    account, FINGERPRINT, old -> Optional.of(fingerprint.toString())));
   }
 
   /** To be called before the password is changed in any other way. */
   public CompletionStage<Void> forget(AccountId account) {
-    return write(account, Optional.empty());
-  }
-
-  private CompletionStage<Void> write(AccountId account, Optional<ByteString> fingerprint) {
-    return accountData.change(
-        account,
-        NOTE,
-        before -> new AccountDataStore.Change<Void>(fingerprint, Optional.empty(), null));
+    return accountData.update(account, FINGERPRINT, old -> Optional.empty());
   }
 
   private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {

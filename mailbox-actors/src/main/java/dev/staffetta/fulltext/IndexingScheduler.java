@@ -3,6 +3,7 @@ package dev.staffetta.fulltext;
 import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -253,7 +254,8 @@ final class IndexingScheduler implements AutoCloseable {
 
   private static Set<AccountId> accounts(ReplicaReader replica) {
     Set<AccountId> accounts = new HashSet<>();
-    try (KeyValueScan scan = replica.scan(StoreKeys.accountsWithNote(ReplicaTextIndex.NOTE))) {
+    try (KeyValueScan scan =
+        replica.scan(StoreKeys.accountsWithNote(AccountDataTypes.SEARCH.name()))) {
       scan.forEachRemaining(
           pair -> accounts.add(AccountId.ofKey(StoreKeys.accountWithNote(pair.key()))));
     }

@@ -8,6 +8,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -32,9 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTextIndex.class);
-
-  /** Under this name an account has a note when somebody searches in its mails. */
-  static final String NOTE = "search";
 
   private static final int MIN_READERS = 2;
 
@@ -81,7 +79,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     }
     noted.put(account, true);
     int partition = store.partitionOf(account.key());
-    byte[] key = StoreKeys.accountWithNote(NOTE, account.key());
+    byte[] key = StoreKeys.accountWithNote(AccountDataTypes.SEARCH.name(), account.key());
     CompletionStage<Optional<byte[]>> note =
         store.hasReplica(partition)
             ? store.read(partition, reader -> reader.get(key))

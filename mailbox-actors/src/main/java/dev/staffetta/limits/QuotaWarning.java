@@ -2,16 +2,19 @@ package dev.staffetta.limits;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.smtp.message.ServerHeaderFormatter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The warning for one crossing of the threshold, as it is stored in an account's note.
+ * The warning for one crossing of the threshold.
  *
  * @param id of the message, by which the INBOX recognizes a repeated delivery
  */
@@ -20,8 +23,12 @@ record QuotaWarning(
   private static final int BYTES = 5 * Long.BYTES + 1;
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
-  static QuotaWarning decode(ByteString note) {
-    ByteBuffer in = note.asByteBuffer();
+  static AccountDataCodec<Optional<QuotaWarning>> codec(AccountDataType type) {
+    return AccountDataCodec.optional(type, QuotaWarning::decode, QuotaWarning::encode);
+  }
+
+  private static QuotaWarning decode(ByteString stored) {
+    ByteBuffer in = stored.asByteBuffer();
     return new QuotaWarning(
         new ContentId(in.getLong(), in.getLong()),
         Instant.ofEpochSecond(in.getLong()),
@@ -30,7 +37,7 @@ record QuotaWarning(
         in.get() != 0);
   }
 
-  ByteString encode() {
+  private ByteString encode() {
     return ByteString.fromByteBuffer(
         ByteBuffer.allocate(BYTES)
             .putLong(id.high())

@@ -1,13 +1,18 @@
 package dev.staffetta.limits;
 
+import static dev.staffetta.ports.accountdata.AccountDataTypes.DOMAIN_STORAGE_WARNING;
+import static dev.staffetta.ports.accountdata.AccountDataTypes.QUOTA_WARNING;
+
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,46 +46,37 @@ public final class QuotaWarningSender {
 
   /** Delivers warnings from now on. */
   public void start() {
-    for (String note : List.of(QuotaWarnings.ACCOUNT_NOTE, QuotaWarnings.DOMAIN_NOTE)) {
-      accountData.onDue(note, account -> deliverDue(account, note));
+    for (AccountDataType type : List.of(QUOTA_WARNING, DOMAIN_STORAGE_WARNING)) {
+      accountData.onDue(type, account -> deliverDue(account, type));
     }
   }
 
-  private CompletionStage<Void> deliverDue(AccountId key, String note) {
+  private CompletionStage<Void> deliverDue(AccountId key, AccountDataType type) {
+    AccountDataCodec<Optional<QuotaWarning>> codec = QuotaWarning.codec(type);
     return accountData
-        .read(key, note)
+        .read(key, codec)
         .thenCompose(
-            stored ->
-                stored
-                    .map(QuotaWarning::decode)
-                    .filter(warning -> !warning.isDelivered())
-                    .map(
-                        warning ->
-                            directory
-                                .withCurrentAddress(key)
-                                .thenCompose(
-                                    account ->
-                                        deliver(
-                                            account,
-                                            warning,
-                                            note.equals(QuotaWarnings.DOMAIN_NOTE)))
-                                .exceptionallyCompose(
-                                    failure ->
-                                        Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
-                                            ? CompletableFuture.failedStage(failure)
-                                            : DONE)
-                                .thenCompose(
-                                    done ->
-                                        accountData.<Void>change(
-                                            key,
-                                            note,
-                                            now ->
-                                                AccountDataStore.Change.none(
-                                                    now.equals(stored)
-                                                        ? Optional.of(warning.delivered().encode())
-                                                        : now,
-                                                    null))))
-                    .orElse(DONE));
+            stored -> {
+              if (stored.isEmpty() || stored.get().isDelivered()) {
+                return DONE;
+              }
+              return directory
+                  .withCurrentAddress(key)
+                  .thenCompose(
+                      account ->
+                          deliver(account, stored.get(), type.equals(DOMAIN_STORAGE_WARNING)))
+                  .exceptionallyCompose(
+                      failure ->
+                          Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
+                              ? CompletableFuture.failedStage(failure)
+                              : DONE)
+                  .thenCompose(
+                      done ->
+                          accountData.update(
+                              key,
+                              codec,
+                              now -> now.equals(stored) ? now.map(QuotaWarning::delivered) : now));
+            });
   }
 
   private CompletionStage<Void> deliver(

@@ -1,13 +1,17 @@
 package dev.staffetta.limits;
 
+import static dev.staffetta.ports.accountdata.AccountDataTypes.DOMAIN_STORAGE_WARNING;
+import static dev.staffetta.ports.accountdata.AccountDataTypes.QUOTA_WARNING;
+
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,21 +23,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides when an account, or a domain's postmaster, is warned that storage is running out.
  *
- * <p>An account note exists from the crossing of the threshold until usage is seen clearly below it
- * again. Creating the note is a conditional write, so several nodes cause one warning, which {@link
+ * <p>A stored warning exists from the crossing of the threshold until usage is seen clearly below
+ * it again. Creating it is a conditional write, so several nodes cause one warning, which {@link
  * QuotaWarningSender} delivers. All work happens beside the request that caused it, and a check
  * that fails is made up for by the next one. Thread-safe.
  */
 public final class QuotaWarnings {
-  static final String ACCOUNT_NOTE = "quota-warning";
-  static final String DOMAIN_NOTE = "domain-storage-warning";
 
   private static final Logger log = LoggerFactory.getLogger(QuotaWarnings.class);
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -100,7 +101,8 @@ public final class QuotaWarnings {
             .thenCompose(
                 now ->
                     now.limit() < before.limit()
-                        ? check(account, ACCOUNT_NOTE, new Quotas.Quota(before.used(), now.limit()))
+                        ? check(
+                            account, QUOTA_WARNING, new Quotas.Quota(before.used(), now.limit()))
                         : rearmIfLow(account, now))
             .exceptionally(
                 failure -> {
@@ -112,7 +114,7 @@ public final class QuotaWarnings {
   private void checkSoon(AccountId account) {
     schedule(
         account.key(),
-        () -> quotas.quota(account).thenCompose(quota -> check(account, ACCOUNT_NOTE, quota)));
+        () -> quotas.quota(account).thenCompose(quota -> check(account, QUOTA_WARNING, quota)));
   }
 
   /** A domain with a storage limit is in use. */
@@ -132,7 +134,8 @@ public final class QuotaWarnings {
                                     usage
                                         .get()
                                         .thenCompose(
-                                            quota -> check(postmaster, DOMAIN_NOTE, quota)))
+                                            quota ->
+                                                check(postmaster, DOMAIN_STORAGE_WARNING, quota)))
                             .orElse(DONE)));
   }
 
@@ -149,32 +152,32 @@ public final class QuotaWarnings {
     }
   }
 
-  private CompletionStage<Void> check(AccountId account, String note, Quotas.Quota quota) {
+  private CompletionStage<Void> check(AccountId account, AccountDataType type, Quotas.Quota quota) {
     return settings
         .cached(account.domain())
         .thenCompose(
             found -> {
               double threshold = threshold(quota, found);
               if (quota.used() >= threshold) {
-                return warn(account, note, quota);
+                return warn(account, type, quota);
               }
-              return quota.used() < threshold * REARM_FACTOR ? rearm(account, note) : DONE;
+              return quota.used() < threshold * REARM_FACTOR ? rearm(account, type) : DONE;
             });
   }
 
-  private CompletionStage<Void> warn(AccountId account, String note, Quotas.Quota quota) {
+  private CompletionStage<Void> warn(AccountId account, AccountDataType type, Quotas.Quota quota) {
     Instant now = Instant.now();
-    ByteString warning =
-        new QuotaWarning(ContentId.random(), now, quota.used(), quota.limit(), false).encode();
+    QuotaWarning warning =
+        new QuotaWarning(ContentId.random(), now, quota.used(), quota.limit(), false);
     return accountData
         .all()
         .change(
             account,
-            note,
+            QuotaWarning.codec(type),
             stored ->
                 stored.isPresent()
-                    ? AccountDataStore.Change.none(stored, null)
-                    : new AccountDataStore.Change<>(Optional.of(warning), Optional.of(now), null));
+                    ? Change.none(null)
+                    : new Change<>(Optional.of(Optional.of(warning)), Optional.of(now), null));
   }
 
   private CompletionStage<Void> rearmIfLow(AccountId account, Quotas.Quota quota) {
@@ -183,25 +186,23 @@ public final class QuotaWarnings {
         .thenCompose(
             found ->
                 quota.used() < threshold(quota, found) * REARM_FACTOR
-                    ? rearm(account, ACCOUNT_NOTE)
+                    ? rearm(account, QUOTA_WARNING)
                     : DONE);
   }
 
-  private CompletionStage<Void> rearm(AccountId account, String note) {
+  private CompletionStage<Void> rearm(AccountId account, AccountDataType type) {
     return accountData
-        .read(account, note)
+        .read(account, QuotaWarning.codec(type))
         .thenCompose(
             seen ->
                 seen.isEmpty()
                     ? DONE
                     : accountData
                         .all()
-                        .change(
+                        .update(
                             account,
-                            note,
-                            now ->
-                                AccountDataStore.Change.none(
-                                    now.equals(seen) ? Optional.empty() : now, null)));
+                            QuotaWarning.codec(type),
+                            now -> now.equals(seen) ? Optional.empty() : now));
   }
 
   private static double threshold(Quotas.Quota quota, DomainSettings settings) {

@@ -1,33 +1,33 @@
 package dev.staffetta.limits;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.StoreKeys;
-import java.util.Optional;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads account notes from this node's replica, where that saves a round trip.
+ * Reads account data from this node's replica, where that saves a round trip.
  *
  * @param all for changes, and for reads that must be current
  */
 public record RecentAccountData(Store store, AccountDataStore all) {
-  /** The note as it was at most two seconds ago. */
-  CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
+  /** The value as it was at most two seconds ago. */
+  <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec) {
     return store
         .readRecent(
             store.partitionOf(account.key()),
-            replica -> replica.get(StoreKeys.note(account.key(), name)))
+            replica -> replica.get(AccountDataKeys.of(account, codec)))
         .thenCompose(
             recent ->
                 recent
                     .map(
                         read ->
                             CompletableFuture.completedStage(
-                                read.value().map(ByteString::fromArrayUnsafe)))
-                    .orElseGet(() -> all.read(account, name)));
+                                codec.decode(read.value().map(ByteString::fromArrayUnsafe))))
+                    .orElseGet(() -> all.read(account, codec)));
   }
 }

@@ -5,12 +5,11 @@ import dev.staffetta.account.AccountCommand;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.SendingLimits;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharding.EntitySharding;
-import dev.staffetta.sharding.Feature;
-import dev.staffetta.sharding.RollingUpgradeGate;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.Optional;
@@ -21,14 +20,16 @@ import org.apache.pekko.util.ByteString;
 
 /** Counts each remote recipient against the limits of the sending account and of its domain. */
 public final class SendingRateLimiter implements SendingLimits {
-  private static final String NOTE = "sending-limits";
+  private static final AccountDataCodec<SendingLimits.Limits> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.SENDING_LIMITS, SendingRateLimiter::decode, SendingRateLimiter::encode);
   private static final int UNSET = -1;
 
   private final EntitySharding shards;
   private final RecentAccountData accountData;
   private final DomainSettingsStore settings;
   private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
-  private final RollingUpgradeGate upgrade;
+
   private final DomainRecipientCounter domains;
 
   public SendingRateLimiter(
@@ -36,13 +37,12 @@ public final class SendingRateLimiter implements SendingLimits {
       RecentAccountData accountData,
       DomainSettingsStore settings,
       Function<AccountId, CompletionStage<AccountId>> currentAddress,
-      RollingUpgradeGate upgrade,
       Clock clock) {
     this.shards = shards;
     this.accountData = accountData;
     this.settings = settings;
     this.currentAddress = currentAddress;
-    this.upgrade = upgrade;
+
     this.domains = new DomainRecipientCounter(accountData.store(), clock);
   }
 
@@ -57,8 +57,8 @@ public final class SendingRateLimiter implements SendingLimits {
                     .thenCompose(
                         domain ->
                             accountData
-                                .read(current, NOTE)
-                                .thenCompose(own -> count(current, decode(own), domain))));
+                                .read(current, CODEC)
+                                .thenCompose(own -> count(current, own, domain))));
   }
 
   /** Forgets the counts of a domain that is removed. */
@@ -68,18 +68,12 @@ public final class SendingRateLimiter implements SendingLimits {
 
   @Override
   public CompletionStage<SendingLimits.Limits> of(AccountId account) {
-    return accountData.all().read(account, NOTE).thenApply(SendingRateLimiter::decode);
+    return accountData.all().read(account, CODEC);
   }
 
   @Override
   public CompletionStage<Void> set(AccountId account, SendingLimits.Limits limits) {
-    return upgrade.orRefuse(
-        Feature.DOMAIN_SENDING_LIMITS,
-        () ->
-            accountData
-                .all()
-                .change(
-                    account, NOTE, before -> AccountDataStore.Change.none(encode(limits), null)));
+    return accountData.all().update(account, CODEC, before -> limits);
   }
 
   /** The account comes first, so that one over its own limit cannot use up its domain's. */
@@ -134,8 +128,9 @@ public final class SendingRateLimiter implements SendingLimits {
                     .flip()));
   }
 
-  private static SendingLimits.Limits decode(Optional<ByteString> note) {
-    return note.map(ByteString::asByteBuffer)
+  private static SendingLimits.Limits decode(Optional<ByteString> stored) {
+    return stored
+        .map(ByteString::asByteBuffer)
         .map(in -> new SendingLimits.Limits(limit(in.getInt()), limit(in.getInt())))
         .orElse(SendingLimits.Limits.DEFAULT);
   }

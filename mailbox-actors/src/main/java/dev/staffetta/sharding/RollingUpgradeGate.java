@@ -37,7 +37,12 @@ public final class RollingUpgradeGate {
 
   /** Whether all nodes that are members now have the feature's level. */
   public boolean isOpen(Feature feature) {
-    Version needed = new Version(Integer.toString(feature.level()));
+    return hasLevel(feature.level());
+  }
+
+  /** Whether all nodes that are members now have a level. */
+  public boolean hasLevel(int level) {
+    Version needed = new Version(Integer.toString(level));
     return StreamSupport.stream(membership.state().getMembers().spliterator(), false)
         .allMatch(member -> member.appVersion().compareTo(needed) >= 0);
   }

@@ -1,39 +1,39 @@
 package dev.staffetta.sharing;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.ShareNotification;
 import dev.staffetta.model.ShareNotifications;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharing.proto.SharingProto;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.util.ByteString;
 
-/** Keeps each user's {@link ShareNotifications} in an account note. */
+/** Keeps each user's {@link ShareNotifications} . */
 record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
-  private static final String NAME = "share-notifications";
+  private static final AccountDataCodec<ShareNotifications> CODEC =
+      AccountDataCodec.protobuf(
+              AccountDataTypes.SHARE_NOTIFICATIONS, SharingProto.Notifications.parser())
+          .map(NotificationStore::decode, NotificationStore::encode);
 
   CompletionStage<ShareNotifications> read(AccountId user) {
-    return accountData.read(user, NAME).thenApply(NotificationStore::decode);
+    return accountData.read(user, CODEC);
   }
 
   CompletionStage<Void> change(AccountId user, UnaryOperator<ShareNotifications> change) {
     return accountData
         .change(
             user,
-            NAME,
-            stored -> {
-              ShareNotifications before = decode(stored);
+            CODEC,
+            before -> {
               ShareNotifications after = change.apply(before);
-              return after.equals(before)
-                  ? AccountDataStore.Change.none(stored, false)
-                  : new AccountDataStore.Change<>(
-                      Optional.of(encode(after)), Optional.empty(), true);
+              return after.equals(before) ? Change.none(false) : Change.to(after, true);
             })
         .thenAccept(
             hasChanged -> {
@@ -43,7 +43,7 @@ record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
             });
   }
 
-  private static ByteString encode(ShareNotifications all) {
+  private static SharingProto.Notifications encode(ShareNotifications all) {
     SharingProto.Notifications.Builder stored =
         SharingProto.Notifications.newBuilder()
             .setState(all.state())
@@ -62,7 +62,7 @@ record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
       one.changedBy().ifPresent(actor -> added.setChangedBy(encode(actor)));
     }
     all.removed().forEach(one -> stored.addRemovedBuilder().setId(one.id()).setState(one.state()));
-    return ByteString.fromArrayUnsafe(stored.build().toByteArray());
+    return stored.build();
   }
 
   private static SharingProto.Account encode(AccountId account) {
@@ -72,21 +72,14 @@ record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
         .build();
   }
 
-  private static ShareNotifications decode(Optional<ByteString> note) {
-    try {
-      SharingProto.Notifications stored =
-          SharingProto.Notifications.parseFrom(
-              note.orElse(ByteString.emptyByteString()).asByteBuffer());
-      return new ShareNotifications(
-          stored.getState(),
-          stored.getOldestState(),
-          stored.getListList().stream().map(NotificationStore::decode).toList(),
-          stored.getRemovedList().stream()
-              .map(one -> new ShareNotifications.Removal(one.getId(), one.getState()))
-              .toList());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read an account's share notifications", e);
-    }
+  private static ShareNotifications decode(SharingProto.Notifications stored) {
+    return new ShareNotifications(
+        stored.getState(),
+        stored.getOldestState(),
+        stored.getListList().stream().map(NotificationStore::decode).toList(),
+        stored.getRemovedList().stream()
+            .map(one -> new ShareNotifications.Removal(one.getId(), one.getState()))
+            .toList());
   }
 
   private static ShareNotification decode(SharingProto.Notification stored) {

@@ -4,27 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharing.proto.SharingProto;
 import dev.staffetta.sharing.proto.SharingProto.SentCopy;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.util.ByteString;
+import java.util.stream.Stream;
 
 /** Remembers which messages have lately been put into a team's Sent folder, and by whom. */
 record SentCopyLog(AccountDataStore accountData, Clock clock) {
   /** The longest time between sending a message and saving it that still gives one copy. */
   static final Duration WINDOW = Duration.ofHours(1);
 
-  private static final String NAME = "sent-copies";
+  private static final AccountDataCodec<List<SentCopy>> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.SENT_COPIES, SharingProto.SentCopies.parser())
+          .map(
+              SharingProto.SentCopies::getCopiesList,
+              all -> SharingProto.SentCopies.newBuilder().addAllCopies(all).build());
   private static final int MAX_ENTRIES = 200;
 
   /** The same for a client's copy and the server's; empty: the message has no Message-ID. */
@@ -39,10 +44,10 @@ record SentCopyLog(AccountDataStore accountData, Clock clock) {
 
   CompletionStage<Optional<SentCopy>> find(MailboxId sent, long fingerprint) {
     return accountData
-        .read(sent.account(), NAME)
+        .read(sent.account(), CODEC)
         .thenApply(
-            note ->
-                recent(note).stream()
+            stored ->
+                recent(stored)
                     .filter(copy -> copy.getFingerprint() == fingerprint)
                     .filter(copy -> copy.getMailbox() == sent.number())
                     .findFirst());
@@ -59,28 +64,14 @@ record SentCopyLog(AccountDataStore accountData, Clock clock) {
             .build();
     return accountData.change(
         sent.account(),
-        NAME,
-        note -> {
-          List<SentCopy> all = new ArrayList<>(List.of(added));
-          recent(note).stream().limit(MAX_ENTRIES - 1).forEach(all::add);
-          byte[] stored =
-              SharingProto.SentCopies.newBuilder().addAllCopies(all).build().toByteArray();
-          return new AccountDataStore.Change<>(
-              Optional.of(ByteString.fromArrayUnsafe(stored)), Optional.empty(), true);
-        });
+        CODEC,
+        stored ->
+            Change.to(
+                Stream.concat(Stream.of(added), recent(stored)).limit(MAX_ENTRIES).toList(), true));
   }
 
-  private List<SentCopy> recent(Optional<ByteString> note) {
+  private Stream<SentCopy> recent(List<SentCopy> stored) {
     long oldest = clock.millis() - WINDOW.toMillis();
-    try {
-      return SharingProto.SentCopies.parseFrom(
-              note.orElse(ByteString.emptyByteString()).asByteBuffer())
-          .getCopiesList()
-          .stream()
-          .filter(copy -> copy.getFiledMillis() >= oldest)
-          .toList();
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read a team's list of sent copies", e);
-    }
+    return stored.stream().filter(copy -> copy.getFiledMillis() >= oldest);
   }
 }

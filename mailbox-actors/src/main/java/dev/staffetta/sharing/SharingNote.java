@@ -1,10 +1,11 @@
 package dev.staffetta.sharing;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharing.proto.SharingProto;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import org.apache.pekko.util.ByteString;
 
 /**
  * What one account stores of sharing: the grants that it has made, and an index of the accounts
@@ -24,25 +24,17 @@ import org.apache.pekko.util.ByteString;
  * incarnation of its grantee's note, so it never passes to the next account with that key.
  */
 public final class SharingNote {
-  /** The name of the account note. */
-  public static final String NAME = "sharing";
 
   static final SharingNote ABSENT = new SharingNote(SharingProto.Note.getDefaultInstance());
+
+  public static final AccountDataCodec<SharingNote> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.SHARING, SharingProto.Note.parser())
+          .map(SharingNote::new, value -> value.exists() ? value.stored : ABSENT.stored);
 
   private final SharingProto.Note stored;
 
   private SharingNote(SharingProto.Note stored) {
     this.stored = stored;
-  }
-
-  public static SharingNote parse(Optional<ByteString> note) {
-    try {
-      return note.isEmpty()
-          ? ABSENT
-          : new SharingNote(SharingProto.Note.parseFrom(note.get().asByteBuffer()));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read an account's grants", e);
-    }
   }
 
   /** Tells accounts with the same key apart; 0: the account has never taken part in sharing. */
@@ -84,12 +76,6 @@ public final class SharingNote {
 
   int sizeInBytes() {
     return stored.getSerializedSize();
-  }
-
-  Optional<ByteString> toBytes() {
-    return exists()
-        ? Optional.of(ByteString.fromArrayUnsafe(stored.toByteArray()))
-        : Optional.empty();
   }
 
   /** Differs after each {@link #withOwner} of this owner; empty: it is not in the index. */

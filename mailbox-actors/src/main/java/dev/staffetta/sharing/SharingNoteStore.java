@@ -5,7 +5,9 @@ import com.google.common.cache.CacheBuilder;
 import dev.staffetta.account.Account;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Duration;
@@ -75,7 +77,7 @@ final class SharingNoteStore {
 
   /** With all acknowledged changes. */
   CompletionStage<SharingNote> current(AccountId account) {
-    return accountData.read(account, SharingNote.NAME).thenApply(SharingNote::parse);
+    return accountData.read(account, SharingNote.CODEC);
   }
 
   /** Changes a note atomically, and announces that, also if the outcome is unknown. */
@@ -83,12 +85,11 @@ final class SharingNoteStore {
     return accountData
         .change(
             account,
-            SharingNote.NAME,
-            stored -> {
-              SharingNote before = SharingNote.parse(stored);
+            SharingNote.CODEC,
+            before -> {
               SharingNote after = change.apply(before);
-              return new AccountDataStore.Change<>(
-                  after.equals(before) ? stored : after.toBytes(),
+              return new Change<>(
+                  after.equals(before) ? Optional.empty() : Optional.of(after),
                   Optional.empty(),
                   new Changed(before, after));
             })
@@ -113,7 +114,8 @@ final class SharingNoteStore {
     return store
         .readRecent(
             store.partitionOf(account.key()),
-            replica -> SharingNote.parse(replica.get(key(account)).map(ByteString::fromArray)))
+            replica ->
+                SharingNote.CODEC.decode(replica.get(key(account)).map(ByteString::fromArray)))
         .thenCompose(
             found ->
                 found
@@ -136,6 +138,6 @@ final class SharingNoteStore {
   }
 
   private static byte[] key(AccountId account) {
-    return StoreKeys.note(account.key(), SharingNote.NAME);
+    return AccountDataKeys.of(account, SharingNote.CODEC);
   }
 }

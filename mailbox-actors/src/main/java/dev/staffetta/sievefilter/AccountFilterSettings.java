@@ -1,24 +1,25 @@
 package dev.staffetta.sievefilter;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sievefilter.proto.RulesProto;
 import java.time.Instant;
 import java.util.Optional;
-import org.apache.pekko.util.ByteString;
 
 /**
- * An account's Sieve scripts, vacation settings and sender lists, as stored in one account note.
+ * An account's Sieve scripts, vacation settings and sender lists.
  *
  * @param time which time it is, or was, that anything of it holds
  */
 public record AccountFilterSettings(
     SieveScripts scripts, VacationSettings absence, SenderLists senders, long time) {
-  /** The name of the note. */
-  static final String NOTE = "rules";
+  public static final AccountDataCodec<AccountFilterSettings> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.FILTERS, RulesProto.Rules.parser())
+          .map(AccountFilterSettings::fromProto, AccountFilterSettings::toProto);
 
   static final AccountFilterSettings NONE =
       new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, SenderLists.NONE, 0);
@@ -44,31 +45,22 @@ public record AccountFilterSettings(
     return new AccountFilterSettings(scripts, absence, senders, newTime);
   }
 
-  /** Of a note; without one there are no rules. */
-  static AccountFilterSettings of(Optional<ByteString> note) {
-    if (note.isEmpty()) {
-      return NONE;
-    }
-    try {
-      RulesProto.Rules rules = RulesProto.Rules.parseFrom(note.get().toArrayUnsafe());
-      return new AccountFilterSettings(
-          new SieveScripts(
-              rules.getScriptsVersion(),
-              rules.getScriptsList().stream()
-                  .map(
-                      script ->
-                          new SieveScript(
-                              script.getId(),
-                              script.getName(),
-                              script.getText(),
-                              script.getIsActive()))
-                  .toList()),
-          absence(rules.getAbsence()),
-          new SenderLists(rules.getAllowedSendersList(), rules.getBlockedSendersList()),
-          rules.getTime());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read the filter settings of an account", e);
-    }
+  private static AccountFilterSettings fromProto(RulesProto.Rules rules) {
+    return new AccountFilterSettings(
+        new SieveScripts(
+            rules.getScriptsVersion(),
+            rules.getScriptsList().stream()
+                .map(
+                    script ->
+                        new SieveScript(
+                            script.getId(),
+                            script.getName(),
+                            script.getText(),
+                            script.getIsActive()))
+                .toList()),
+        absence(rules.getAbsence()),
+        new SenderLists(rules.getAllowedSendersList(), rules.getBlockedSendersList()),
+        rules.getTime());
   }
 
   private static VacationSettings absence(RulesProto.Absence absence) {
@@ -85,7 +77,7 @@ public record AccountFilterSettings(
         absence.hasHtml() ? Optional.of(absence.getHtml()) : Optional.empty());
   }
 
-  ByteString note() {
+  private RulesProto.Rules toProto() {
     RulesProto.Rules.Builder rules =
         RulesProto.Rules.newBuilder()
             .setScriptsVersion(scripts.version())
@@ -101,7 +93,7 @@ public record AccountFilterSettings(
               .setText(script.text())
               .setIsActive(script.isActive()));
     }
-    return ByteString.fromArrayUnsafe(rules.build().toByteArray());
+    return rules.build();
   }
 
   private static RulesProto.Absence stored(VacationSettings absence) {

@@ -2,23 +2,24 @@ package dev.staffetta.sievefilter;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sievefilter.proto.RulesProto;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
- * Which senders recently got which auto-reply, and the replies not yet sent, as stored in an
- * account note. Both are in the same note, so a recorded reply is sent whatever happens to the
- * node, and a sent reply is recorded. Immutable.
+ * Which senders recently got which auto-reply, and the replies not yet sent. Both are in one stored
+ * value, so a recorded reply is sent whatever happens to the node, and a sent reply is recorded.
+ * Immutable.
  */
 record AutomaticMessageLog(RulesProto.Answers stored) {
-  /** The name of the note. */
-  static final String NOTE = "answers";
+  static final AccountDataCodec<AutomaticMessageLog> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.AUTO_REPLIES, RulesProto.Answers.parser())
+          .map(AutomaticMessageLog::new, AutomaticMessageLog::stored);
 
   /** Whoever comes while so many are remembered gets none: no reader has so many writers. */
   static final int MAX_REMEMBERED_REPLIES = 4_000;
@@ -35,24 +36,6 @@ record AutomaticMessageLog(RulesProto.Answers stored) {
     TOO_MANY_GIVEN,
     /** Too much is on its way; there is room in a moment. */
     TOO_MUCH_WAITING
-  }
-
-  static AutomaticMessageLog of(Optional<org.apache.pekko.util.ByteString> note) {
-    try {
-      return new AutomaticMessageLog(
-          note.isPresent()
-              ? RulesProto.Answers.parseFrom(note.get().toArrayUnsafe())
-              : RulesProto.Answers.getDefaultInstance());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read the vacation auto-reply log of an account", e);
-    }
-  }
-
-  /** The note; empty: there is nothing to remember. */
-  Optional<org.apache.pekko.util.ByteString> note() {
-    return stored.getGivenCount() + stored.getWaitingCount() == 0
-        ? Optional.empty()
-        : Optional.of(org.apache.pekko.util.ByteString.fromArrayUnsafe(stored.toByteArray()));
   }
 
   /** What is to be done about an answer now. */

@@ -7,10 +7,12 @@ import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.EnvelopeOptions.ForRecipient;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sievefilter.proto.RulesProto;
 import java.time.Clock;
 import java.time.Instant;
@@ -70,7 +72,7 @@ public final class AutomaticMessageSender {
       Clock clock) {
     AutomaticMessageSender desk =
         new AutomaticMessageSender(accountData, deliveries, accounts, signatures, clock);
-    accountData.onDue(AutomaticMessageLog.NOTE, desk::sendInTurn);
+    accountData.onDue(AccountDataTypes.AUTO_REPLIES, desk::sendInTurn);
     return desk;
   }
 
@@ -83,11 +85,10 @@ public final class AutomaticMessageSender {
   public CompletionStage<Boolean> submit(AccountId account, AutomaticMessage answer) {
     Instant now = clock.instant();
     return accountData
-        .read(account, AutomaticMessageLog.NOTE)
+        .read(account, AutomaticMessageLog.CODEC)
         .thenCompose(
-            note ->
-                AutomaticMessageLog.of(note).decide(answer, now)
-                        == AutomaticMessageLog.Decision.SENT
+            stored ->
+                stored.decide(answer, now) == AutomaticMessageLog.Decision.SENT
                     ? count(account, answer.to())
                     : DONE)
         .thenCompose(counted -> write(account, answer, now));
@@ -107,14 +108,12 @@ public final class AutomaticMessageSender {
     return accountData
         .change(
             account,
-            AutomaticMessageLog.NOTE,
-            note -> {
-              AutomaticMessageLog before = AutomaticMessageLog.of(note);
+            AutomaticMessageLog.CODEC,
+            before -> {
               AutomaticMessageLog.Decision decision = before.decide(answer, now);
               return decision == AutomaticMessageLog.Decision.SENT
-                  ? new AccountDataStore.Change<>(
-                      before.with(answer, now).note(), Optional.of(now), decision)
-                  : AccountDataStore.Change.none(note, decision);
+                  ? new Change<>(Optional.of(before.with(answer, now)), Optional.of(now), decision)
+                  : Change.none(decision);
             })
         .thenApply(
             decision -> {
@@ -136,7 +135,7 @@ public final class AutomaticMessageSender {
             });
   }
 
-  /** Each message makes the note due, and concurrent rounds would each send all that wait. */
+  /** Each message sets a timer, and concurrent rounds would each send all that wait. */
   private CompletionStage<Void> sendInTurn(AccountId account) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     return Optional.ofNullable(rounds.put(account, ended))
@@ -151,10 +150,10 @@ public final class AutomaticMessageSender {
 
   private CompletionStage<Void> sendWaiting(AccountId account) {
     return accountData
-        .read(account, AutomaticMessageLog.NOTE)
+        .read(account, AutomaticMessageLog.CODEC)
         .thenCompose(
-            note -> {
-              List<RulesProto.Waiting> waiting = AutomaticMessageLog.of(note).waiting();
+            stored -> {
+              List<RulesProto.Waiting> waiting = stored.waiting();
               CompletionStage<Void> sent = DONE;
               for (RulesProto.Waiting answer : waiting) {
                 sent = sent.thenCompose(done -> send(account, answer));
@@ -164,12 +163,7 @@ public final class AutomaticMessageSender {
   }
 
   private CompletionStage<Void> forget(AccountId account, List<RulesProto.Waiting> sent) {
-    return accountData.change(
-        account,
-        AutomaticMessageLog.NOTE,
-        note ->
-            new AccountDataStore.Change<>(
-                AutomaticMessageLog.of(note).without(sent).note(), Optional.empty(), null));
+    return accountData.update(account, AutomaticMessageLog.CODEC, before -> before.without(sent));
   }
 
   /** From the null sender (RFC 3834 4), to whom nobody reports what becomes of it. */

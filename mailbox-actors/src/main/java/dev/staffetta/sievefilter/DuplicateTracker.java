@@ -1,9 +1,10 @@
 package dev.staffetta.sievefilter;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sieve.SieveResult.TrackedId;
 import dev.staffetta.sievefilter.proto.RulesProto;
 import java.time.Instant;
@@ -13,20 +14,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.util.ByteString;
 
 /**
- * Remembers, in an account note, the IDs that the Sieve test {@code duplicate} has seen (RFC 7352).
+ * Remembers the IDs that the Sieve test {@code duplicate} has seen (RFC 7352).
  *
  * <p>An ID is recorded only after the message is stored, together with the delivery that brought
  * it. So neither a retry of that delivery nor a message that is sent again after a failure counts
  * as a duplicate. A crash before the record costs at most an undetected duplicate.
  */
 public final class DuplicateTracker {
-  /** The note is rewritten for each message, so it stays small: the oldest IDs are dropped. */
+  /** The value is rewritten for each message, so it stays small: the oldest IDs are dropped. */
   static final int MAX_IDS = 2_000;
 
-  private static final String NOTE = "duplicates";
+  private static final AccountDataCodec<RulesProto.Duplicates> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.DUPLICATES, RulesProto.Duplicates.parser());
 
   private final AccountDataStore accountData;
 
@@ -39,10 +40,10 @@ public final class DuplicateTracker {
   /** The IDs that other deliveries than this one have recorded. */
   CompletionStage<Set<Long>> seenBefore(AccountId account, ContentId delivery, Instant now) {
     return accountData
-        .read(account, NOTE)
+        .read(account, CODEC)
         .thenApply(
-            note -> {
-              Map<Long, Entry> entries = parse(note, now);
+            stored -> {
+              Map<Long, Entry> entries = parse(stored, now);
               entries.values().removeIf(entry -> entry.delivery() == mark(delivery));
               return Set.copyOf(entries.keySet());
             });
@@ -51,11 +52,11 @@ public final class DuplicateTracker {
   /** May be repeated. */
   CompletionStage<Void> record(
       AccountId account, ContentId delivery, List<TrackedId> ids, Instant now) {
-    return accountData.change(
+    return accountData.update(
         account,
-        NOTE,
-        note -> {
-          Map<Long, Entry> entries = parse(note, now);
+        CODEC,
+        stored -> {
+          Map<Long, Entry> entries = parse(stored, now);
           for (TrackedId id : ids) {
             if (!entries.containsKey(id.id()) || id.isRenewed()) {
               int first =
@@ -65,8 +66,7 @@ public final class DuplicateTracker {
               entries.put(id.id(), new Entry(now.plus(id.lifetime()).getEpochSecond(), first));
             }
           }
-          return new AccountDataStore.Change<>(
-              Optional.of(format(entries)), Optional.empty(), null);
+          return format(entries);
         });
   }
 
@@ -75,15 +75,7 @@ public final class DuplicateTracker {
   }
 
   /** The entries that have not expired, oldest first. */
-  private static Map<Long, Entry> parse(Optional<ByteString> note, Instant now) {
-    RulesProto.Duplicates stored;
-    try {
-      stored =
-          RulesProto.Duplicates.parseFrom(
-              note.orElse(ByteString.emptyByteString()).toArrayUnsafe());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot read the duplicate IDs of an account", e);
-    }
+  private static Map<Long, Entry> parse(RulesProto.Duplicates stored, Instant now) {
     Map<Long, Entry> entries = new LinkedHashMap<>();
     for (int i = 0; i < stored.getIdsCount(); i++) {
       if (stored.getUntilSeconds(i) > now.getEpochSecond()) {
@@ -94,7 +86,7 @@ public final class DuplicateTracker {
     return entries;
   }
 
-  private static ByteString format(Map<Long, Entry> entries) {
+  private static RulesProto.Duplicates format(Map<Long, Entry> entries) {
     RulesProto.Duplicates.Builder stored = RulesProto.Duplicates.newBuilder();
     entries.entrySet().stream()
         .skip(Math.max(0, entries.size() - MAX_IDS))
@@ -104,6 +96,6 @@ public final class DuplicateTracker {
                     .addIds(each.getKey())
                     .addUntilSeconds(each.getValue().untilSeconds())
                     .addDeliveries(each.getValue().delivery()));
-    return ByteString.fromArrayUnsafe(stored.build().toByteArray());
+    return stored.build();
   }
 }

@@ -6,10 +6,11 @@ import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.VacationSettingsStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.InvalidScriptException;
 import java.util.List;
@@ -23,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each account's Sieve scripts, vacation settings and sender lists in an account note. The
- * account's domain records whether any of them is active ({@link FilteredAccountRegistry}).
+ * Stores each account's Sieve scripts, vacation settings and sender lists. The account's domain
+ * records whether any of them is active ({@link FilteredAccountRegistry}).
  */
 public final class FilterSettingsStore {
   private static final Logger log = LoggerFactory.getLogger(FilterSettingsStore.class);
@@ -49,7 +50,7 @@ public final class FilterSettingsStore {
 
   /**
    * @param isUpgraded whether all nodes run this release; the previous one drops sender lists when
-   *     it rewrites the note
+   *     it rewrites the settings
    */
   public FilterSettingsStore(
       AccountDataStore accountData, FilteredAccountRegistry known, BooleanSupplier isUpgraded) {
@@ -72,7 +73,7 @@ public final class FilterSettingsStore {
   }
 
   CompletionStage<AccountFilterSettings> of(AccountId account) {
-    return accountData.read(account, AccountFilterSettings.NOTE).thenApply(AccountFilterSettings::of);
+    return accountData.read(account, AccountFilterSettings.CODEC);
   }
 
   /** Tells the domain of an account that is listed again whether the account has filters. */
@@ -187,17 +188,16 @@ public final class FilterSettingsStore {
     return accountData
         .change(
             account,
-            AccountFilterSettings.NOTE,
-            note -> {
-              AccountFilterSettings before = AccountFilterSettings.of(note);
+            AccountFilterSettings.CODEC,
+            before -> {
               AccountFilterSettings after = change.apply(before);
               boolean isBeginning = after.isActive() && !before.isActive();
               if (isBeginning && begun.orElse(0) <= before.time()) {
-                return AccountDataStore.Change.none(note, new UpdateResult(before, after, false));
+                return Change.none(new UpdateResult(before, after, false));
               }
               AccountFilterSettings kept = isBeginning ? after.at(begun.getAsLong()) : after;
-              return new AccountDataStore.Change<>(
-                  kept.equals(before) ? note : Optional.of(kept.note()),
+              return new Change<>(
+                  kept.equals(before) ? Optional.empty() : Optional.of(kept),
                   Optional.empty(),
                   new UpdateResult(before, kept, true));
             })

@@ -7,9 +7,9 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Rights;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sieve.SieveProgram;
 import java.util.HashMap;
 import java.util.List;
@@ -80,9 +80,9 @@ public final class SieveMailboxReader {
     for (AccountId owner : program.needsAnnotations() ? owners : List.<AccountId>of()) {
       all =
           all.thenCombine(
-              accountData.read(owner, MetadataAnnotations.NOTE_NAME),
-              (found, note) -> {
-                found.put(owner, MetadataAnnotations.read(note));
+              accountData.read(owner, MetadataAnnotations.CODEC),
+              (found, annotations) -> {
+                found.put(owner, annotations);
                 return found;
               });
     }

@@ -9,9 +9,9 @@ import dev.staffetta.limits.QuotaWarnings;
 import dev.staffetta.limits.RecentAccountData;
 import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.limits.StoredUsageReport;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
@@ -59,6 +59,6 @@ final class LimitServices {
                 upgrade.of(Feature.QUOTA_WARNINGS)));
     this.rates =
         new SendingRateLimiter(
-            shards, recentData, domainSettings, addresses::withCurrentAddress, upgrade, clock);
+            shards, recentData, domainSettings, addresses::withCurrentAddress, clock);
   }
 }

@@ -55,7 +55,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DirectoryListing;
@@ -140,7 +139,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ChangeFeed changeFeed;
   final ContentStore contents;
   final AdmissionControl admission;
-  final AccountDataStore accountData;
+  final StoredAccountNoteStore accountData;
   final FilterSettingsStore rules;
   final ReplicaTextIndex texts;
   final ClusterDeliveryService deliveries;
@@ -219,10 +218,10 @@ final class MailSystemWiring implements AutoCloseable {
                     shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
                     MailboxCommand.DeleteEmpty::new),
             (account, which) -> undelete().beforeFolderDeletion(account, which));
-    AccountDataBroadcast broadcast =
-        new AccountDataBroadcast(
-            system, StoredAccountNoteStore.start(system, store, clock));
-    this.accountData = broadcast;
+    AccountDataBroadcast broadcast = new AccountDataBroadcast(system);
+    this.accountData =
+        StoredAccountNoteStore.start(
+            system, store, clock, new RollingUpgradeGate(system)::hasLevel, broadcast);
     RecipientResolver recipients = new RecipientResolver(system, store, shards);
     AccountAddresses addresses = new AccountAddresses(recipients, accountData);
     this.dkimKeyRestorer = new DkimKeyRestorer(shards);
@@ -291,7 +290,10 @@ final class MailSystemWiring implements AutoCloseable {
 
     this.declaredPasswords =
         new StoredDeclaredPasswords(
-            new CredentialStore(system, shards), accountData, logins.passwords(), logins.revocations());
+            new CredentialStore(system, shards),
+            accountData,
+            logins.passwords(),
+            logins.revocations());
     this.directory =
         new ShardedDirectory(
             system,
@@ -421,7 +423,7 @@ final class MailSystemWiring implements AutoCloseable {
             places,
             new ReplicaMailboxFinder(system, store),
             undelete)
-        .start(mailboxes, account -> forget(store, account), clock);
+        .start(mailboxes, this::forget, clock);
     ShardedRelayQueues relay =
         ShardedRelayQueues.start(
             system,
@@ -523,10 +525,8 @@ final class MailSystemWiring implements AutoCloseable {
   }
 
   /** What is known of an account's owner beside his mail. */
-  private CompletionStage<Done> forget(Store store, AccountId account) {
-    return readers
-        .forget(account)
-        .thenCombine(StoredAccountNoteStore.deleteAll(store, account), (done, too) -> done);
+  private CompletionStage<Done> forget(AccountId account) {
+    return readers.forget(account).thenCombine(accountData.purge(account), (done, too) -> done);
   }
 
   /** May be an address elsewhere: its local part stays as it is written (RFC 5321 2.3.11). */

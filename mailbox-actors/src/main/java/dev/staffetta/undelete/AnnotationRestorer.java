@@ -6,8 +6,9 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,13 +37,11 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
             existing ->
                 accountData.change(
                     account,
-                    MetadataAnnotations.NOTE_NAME,
-                    note -> {
+                    MetadataAnnotations.CODEC,
+                    stored -> {
                       MetadataAnnotations after =
-                          withMissing(MetadataAnnotations.read(note), mailbox, saved)
-                              .makeRoom(existing);
-                      boolean fits = after.isWithinLimits();
-                      return AccountDataStore.Change.none(fits ? after.toNote() : note, fits);
+                          withMissing(stored, mailbox, saved).makeRoom(existing);
+                      return after.isWithinLimits() ? Change.to(after, true) : Change.none(false);
                     }));
   }
 
@@ -65,11 +64,7 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
   private CompletionStage<Boolean> change(
       AccountId account, UnaryOperator<MetadataAnnotations> change) {
     return accountData.change(
-        account,
-        MetadataAnnotations.NOTE_NAME,
-        note ->
-            AccountDataStore.Change.none(
-                change.apply(MetadataAnnotations.read(note)).toNote(), true));
+        account, MetadataAnnotations.CODEC, stored -> Change.to(change.apply(stored), true));
   }
 
   private static MetadataAnnotations withMissing(

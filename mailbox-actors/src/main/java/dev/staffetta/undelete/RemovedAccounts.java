@@ -6,6 +6,8 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.store.deleted.UndeleteKeys;
@@ -29,11 +31,6 @@ import java.util.stream.Stream;
 public final class RemovedAccounts {
   /** A removal that has not followed its record within this time never will. */
   private static final Duration MAX_REMOVAL_TIME = Duration.ofMinutes(10);
-
-  private static final List<String> NEVER_RESTORED =
-      List.of(
-          "any place in other domains' aliases and lists, or in other accounts' forwarding",
-          "any browser sessions, push subscriptions and scheduled messages");
 
   private final RecordStore records;
   private final RemovalRecords removals;
@@ -327,8 +324,18 @@ public final class RemovedAccounts {
                         scanned ->
                             new Restored(
                                 account,
-                                Stream.concat(omissions.stream(), NEVER_RESTORED.stream())
-                                    .toList())));
+                                Stream.concat(omissions.stream(), neverRestored()).toList())));
+  }
+
+  private static Stream<String> neverRestored() {
+    return Stream.concat(
+        Stream.of(
+            "any place in other domains' aliases and lists, or in other accounts' forwarding",
+            "any browser sessions"),
+        AccountDataTypes.all().stream()
+            .filter(
+                type -> type.undelete() == AccountDataType.Undelete.DISCARD && !type.isInternal())
+            .map(type -> "any " + type.description()));
   }
 
   /** From then on it cannot be restored, and the background job completes what is interrupted. */

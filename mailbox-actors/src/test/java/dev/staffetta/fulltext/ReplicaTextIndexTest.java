@@ -25,6 +25,7 @@ import dev.staffetta.ports.TextIndex.IndexMatches;
 import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.system.RunningMailSystem;
@@ -181,7 +182,7 @@ class ReplicaTextIndexTest {
               running
                   .store()
                   .reader(running.store().partitionOf(key))
-                  .get(StoreKeys.accountWithNote(ReplicaTextIndex.NOTE, key)))
+                  .get(StoreKeys.accountWithNote(AccountDataTypes.SEARCH.name(), key)))
           .isEmpty();
     }
   }

@@ -11,7 +11,6 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.TeamGrant;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.system.RunningMailSystem;
@@ -199,7 +198,7 @@ class StoredSharingTest {
     await(sharing.share(team, bob, FULL));
     assertThat(await(sharing.sharedWith(bob))).hasSize(1);
 
-    SharingNote bobs = SharingNote.parse(await(mail.accountData().read(bob, SharingNote.NAME)));
+    SharingNote bobs = await(mail.accountData().read(bob, SharingNote.CODEC));
     Map<Long, Rights> many = new HashMap<>();
     for (long number = 100; many.size() < Sharing.MAX_FOLDER_GRANTS; number++) {
       many.put(number, Rights.READ);
@@ -234,16 +233,7 @@ class StoredSharingTest {
 
   /** Changes a note behind the back of all caches. */
   private void edit(AccountId account, UnaryOperator<SharingNote> change) {
-    await(
-        mail.accountData()
-            .change(
-                account,
-                SharingNote.NAME,
-                stored ->
-                    new AccountDataStore.Change<>(
-                        change.apply(SharingNote.parse(stored)).toBytes(),
-                        Optional.empty(),
-                        true)));
+    await(mail.accountData().update(account, SharingNote.CODEC, change));
   }
 
   private void awaitAccess(AccountId user, AccountId owner, boolean isExpected) {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class AutomaticMessageLogTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
-  private static final AutomaticMessageLog NONE = AutomaticMessageLog.of(Optional.empty());
+  private static final AutomaticMessageLog NONE =
+      AutomaticMessageLog.CODEC.decode(Optional.empty());
 
   private static AutomaticMessage answer(int mail, String kind, String to) {
     return new AutomaticMessage(
@@ -39,7 +40,8 @@ class AutomaticMessageLogTest {
   @Test
   void whatIsSentIsRememberedAndWhatIsLongAgoIsNot() {
     AutomaticMessageLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
-    AutomaticMessageLog read = AutomaticMessageLog.of(answers.note());
+    AutomaticMessageLog read =
+        AutomaticMessageLog.CODEC.decode(AutomaticMessageLog.CODEC.encode(answers));
     assertThat(read).isEqualTo(answers);
     AutomaticMessageLog sent = read.without(read.waiting());
     assertThat(sent.waiting()).isEmpty();
@@ -69,6 +71,6 @@ class AutomaticMessageLogTest {
     assertThat(full.decide(answer(-1, "summer", "bob"), NOW)).isEqualTo(Decision.TOO_MANY_GIVEN);
     assertThat(full.decide(answer(-1, "summer", "bob"), NOW.plus(Duration.ofDays(8))))
         .isEqualTo(Decision.SENT);
-    assertThat(full.note().orElseThrow().size()).isLessThan(128 * 1024);
+    assertThat(AutomaticMessageLog.CODEC.encode(full).orElseThrow().size()).isLessThan(128 * 1024);
   }
 }

@@ -17,6 +17,8 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -276,7 +278,10 @@ class DomainPolicyClusterTest {
   }
 
   private Optional<ByteString> note(AccountId account) {
-    return await(mail(0).accountData().read(account, "quota-warning"));
+    return await(
+        mail(0)
+            .accountData()
+            .read(account, AccountDataCodec.bytes(AccountDataTypes.QUOTA_WARNING)));
   }
 
   private static void eventually(Callable<Boolean> condition) {

@@ -11,7 +11,6 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AliasDomains;
 import dev.staffetta.ports.Aliases;
@@ -21,6 +20,9 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Suspensions;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,11 +152,13 @@ class IdentitiesTest {
         mail.accountData()
             .change(
                 bob,
-                "identity",
+                AccountDataCodec.bytes(AccountDataTypes.ADDRESS),
                 none ->
-                    new AccountDataStore.Change<>(
+                    new Change<>(
                         Optional.of(
-                            ByteString.fromString("bob@three.example\nrob@three.example\n1\n2")),
+                            Optional.of(
+                                ByteString.fromString(
+                                    "bob@three.example\nrob@three.example\n1\n2"))),
                         Optional.of(Instant.now()),
                         true)));
 
@@ -162,7 +166,9 @@ class IdentitiesTest {
         .atMost(RunningMailSystem.timeout())
         .until(
             () ->
-                await(mail.accountData().read(bob, "identity"))
+                await(
+                        mail.accountData()
+                            .read(bob, AccountDataCodec.bytes(AccountDataTypes.ADDRESS)))
                     .orElseThrow()
                     .utf8String()
                     .equals("rob@three.example"));
@@ -212,7 +218,11 @@ class IdentitiesTest {
     deliver(carol.address());
     assertThat(count(carol, "INBOX")).isEqualTo(1);
     assertThat(queues.accepted).isEmpty();
-    assertThat(await(mail.accountData().read(carol, "answers"))).isEmpty();
+    assertThat(
+            await(
+                mail.accountData()
+                    .read(carol, AccountDataCodec.bytes(AccountDataTypes.AUTO_REPLIES))))
+        .isEmpty();
     assertRefused(suspensions.resume(carol, false), "only the operator");
     assertRefused(suspensions.suspend(carol, new Suspension(false, false)), "only the operator");
 

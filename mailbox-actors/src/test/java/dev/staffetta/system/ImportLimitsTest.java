@@ -18,6 +18,9 @@ import dev.staffetta.ports.MailboxImports.SourceFolder;
 import dev.staffetta.ports.MailboxImports.Status;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.ContentSweeper;
 import java.nio.file.Path;
@@ -253,8 +256,11 @@ class ImportLimitsTest {
     append(other, List.of(incoming("u")));
     await(directory.hasRoom(other.account(), 1));
     awaitMessages(MailboxId.inboxOf(other.account()), 1);
-    for (String note : List.of("quota-warning", "domain-storage-warning")) {
-      assertThat(await(running.mail().accountData().read(account, note))).as(note).isEmpty();
+    for (AccountDataType type :
+        List.of(AccountDataTypes.QUOTA_WARNING, AccountDataTypes.DOMAIN_STORAGE_WARNING)) {
+      assertThat(await(running.mail().accountData().read(account, AccountDataCodec.bytes(type))))
+          .as(type.name())
+          .isEmpty();
     }
 
     await(directory.setQuota(account, OptionalLong.of(size)));

@@ -21,7 +21,6 @@ import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.TeamGrant;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.SpooledMessage;
@@ -811,16 +810,10 @@ class SieveDeliveryTest {
         running
             .mail()
             .accountData()
-            .change(
+            .update(
                 id(name),
-                MetadataAnnotations.NOTE_NAME,
-                note ->
-                    new AccountDataStore.Change<>(
-                        MetadataAnnotations.read(note)
-                            .with(number, Map.of(entry, Optional.of(ByteString.fromString(value))))
-                            .toNote(),
-                        Optional.empty(),
-                        true)));
+                MetadataAnnotations.CODEC,
+                all -> all.with(number, Map.of(entry, Optional.of(ByteString.fromString(value))))));
   }
 
   private void alias(String name, Stream<String> targets) {

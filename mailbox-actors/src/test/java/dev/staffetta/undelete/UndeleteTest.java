@@ -329,10 +329,7 @@ class UndeleteTest {
       FolderTree after = fixture.tree(alice);
       assertThat(after.subscriptions()).isEqualTo(before.subscriptions());
       assertThat(after.folders().get("Archive").use()).contains(SpecialUse.ARCHIVE);
-      assertThat(
-              MetadataAnnotations.read(
-                      await(mail.accountData().read(alice, MetadataAnnotations.NOTE_NAME)))
-                  .byMailbox())
+      assertThat(await(mail.accountData().read(alice, MetadataAnnotations.CODEC)).byMailbox())
           .isEqualTo(
               Map.of(MailboxId.INBOX, comment, fixture.folder(alice, "Archive").number(), comment));
       assertThat(fixture.deletedSubjects(alice)).isEmpty();

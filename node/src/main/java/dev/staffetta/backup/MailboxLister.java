@@ -12,8 +12,10 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.StoreKeys;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,6 @@ import java.util.function.Consumer;
 
 /** Derives the {@link MailboxTable} of a partition from its records, one mailbox at a time. */
 final class MailboxLister {
-  /** The note whose first line is the address of a renamed account. */
-  private static final String ADDRESS_NOTE = "identity";
 
   private final ReplicaReader records;
   private final Consumer<String> onProblem;
@@ -53,8 +53,8 @@ final class MailboxLister {
                 folder.mailbox().ifPresent(mailbox -> numbers.put(name, mailbox.number())));
     String address =
         records
-            .get(StoreKeys.note(id.key(), ADDRESS_NOTE))
-            .flatMap(note -> new String(note, UTF_8).lines().findFirst())
+            .get(AccountDataKeys.of(id, AccountDataCodec.bytes(AccountDataTypes.ADDRESS)))
+            .flatMap(stored -> new String(stored, UTF_8).lines().findFirst())
             .orElse(id.address());
     rows.accept(
         MailboxTable.row(

@@ -6,6 +6,7 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.PushStates;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,8 +73,11 @@ final class WebPushDispatcher {
                       context.pushKey())
                   ::send,
               (pause, next) -> later(context.system(), pause, next));
-      context.ports().accountData().onDue(PushSubscriptions.NOTE_NAME, desk::askForCodes);
-      context.ports().accountData().runWhilePresent(PushSubscriptions.NOTE_NAME, desk::follow);
+      context.ports().accountData().onDue(AccountDataTypes.PUSH_SUBSCRIPTIONS, desk::askForCodes);
+      context
+          .ports()
+          .accountData()
+          .runWhilePresent(AccountDataTypes.PUSH_SUBSCRIPTIONS, desk::follow);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has TLS", e);
     }
@@ -198,7 +202,8 @@ final class WebPushDispatcher {
           .thenCompose(
               isSuspended ->
                   isSuspended
-                      ? CompletableFuture.completedStage(PushSubscriptions.read(Optional.empty()))
+                      ? CompletableFuture.completedStage(
+                          PushSubscriptions.CODEC.decode(Optional.empty()))
                       : PushSubscriptions.withoutRevoked(account, ports))
           .thenCompose(
               all -> {

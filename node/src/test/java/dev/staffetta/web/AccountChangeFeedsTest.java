@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
@@ -57,14 +59,16 @@ final class AccountChangeFeedsTest {
   }
 
   private Consumer<EmailIndex.AccountStates> listen() {
-    Function<Object[], CompletableFuture<Optional<Object>>> read =
+    Function<Object[], CompletableFuture<?>> read =
         arguments -> {
-          if (!arguments[1].equals("submissions")) {
-            return CompletableFuture.completedFuture(Optional.empty());
-          }
+          AccountDataCodec<?> codec = (AccountDataCodec<?>) arguments[1];
           CompletableFuture<Optional<Object>> asked = new CompletableFuture<>();
-          reads.add(asked);
-          return asked;
+          if (codec.type().equals(AccountDataTypes.SUBMISSIONS)) {
+            reads.add(asked);
+          } else {
+            asked.complete(Optional.empty());
+          }
+          return asked.thenApply(none -> codec.decode(Optional.empty()));
         };
     Function<Object[], Runnable> follow = arguments -> () -> {};
     return listen(port(AccountDataStore.class, Map.of("subscribe", follow, "read", read)));
@@ -143,10 +147,10 @@ final class AccountChangeFeedsTest {
     DataTypeStates before = told.remove();
     ByteString another = ByteString.fromString("{\"Ia0\":{\"id\":\"Ia0\",\"mayDelete\":true}}");
     accountData
-        .change(
+        .update(
             alice,
-            "identities",
-            none -> new AccountDataStore.Change<>(Optional.of(another), Optional.empty(), none))
+            AccountDataCodec.bytes(AccountDataTypes.IDENTITIES),
+            none -> Optional.of(another))
         .toCompletableFuture()
         .join();
     DataTypeStates after = told.remove();

@@ -7,9 +7,9 @@ import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
@@ -19,12 +19,10 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 /** Devices of one account, of which one has a service that does not answer. */
@@ -65,14 +63,7 @@ final class WebPushDispatcherTest {
     devices.withObjectProperty("phone").put("credential", AuthenticatedSession.OWN_PASSWORD);
     devices.withObjectProperty("revoked").put("credential", "a removed app password");
     accountData
-        .change(
-            ALICE,
-            PushSubscriptions.NOTE_NAME,
-            none ->
-                new AccountDataStore.Change<>(
-                    Optional.of(ByteString.fromArray(JmapJson.write(devices))),
-                    Optional.empty(),
-                    0))
+        .update(ALICE, PushSubscriptions.CODEC, none -> new PushSubscriptions(devices))
         .toCompletableFuture()
         .join();
     JmapPorts ports =

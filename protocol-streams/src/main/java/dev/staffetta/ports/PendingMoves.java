@@ -12,7 +12,10 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,19 +27,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Completes moves between accounts that were interrupted between the append and the expunge. Each
- * step of a move is recorded in a note of the source account while it runs. For a step that stays
- * there, the originals are expunged whose copies have arrived in the target; the others stay.
+ * step of a move is recorded in the source account while it runs. For a step that stays there, the
+ * originals are expunged whose copies have arrived in the target; the others stay.
  *
  * <p>A copy is recognized by its content, the original's or {@link #idOfCopy}, and by a UID that is
  * newer than the step. So two moves in opposite directions never take each other's original for a
  * copy.
  */
 public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Clock clock) {
-  public static final String NOTE_NAME = "pending-moves";
 
   private static final long MAX_UID = 0xFFFF_FFFFL;
 
@@ -46,7 +47,7 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
   private static final Duration EXPIRY = Duration.ofMinutes(2);
 
   /**
-   * A step of a move; one line of the note.
+   * A step of a move; stored as one line.
    *
    * @param firstCopyUid the target's UIDNEXT before it
    */
@@ -88,7 +89,7 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
 
   /** Completes interrupted moves from now on. Once for each node. */
   public void start() {
-    accountData.onDue(NOTE_NAME, this::completeAll);
+    accountData.onDue(AccountDataTypes.PENDING_MOVES, this::completeAll);
   }
 
   /**
@@ -123,8 +124,7 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
   private CompletionStage<Void> completeAll(AccountId source) {
     long expired = clock.instant().minus(EXPIRY).toEpochMilli();
     return accountData
-        .read(source, NOTE_NAME)
-        .thenApply(note -> parse(source, note))
+        .read(source, codec(source))
         .thenCompose(
             seen ->
                 seen.isEmpty()
@@ -194,24 +194,21 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
   }
 
   /**
-   * Changes the note, and returns its steps from before.
+   * Changes an account's steps, and returns those from before.
    *
-   * @param checksLater whether to look at those that remain after a while
+   * @param checksLater whether to check the remaining ones after a while
    */
   private CompletionStage<List<Step>> change(
       AccountId source, UnaryOperator<List<Step>> change, boolean checksLater) {
     return accountData.change(
         source,
-        NOTE_NAME,
-        note -> {
-          List<Step> before = parse(source, note);
-          Optional<ByteString> after =
-              Optional.of(change.apply(before))
-                  .filter(steps -> !steps.isEmpty())
-                  .map(steps -> steps.stream().map(Step::toLine).collect(Collectors.joining("\n")))
-                  .map(ByteString::fromString);
-          Optional<Instant> due = after.filter(any -> checksLater).map(any -> nextCheck());
-          return new AccountDataStore.Change<>(after, due, before);
+        codec(source),
+        before -> {
+          Optional<List<Step>> after = Optional.of(change.apply(before));
+          return new Change<>(
+              after,
+              after.filter(steps -> checksLater && !steps.isEmpty()).map(any -> nextCheck()),
+              before);
         });
   }
 
@@ -227,12 +224,11 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
     return all;
   }
 
-  private static List<Step> parse(AccountId source, Optional<ByteString> note) {
-    return note.map(ByteString::utf8String)
-        .orElse("")
-        .lines()
-        .map(line -> Step.parse(source, line))
-        .toList();
+  private static AccountDataCodec<List<Step>> codec(AccountId source) {
+    return AccountDataCodec.lines(AccountDataTypes.PENDING_MOVES)
+        .map(
+            lines -> lines.stream().map(line -> Step.parse(source, line)).toList(),
+            steps -> steps.stream().map(Step::toLine).toList());
   }
 
   private static UidSet uidSet(List<Long> ascending) {

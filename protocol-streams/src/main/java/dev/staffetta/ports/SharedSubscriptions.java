@@ -3,23 +3,27 @@ package dev.staffetta.ports;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Which folders of other accounts a user is subscribed to. The folders of a team mailbox are
- * subscribed by default, and a folder that is shared singly is not. The user's choices are kept in
- * an account note by folder id, so they follow a rename and are not the owner's.
+ * subscribed by default, and a folder that is shared singly is not. The user's choices are kept by
+ * folder id, so they follow a rename and are not the owner's.
  */
 public final class SharedSubscriptions {
-  /** The name of the note, which has a line {@code +key/number} or {@code -key/number} a choice. */
-  public static final String NOTE_NAME = "shared-subscriptions";
+  /** Stores each choice as a line {@code +key/number} or {@code -key/number}. */
+  public static final AccountDataCodec<SharedSubscriptions> CODEC =
+      AccountDataCodec.lines(AccountDataTypes.SHARED_SUBSCRIPTIONS)
+          .map(
+              lines -> new SharedSubscriptions(new LinkedHashSet<>(lines)),
+              all -> List.copyOf(all.lines));
 
   /** No choice is made. */
   public static final SharedSubscriptions DEFAULT = new SharedSubscriptions(Set.of());
@@ -34,14 +38,10 @@ public final class SharedSubscriptions {
     this.lines = lines;
   }
 
-  /** Those of a note. */
-  public static SharedSubscriptions of(Optional<ByteString> note) {
-    return new SharedSubscriptions(parse(note));
-  }
-
   /** A user's subscriptions. It costs a read of the store, so ask only for a user with grants. */
-  public static CompletionStage<SharedSubscriptions> read(AccountDataStore accountData, AccountId user) {
-    return accountData.read(user, NOTE_NAME).thenApply(SharedSubscriptions::of);
+  public static CompletionStage<SharedSubscriptions> read(
+      AccountDataStore accountData, AccountId user) {
+    return accountData.read(user, CODEC);
   }
 
   /** Records a choice. The caller checks that the user may see the folder. */
@@ -49,19 +49,15 @@ public final class SharedSubscriptions {
       AccountDataStore accountData, AccountId user, MailboxId folder, boolean isSubscribed) {
     return accountData.change(
         user,
-        NOTE_NAME,
-        note -> {
-          Set<String> lines = parse(note);
+        CODEC,
+        before -> {
+          Set<String> lines = new LinkedHashSet<>(before.lines);
           lines.removeAll(List.of(line(folder, true), line(folder, false)));
           lines.add(line(folder, isSubscribed));
           if (lines.size() > MAX_CHOICES) {
             lines.remove(lines.iterator().next());
           }
-          ByteString changed = ByteString.fromString(String.join("\n", lines));
-          if (changed.size() > AccountDataStore.MAX_BYTES) {
-            throw new Refusal(Refusal.Code.LIMIT, "too many subscriptions to shared folders");
-          }
-          return AccountDataStore.Change.none(Optional.of(changed), isSubscribed);
+          return Change.to(new SharedSubscriptions(lines), isSubscribed);
         });
   }
 
@@ -74,9 +70,5 @@ public final class SharedSubscriptions {
 
   private static String line(MailboxId folder, boolean isSubscribed) {
     return (isSubscribed ? "+" : "-") + folder.account().key() + "/" + folder.number();
-  }
-
-  private static Set<String> parse(Optional<ByteString> note) {
-    return new LinkedHashSet<>(note.map(ByteString::utf8String).orElse("").lines().toList());
   }
 }

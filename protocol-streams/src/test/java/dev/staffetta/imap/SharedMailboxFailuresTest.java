@@ -11,6 +11,8 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.PendingMoves;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.wire.LocalServer;
@@ -106,14 +108,22 @@ class SharedMailboxFailuresTest {
 
     assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(2, 2);
     assertThat(
-            fixture.accountData.read(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join())
+            fixture
+                .accountData
+                .read(fixture.alice, AccountDataCodec.bytes(AccountDataTypes.PENDING_MOVES))
+                .toCompletableFuture()
+                .join())
         .isEmpty();
   }
 
   private void completePendingMoves(Duration later) {
     new PendingMoves(fixture.accountData, mail.mailboxes(), Clock.offset(Clock.systemUTC(), later))
         .start();
-    fixture.accountData.look(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
+    fixture
+        .accountData
+        .fireTimer(fixture.alice, AccountDataTypes.PENDING_MOVES)
+        .toCompletableFuture()
+        .join();
   }
 
   @Test

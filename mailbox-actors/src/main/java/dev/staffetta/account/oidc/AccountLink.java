@@ -3,13 +3,15 @@ package dev.staffetta.account.oidc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.model.OidcSettings;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An account's tie to a user at a provider, as stored in its note.
+ * An account's link to a user at a provider.
  *
  * @param refreshToken encrypted; empty: the provider issued none, or has revoked it
  * @param session the credential id of the last browser login
@@ -28,6 +30,10 @@ record AccountLink(
     Instant nextAttempt,
     boolean isRefused,
     Optional<Instant> inconclusiveSince) {
+  static final AccountDataCodec<Optional<AccountLink>> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.OIDC_LINK, AccountLink::decode, link -> link.map(AccountLink::encode));
+
   /** How long a login counts if the provider issued no refresh token. */
   static final Duration UNCHECKED_LIFETIME = Duration.ofHours(8);
 
@@ -42,8 +48,9 @@ record AccountLink(
   /** A next attempt that is this much later than any node would set it is from a wrong clock. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
-  static Optional<AccountLink> read(Optional<ByteString> note) {
-    return note.flatMap(bytes -> OidcJson.parse(bytes.toArray()))
+  private static Optional<AccountLink> decode(Optional<ByteString> stored) {
+    return stored
+        .flatMap(bytes -> OidcJson.parse(bytes.toArray()))
         .map(
             json ->
                 new AccountLink(
@@ -60,7 +67,7 @@ record AccountLink(
                         .map(time -> Instant.ofEpochMilli(time.asLong()))));
   }
 
-  Optional<ByteString> toNote() {
+  private ByteString encode() {
     ObjectNode json =
         OidcJson.object()
             .put("issuer", issuer)
@@ -72,7 +79,7 @@ record AccountLink(
             .put("nextAttempt", nextAttempt.toEpochMilli())
             .put("refused", isRefused);
     inconclusiveSince.ifPresent(time -> json.put("inconclusiveSince", time.toEpochMilli()));
-    return Optional.of(ByteString.fromString(json.toString()));
+    return ByteString.fromString(json.toString());
   }
 
   /** Whether the user must log in at the provider, or be confirmed by it, to have access again. */

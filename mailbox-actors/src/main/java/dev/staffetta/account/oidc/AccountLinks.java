@@ -4,6 +4,8 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.OidcSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,15 +26,14 @@ import org.slf4j.LoggerFactory;
  * users are still enabled.
  *
  * <p>Providers rotate refresh tokens and take a second use for theft, so a node first takes a lease
- * in the account's note. If it dies before it has stored the new token, the provider refuses the
- * old one, and the user must log in again. Thread-safe.
+ * in the stored link. If it dies before it has stored the new token, the provider refuses the old
+ * one, and the user must log in again. Thread-safe.
  */
 public final class AccountLinks {
   /** How long a login counts if the provider issued no refresh token. */
   public static final Duration UNCHECKED_LIFETIME = AccountLink.UNCHECKED_LIFETIME;
 
   private static final Logger log = LoggerFactory.getLogger(AccountLinks.class);
-  private static final String NOTE = AccountDataStore.OIDC;
 
   /** An unused refresh token is used this often, so that it does not expire from idleness. */
   private static final Duration KEEP_ALIVE = Duration.ofHours(12);
@@ -145,14 +146,13 @@ public final class AccountLinks {
     Instant now = clock.instant();
     return accountData.change(
         account,
-        NOTE,
-        note -> {
+        AccountLink.CODEC,
+        stored -> {
           Optional<AccountLink> same =
-              AccountLink.read(note)
-                  .filter(
-                      old ->
-                          old.issuer().equals(provider.issuer())
-                              && old.subject().equals(login.subject()));
+              stored.filter(
+                  old ->
+                      old.issuer().equals(provider.issuer())
+                          && old.subject().equals(login.subject()));
           Optional<String> token =
               login
                   .refreshToken()
@@ -175,15 +175,17 @@ public final class AccountLinks {
                   nextAttempt,
                   false,
                   Optional.empty());
-          return new AccountDataStore.Change<>(
-              link.toNote(), token.map(any -> nextKeepAlive(account)), token.isPresent());
+          return new Change<>(
+              Optional.of(Optional.of(link)),
+              token.map(any -> nextKeepAlive(account)),
+              token.isPresent());
         });
   }
 
   /** Forgets the link and its refresh token. */
   public CompletionStage<Boolean> unlink(AccountId account) {
     return accountData.change(
-        account, NOTE, note -> AccountDataStore.Change.none(Optional.empty(), note.isPresent()));
+        account, AccountLink.CODEC, stored -> Change.to(Optional.empty(), stored.isPresent()));
   }
 
   /** See {@link SingleSignOn#requireRecentLogin}. */
@@ -214,7 +216,7 @@ public final class AccountLinks {
    */
   public void startKeepAlive(Function<AccountId, CompletionStage<Optional<AccountId>>> locator) {
     accountData.onDue(
-        NOTE,
+        AccountDataTypes.OIDC_LINK,
         stored ->
             locator
                 .apply(stored)
@@ -225,16 +227,16 @@ public final class AccountLinks {
                             .orElseGet(() -> CompletableFuture.completedStage(null))));
   }
 
-  /** Does not wait for the provider, which would delay other accounts' due notes. */
+  /** Does not wait for the provider, which would delay other accounts' timers. */
   private CompletionStage<Void> keepAlive(AccountId account) {
     return accountData
-        .<Boolean>change(
+        .change(
             account,
-            NOTE,
-            note -> {
-              Optional<String> token = AccountLink.read(note).flatMap(AccountLink::refreshToken);
-              return new AccountDataStore.Change<>(
-                  note, token.map(any -> nextKeepAlive(account)), token.isPresent());
+            AccountLink.CODEC,
+            stored -> {
+              Optional<String> token = stored.flatMap(AccountLink::refreshToken);
+              return new Change<>(
+                  Optional.empty(), token.map(any -> nextKeepAlive(account)), token.isPresent());
             })
         .thenCompose(
             hasToken ->
@@ -292,14 +294,14 @@ public final class AccountLinks {
       OidcSettings provider, AccountId account) {
     return accountData.change(
         account,
-        NOTE,
-        note -> {
+        AccountLink.CODEC,
+        stored -> {
           Instant now = clock.instant();
           Optional<AccountLink> leased =
-              AccountLink.read(note)
+              stored
                   .filter(link -> link.isDue(provider, now))
                   .map(link -> link.withNextAttempt(now.plus(LEASE)));
-          return AccountDataStore.Change.none(leased.map(AccountLink::toNote).orElse(note), leased);
+          return leased.isPresent() ? Change.to(leased, leased) : Change.none(leased);
         });
   }
 
@@ -364,16 +366,15 @@ public final class AccountLinks {
       AccountId account, AccountLink leased, UnaryOperator<AccountLink> change) {
     return accountData.change(
         account,
-        NOTE,
-        note -> {
+        AccountLink.CODEC,
+        stored -> {
           Optional<AccountLink> after =
-              AccountLink.read(note)
-                  .map(
-                      link ->
-                          link.refreshToken().equals(leased.refreshToken())
-                              ? change.apply(link)
-                              : link);
-          return AccountDataStore.Change.none(after.flatMap(AccountLink::toNote), after);
+              stored.map(
+                  link ->
+                      link.refreshToken().equals(leased.refreshToken())
+                          ? change.apply(link)
+                          : link);
+          return Change.to(after, after);
         });
   }
 
@@ -382,7 +383,7 @@ public final class AccountLinks {
   }
 
   private CompletionStage<Optional<AccountLink>> read(AccountId account) {
-    return accountData.read(account, NOTE).thenApply(AccountLink::read);
+    return accountData.read(account, AccountLink.CODEC);
   }
 
   private static String context(AccountId account) {

@@ -8,13 +8,14 @@ public final class SavedAccountLink {
   private SavedAccountLink() {}
 
   /**
-   * The note for a recreated account. The refresh token is bound to the old account's key, so the
+   * The link of a recreated account. The refresh token is bound to the old account's key, so the
    * user must log in at the provider again before passwords work. Without any link they would work
    * even for a user whom the provider has disabled.
    */
-  public static Optional<ByteString> awaitingLogin(ByteString note) {
-    return AccountLink.read(Optional.of(note))
-        .map(link -> link.refusedAt(link.confirmed(), true))
-        .flatMap(AccountLink::toNote);
+  public static Optional<ByteString> awaitingLogin(ByteString saved) {
+    return AccountLink.CODEC.encode(
+        AccountLink.CODEC
+            .decode(Optional.of(saved))
+            .map(link -> link.refusedAt(link.confirmed(), true)));
   }
 }

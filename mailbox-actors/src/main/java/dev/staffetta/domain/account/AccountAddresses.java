@@ -6,6 +6,8 @@ import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +78,7 @@ public final class AccountAddresses implements AccountLocator {
   }
 
   CompletionStage<AddressNote> note(AccountId account) {
-    return accountData.read(account, AddressNote.NAME).thenApply(note -> AddressNote.read(account, note));
+    return accountData.read(account, AddressNote.codec(account));
   }
 
   /**
@@ -89,18 +91,17 @@ public final class AccountAddresses implements AccountLocator {
       AccountId account, UnaryOperator<AddressNote> change, Optional<Instant> due) {
     return accountData.change(
         account,
-        AddressNote.NAME,
-        stored -> {
-          AddressNote before = AddressNote.read(account, stored);
+        AddressNote.codec(account),
+        before -> {
           AddressNote after = change.apply(before);
           return after.equals(before)
-              ? AccountDataStore.Change.none(stored, after)
-              : new AccountDataStore.Change<>(after.toNote(), due, after);
+              ? Change.none(after)
+              : new Change<>(Optional.of(after), due, after);
         });
   }
 
   void onRenameDue(Function<AccountId, CompletionStage<Void>> resume) {
-    accountData.onDue(AddressNote.NAME, resume);
+    accountData.onDue(AccountDataTypes.ADDRESS, resume);
   }
 
   private CompletionStage<Optional<LocatedAccount>> at(AccountId account) {

@@ -2,14 +2,20 @@ package dev.staffetta.store.accountdata;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,102 +24,185 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import org.apache.pekko.Done;
+import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
 /** Implements {@link AccountDataStore} in the store, in the partition of each account. */
-public final class StoredAccountNoteStore {
+public final class StoredAccountNoteStore implements AccountDataStore {
+  /** Carries changes to the subscribers on all nodes. */
+  public interface Broadcast {
+    void announce(AccountId account);
+
+    /** See {@link AccountDataStore#subscribe}. */
+    Runnable subscribe(AccountId account, Runnable listener);
+  }
+
+  /** Of the rows that are read at once. */
+  private static final int MAX_PAGE_BYTES = WriteBatch.MAX_BYTES / 4;
+
+  private static final int MAX_PAGE_ROWS = 1000;
+
   /** Of those who change the same note at the same moment, all but one try again. */
   private static final int ATTEMPTS = 20;
 
   private final Store store;
+  private final IntPredicate hasFeatureLevel;
+  private final Broadcast broadcast;
   private final Map<String, Function<AccountId, CompletionStage<Void>>> looks =
       new ConcurrentHashMap<>();
 
   private final NoteTaskSupervisor standing;
 
-  private StoredAccountNoteStore(Store store) {
+  private StoredAccountNoteStore(Store store, IntPredicate hasFeatureLevel, Broadcast broadcast) {
+    this.hasFeatureLevel = hasFeatureLevel;
+    this.broadcast = broadcast;
     this.store = store;
     this.standing = new NoteTaskSupervisor(store);
   }
 
-  /** Looks after them from now on, until the system ends. */
-  public static StoredAccountNoteStore start(ActorSystem<?> system, Store store, Clock clock) {
-    StoredAccountNoteStore notes = new StoredAccountNoteStore(store);
+  /**
+   * Also starts the timers and tasks, which run until the system ends.
+   *
+   * @param hasFeatureLevel whether all nodes have a level
+   */
+  public static StoredAccountNoteStore start(
+      ActorSystem<?> system,
+      Store store,
+      Clock clock,
+      IntPredicate hasFeatureLevel,
+      Broadcast broadcast) {
+    StoredAccountNoteStore notes = new StoredAccountNoteStore(store, hasFeatureLevel, broadcast);
     new DueNoteScheduler(store, store.clock().earliest(clock), notes.looks).start(system);
     notes.standing.start(system);
     return notes;
   }
 
-  /** The account is removed: another one of its address has none of this. May be repeated. */
-  public static CompletionStage<Done> deleteAll(Store store, AccountId account) {
-    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    for (String name : AccountDataStore.NAMES) {
-      batch.delete(StoreKeys.note(account.key(), name));
-      batch.delete(StoreKeys.accountWithNote(name, account.key()));
+  /** Erases all data of an account, whose key may then be used again. May be repeated. */
+  public CompletionStage<Void> purge(AccountId account) {
+    WriteBatch.Builder values = WriteBatch.builder().markFreesSpace();
+    CompletionStage<Void> done = CompletableFuture.completedStage(null);
+    for (AccountDataType type : AccountDataTypes.all()) {
+      if (!type.hasRows()) {
+        AccountDataKeys.valueAndIndex(account.key(), type).forEach(values::delete);
+      } else {
+        done = done.thenCompose(before -> purgeRows(account, type));
+      }
     }
-    return store
-        .writeAtLeader(store.partitionOf(account.key()), batch.build())
-        .thenApply(written -> Done.getInstance());
+    return done.thenCompose(before -> store.writeAtLeader(partition(account), values.build()));
   }
 
-  /** See {@link AccountDataStore#read}. */
-  public CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
+  private CompletionStage<Void> purgeRows(AccountId account, AccountDataType type) {
+    return page(account, type, AccountDataKeys.rows(account, type))
+        .thenCompose(
+            rows -> {
+              if (rows.isEmpty()) {
+                return CompletableFuture.completedStage(null);
+              }
+              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+              rows.forEach(row -> batch.delete(row.key()));
+              return store
+                  .writeAtLeader(partition(account), batch.build())
+                  .thenCompose(deleted -> purgeRows(account, type));
+            });
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec) {
+    return readBytes(account, codec).thenApply(codec::decode);
+  }
+
+  private CompletionStage<Optional<ByteString>> readBytes(
+      AccountId account, AccountDataCodec<?> codec) {
     return store
-        .getAtLeader(partition(account), List.of(StoreKeys.note(account.key(), name)))
+        .getAtLeader(partition(account), List.of(AccountDataKeys.of(account, codec)))
         .thenApply(values -> values.get(0).map(ByteString::fromArrayUnsafe));
   }
 
-  /** See {@link AccountDataStore#change}. */
-  public <R> CompletionStage<R> change(
-      AccountId account,
-      String name,
-      Function<Optional<ByteString>, AccountDataStore.Change<R>> change) {
-    return CompareAndSet.retry(ATTEMPTS, () -> tryChange(account, name, change));
+  @Override
+  public <T> CompletionStage<List<Map.Entry<String, T>>> rows(
+      AccountId account, AccountDataCodec<T> codec, String afterId) {
+    AccountDataType type = codec.type();
+    KeyRange all = AccountDataKeys.rows(account, type);
+    return page(
+            account,
+            type,
+            afterId.isEmpty() ? all : all.after(AccountDataKeys.of(account, codec.row(afterId))))
+        .thenApply(
+            rows ->
+                rows.stream()
+                    .map(
+                        row ->
+                            Map.entry(
+                                AccountDataKeys.rowId(account, type, row.key()),
+                                codec.decode(Optional.of(ByteString.fromArrayUnsafe(row.value())))))
+                    .toList());
   }
 
-  private <R> CompletionStage<R> tryChange(
-      AccountId account,
-      String name,
-      Function<Optional<ByteString>, AccountDataStore.Change<R>> change) {
-    return read(account, name)
+  private CompletionStage<List<KeyValueScan.Pair>> page(
+      AccountId account, AccountDataType type, KeyRange range) {
+    int limit = Math.min(MAX_PAGE_ROWS, Math.max(1, MAX_PAGE_BYTES / type.maxSizeInBytes()));
+    return store.scanAtLeader(partition(account), range, limit);
+  }
+
+  @Override
+  public <T, R> CompletionStage<R> change(
+      AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change) {
+    return CompareAndSet.retry(ATTEMPTS, () -> tryChange(account, codec, change))
+        .thenApply(
+            result -> {
+              broadcast.announce(account);
+              return result;
+            });
+  }
+
+  private <T, R> CompletionStage<R> tryChange(
+      AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change) {
+    return readBytes(account, codec)
         .thenCompose(
             before -> {
-              AccountDataStore.Change<R> wanted = change.apply(before);
-              if (wanted.note().equals(before) && wanted.due().isEmpty()) {
-                return CompletableFuture.completedStage(wanted.answer());
+              Change<T, R> wanted = change.apply(codec.decode(before));
+              Optional<ByteString> after = wanted.value().map(codec::encode).orElse(before);
+              if (after.equals(before) && wanted.due().isEmpty()) {
+                return CompletableFuture.completedStage(wanted.result());
               }
               return store
-                  .writeAtLeader(partition(account), batch(account, name, before, wanted))
-                  .thenApply(written -> wanted.answer());
+                  .writeAtLeader(
+                      partition(account), batch(account, codec, before, after, wanted.due()))
+                  .thenApply(written -> wanted.result());
             });
   }
 
   private WriteBatch batch(
       AccountId account,
-      String name,
+      AccountDataCodec<?> codec,
       Optional<ByteString> before,
-      AccountDataStore.Change<?> wanted) {
-    byte[] key = StoreKeys.note(account.key(), name);
+      Optional<ByteString> after,
+      Optional<Instant> due) {
+    AccountDataType type = codec.type();
+    if (after.isPresent()
+        && type.featureLevel() > 0
+        && !hasFeatureLevel.test(type.featureLevel())) {
+      throw new Refusal(
+          Refusal.Code.UNAVAILABLE, "this has to wait until all nodes of the cluster are upgraded");
+    }
+    byte[] key = AccountDataKeys.of(account, codec);
     WriteBatch.Builder batch =
         WriteBatch.builder().requireUnchanged(key, before.map(ByteString::toArray));
-    wanted
-        .note()
-        .ifPresentOrElse(
-            bytes -> batch.put(key, checked(bytes).toArray()), () -> batch.delete(key));
-    byte[] there = StoreKeys.accountWithNote(name, account.key());
-    if (before.isEmpty() && wanted.note().isPresent()) {
-      batch.put(there, new byte[0]);
-    } else if (wanted.note().isEmpty()) {
-      batch.delete(there);
+    after.ifPresentOrElse(bytes -> batch.put(key, bytes.toArray()), () -> batch.delete(key));
+    if (!type.hasRows()) {
+      byte[] index = StoreKeys.accountWithNote(type.name(), account.key());
+      if (after.isEmpty()) {
+        batch.delete(index);
+      } else if (before.isEmpty()) {
+        batch.put(index, new byte[0]);
+      }
     }
     // Callers use the wall clock. Were it ahead, their time would stay in the future after its
     // correction.
-    wanted
-        .due()
-        .map(due -> due.minus(clockLead()))
-        .ifPresent(due -> batch.put(StoreKeys.dueNote(due, account.key(), name), unique()));
+    due.map(time -> time.minus(clockLead()))
+        .ifPresent(
+            time -> batch.put(StoreKeys.dueNote(time, account.key(), type.name()), unique()));
     return batch.build();
   }
 
@@ -121,26 +210,27 @@ public final class StoredAccountNoteStore {
     return ByteBuffer.allocate(Long.BYTES).putLong(ThreadLocalRandom.current().nextLong()).array();
   }
 
-  private static ByteString checked(ByteString note) {
-    if (note.size() > AccountDataStore.MAX_BYTES) {
-      throw new Refusal(Refusal.Code.LIMIT, "too much is remembered already");
+  @Override
+  public void onDue(AccountDataType type, Function<AccountId, CompletionStage<Void>> handler) {
+    if (type.purge() != AccountDataType.Purge.ERASE_EXCEPT_TIMER) {
+      throw new IllegalArgumentException(type + " has timers, which its purge policy must declare");
     }
-    return note;
+    looks.put(type.name(), handler);
   }
 
-  /** See {@link AccountDataStore#onDue}. */
-  public void whenDue(String name, Function<AccountId, CompletionStage<Void>> look) {
-    looks.put(name, look);
-  }
-
-  /** See {@link AccountDataStore#clockLead}. */
+  @Override
   public Duration clockLead() {
     return store.clock().lead();
   }
 
-  /** See {@link AccountDataStore#runWhilePresent}. */
-  public void whileThere(String name, Function<AccountId, Runnable> begin) {
-    standing.whileThere(name, begin);
+  @Override
+  public void runWhilePresent(AccountDataType type, Function<AccountId, Runnable> start) {
+    standing.whileThere(type.name(), start);
+  }
+
+  @Override
+  public Runnable subscribe(AccountId account, Runnable listener) {
+    return broadcast.subscribe(account, listener);
   }
 
   private int partition(AccountId account) {

@@ -66,7 +66,11 @@ class RefreshTest {
     assertThat(result(500, "invalid_request")).isInstanceOf(RefreshResult.Inconclusive.class);
     assertThat(result(400, "not_allowed")).isInstanceOf(RefreshResult.Inconclusive.class);
     AccountLink failing =
-        AccountLink.read(LINK.inconclusiveAt(NOW).inconclusiveAt(after(50)).toNote()).orElseThrow();
+        AccountLink.CODEC
+            .decode(
+                AccountLink.CODEC.encode(
+                    Optional.of(LINK.inconclusiveAt(NOW).inconclusiveAt(after(50)))))
+            .orElseThrow();
     assertThat(failing.isUnconfirmed(after(59))).isFalse();
     assertThat(failing.isUnconfirmed(after(61))).isTrue();
     assertThat(failing.confirmedAt(after(61), "next").isUnconfirmed(after(62))).isFalse();

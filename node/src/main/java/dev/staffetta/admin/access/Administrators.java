@@ -5,7 +5,10 @@ import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
@@ -21,12 +24,25 @@ import org.apache.pekko.util.ByteString;
 /**
  * Keeps which accounts administer which domains.
  *
- * <p>The grants are a note of the account, so they follow a rename and never pass to a later owner
- * of the address. An index by tenancy is written before a grant and deleted after it; a crash in
- * between leaves an entry that lists ignore.
+ * <p>The grants are stored with the account, so they follow a rename and never pass to a later
+ * owner of the address. An index by tenancy is written before a grant and deleted after it; a crash
+ * in between leaves an entry that lists ignore.
  */
 final class Administrators {
   static final int MAX_PER_DOMAIN = 100;
+
+  private static final AccountDataCodec<List<Grant>> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.ADMINISTRATOR,
+          stored ->
+              stored
+                  .map(bytes -> AdminRecords.decode(bytes.toArray(), Stored.class).grants())
+                  .orElse(List.of()),
+          grants ->
+              grants.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(
+                      ByteString.fromArrayUnsafe(AdminRecords.encode(new Stored(grants)))));
 
   private final AccountDataStore accountData;
   private final AdminRecords records;
@@ -40,13 +56,14 @@ final class Administrators {
    */
   record Grant(Tenancy tenancy, long sinceMillis, Optional<Long> expiresMillis) {}
 
-  /** The stored JSON format of the note. */
-  record Note(List<Grant> grants) {}
+  /** The stored JSON format. */
+  record Stored(List<Grant> grants) {}
 
   /** An entry of a domain's list. The account's address may be out of date. */
   record Administrator(AccountId account, Grant grant) {}
 
-  Administrators(AccountDataStore accountData, AdminRecords records, Tenancies tenancies, Clock clock) {
+  Administrators(
+      AccountDataStore accountData, AdminRecords records, Tenancies tenancies, Clock clock) {
     this.accountData = accountData;
     this.records = records;
     this.tenancies = tenancies;
@@ -141,17 +158,7 @@ final class Administrators {
   /** Returns the grants before the change. */
   private CompletionStage<List<Grant>> change(
       AccountId account, UnaryOperator<List<Grant>> change) {
-    return accountData.change(
-        account,
-        AccountDataStore.ADMINISTRATOR,
-        note -> {
-          List<Grant> before = decode(note);
-          Optional<ByteString> after =
-              Optional.of(change.apply(before))
-                  .filter(grants -> !grants.isEmpty())
-                  .map(grants -> ByteString.fromArrayUnsafe(AdminRecords.encode(new Note(grants))));
-          return AccountDataStore.Change.none(after, before);
-        });
+    return accountData.change(account, CODEC, before -> Change.to(change.apply(before), before));
   }
 
   private CompletionStage<List<AccountId>> indexed(Tenancy tenancy) {
@@ -178,17 +185,12 @@ final class Administrators {
 
   private CompletionStage<List<Grant>> unexpired(AccountId account) {
     return accountData
-        .read(account, AccountDataStore.ADMINISTRATOR)
-        .thenApply(note -> decode(note).stream().filter(one -> !hasExpired(one)).toList());
+        .read(account, CODEC)
+        .thenApply(grants -> grants.stream().filter(one -> !hasExpired(one)).toList());
   }
 
   private boolean hasExpired(Grant grant) {
     return grant.expiresMillis().filter(end -> end <= clock.millis()).isPresent();
-  }
-
-  private static List<Grant> decode(Optional<ByteString> note) {
-    return note.map(bytes -> AdminRecords.decode(bytes.toArray(), Note.class).grants())
-        .orElse(List.of());
   }
 
   private static byte[] indexKey(Tenancy tenancy, AccountId account) {

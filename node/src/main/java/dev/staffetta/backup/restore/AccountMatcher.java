@@ -6,12 +6,10 @@ import dev.staffetta.backup.proto.AccountMark;
 import dev.staffetta.backup.proto.AccountOrigin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.system.MailSystem;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Finds a backup's account in a running cluster: the very same one under whatever address, or the
@@ -34,8 +32,7 @@ record AccountMatcher(MailSystem mail) {
   }
 
   AccountMark mark(AccountId account) {
-    return RestoreMark.ofAccount(
-        await(mail.accountData().read(account, AccountDataStore.RESTORE)).map(ByteString::toArray));
+    return await(mail.accountData().read(account, RestoreMark.OF_ACCOUNT));
   }
 
   private Optional<AccountId> byKey(AccountId saved) {

@@ -12,12 +12,14 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.sievefilter.SavedFilterSettings;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataType.Restore.Method;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.sievefilter.AccountFilterSettings;
 import dev.staffetta.system.MailSystem;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.util.ByteString;
@@ -27,9 +29,6 @@ import org.apache.pekko.util.ByteString;
  * says how far its restore is, so that a repeated restore completes it. Blocks.
  */
 final class AccountRestorer {
-  /** The notes that a recreated account gets from its step. */
-  static final List<String> NOTES =
-      List.of(SavedFilterSettings.NOTE, "identities", AccountDataStore.OIDC);
 
   private final MailSystem mail;
   private final Directory directory;
@@ -133,7 +132,10 @@ final class AccountRestorer {
       await(mail.identities().suspensions().suspend(account, suspension));
     }
     step.getNotesMap()
-        .forEach((name, note) -> restoreNote(account, name, FolderRestorer.bytes(note)));
+        .forEach(
+            (name, value) ->
+                AccountDataTypes.named(name)
+                    .ifPresent(type -> restore(account, type, FolderRestorer.bytes(value))));
     if (!step.getCredentials().isEmpty()) {
       await(mail.loginRestorer().restore(account, step.getCredentials()));
     }
@@ -163,27 +165,25 @@ final class AccountRestorer {
     return next;
   }
 
-  private void restoreNote(AccountId account, String name, ByteString note) {
-    if (name.equals(SavedFilterSettings.NOTE)) {
-      SavedFilterSettings saved = SavedFilterSettings.of(note);
+  private void restore(AccountId account, AccountDataType type, ByteString value) {
+    if (type.restore().method() == Method.COPY) {
+      write(account, AccountDataCodec.bytes(type), Optional.of(value));
+    } else if (type.equals(AccountDataTypes.FILTERS)) {
+      AccountFilterSettings saved = AccountFilterSettings.CODEC.decode(Optional.of(value));
       await(mail.scripts().change(account, none -> saved.scripts()));
-      await(mail.vacationSettings().change(account, none -> saved.vacation()));
+      await(mail.vacationSettings().change(account, none -> saved.absence()));
       await(mail.senderLists().change(account, none -> saved.senders()));
-    } else if (name.equals(AccountDataStore.OIDC)) {
-      SavedAccountLink.awaitingLogin(note).ifPresent(link -> write(account, name, link));
-    } else if (NOTES.contains(name)) {
-      write(account, name, note);
+    } else if (type.equals(AccountDataTypes.OIDC_LINK)) {
+      write(account, AccountDataCodec.bytes(type), SavedAccountLink.awaitingLogin(value));
     }
   }
 
   private void write(AccountId account, AccountMark.Builder mark) {
-    write(account, AccountDataStore.RESTORE, FolderRestorer.bytes(mark.build().toByteString()));
+    write(account, RestoreMark.OF_ACCOUNT, mark.build());
   }
 
-  private void write(AccountId account, String name, ByteString note) {
-    await(
-        mail.accountData()
-            .change(account, name, old -> AccountDataStore.Change.none(Optional.of(note), true)));
+  private <T> void write(AccountId account, AccountDataCodec<T> codec, T value) {
+    await(mail.accountData().update(account, codec, old -> value));
   }
 
   private static OptionalLong quota(boolean isSet, long bytes) {

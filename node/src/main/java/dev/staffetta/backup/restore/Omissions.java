@@ -4,13 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.staffetta.backup.format.RecordTable;
 import dev.staffetta.domain.SavedDomain;
-import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
-import dev.staffetta.ports.accountdata.AccountDataStore;
-import dev.staffetta.ports.PendingMoves;
-import dev.staffetta.ports.SharedSubscriptions;
-import dev.staffetta.sharing.SharingNote;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -20,47 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Collects what a backup has, and a partial restore does not bring back. For one thread. */
 final class Omissions {
-  /** The notes that come back by other steps than their account's. */
-  private static final Set<String> RESTORED_NOTES =
-      Set.of(
-          AccountDataStore.RESTORE,
-          MetadataAnnotations.NOTE_NAME,
-          SharedSubscriptions.NOTE_NAME,
-          SharingNote.NAME,
-          "identity");
-
-  /** The server's own bookkeeping, which no user misses. */
-  private static final Set<String> INTERNAL_NOTES =
-      Set.of(
-          PendingMoves.NOTE_NAME,
-          "declared-password",
-          "domain-storage-warning",
-          "quota-warning",
-          "search",
-          "sending-limits",
-          "sent-copies");
-
-  /** A note that is listed nowhere here is reported under its name. */
-  private static final Map<String, String> OMITTED_NOTES =
-      Map.of(
-          AccountDataStore.ADMINISTRATOR,
-          "the role as domain administrator (see 'staffetta admin add')",
-          AccountDataStore.PUSH,
-          "push subscriptions",
-          "answers",
-          "the record of vacation replies",
-          "duplicates",
-          "the record of Sieve's duplicate test",
-          "share-notifications",
-          "share notifications",
-          "submissions",
-          "scheduled messages and the list of JMAP submissions");
-
   private final SavedCluster saved;
   private final Set<String> lines = new LinkedHashSet<>();
   private final Map<String, List<String>> ownersByKind = new LinkedHashMap<>();
@@ -82,13 +44,21 @@ final class Omissions {
   void addLeftOf(AccountId account) {
     String address = account.address();
     RecordTable records = saved.of(account.key()).records();
-    KeyRange notes = StoreKeys.notes(account.key());
-    int start = notes.from().length;
-    try (KeyValueScan scan = records.scan(notes)) {
+    KeyRange data = StoreKeys.notes(account.key());
+    int start = data.from().length;
+    Set<String> names = new LinkedHashSet<>();
+    try (KeyValueScan scan = records.scan(data)) {
       scan.forEachRemaining(
-          note ->
-              addNote(
-                  new String(note.key(), start, note.key().length - start - 1, UTF_8), address));
+          pair ->
+              names.add(
+                  new String(pair.key(), start, pair.key().length - start, UTF_8)
+                      .split("\0", 2)[0]));
+    }
+    for (String name : names) {
+      AccountDataTypes.named(name)
+          .map(AccountDataType::restoreOmission)
+          .orElse(Optional.of("the stored value '" + name + "'"))
+          .ifPresent(kind -> add(kind, address));
     }
     addIfAny("spam training", address, records, entity("Reader", account.key()));
     addIfAny("known correspondents", address, records, entity("Contacts", account.key()));
@@ -123,16 +93,6 @@ final class Omissions {
             ownersByKind.entrySet().stream()
                 .map(kind -> kind.getKey() + ": " + String.join(", ", kind.getValue())))
         .toList();
-  }
-
-  private void addNote(String name, String address) {
-    if (name.equals(AccountDataStore.OIDC)) {
-      add("the single sign-on grant (passwords work again after a login at the provider)", address);
-    } else if (!AccountRestorer.NOTES.contains(name)
-        && !RESTORED_NOTES.contains(name)
-        && !INTERNAL_NOTES.contains(name)) {
-      add(OMITTED_NOTES.getOrDefault(name, "the stored value '" + name + "'"), address);
-    }
   }
 
   private void addIfAny(String kind, String owner, RecordTable records, byte[] prefix) {

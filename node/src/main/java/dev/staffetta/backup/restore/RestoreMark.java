@@ -4,16 +4,17 @@ import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.AccountMark;
 import dev.staffetta.backup.proto.DomainMark;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.Optional;
 
 /** Reads the marks that a partial restore leaves on the accounts and domains that it creates. */
 final class RestoreMark {
-  private RestoreMark() {}
-
   /** The default instance for an account that no restore has created. */
-  static AccountMark ofAccount(Optional<byte[]> note) {
-    return Protos.parse(AccountMark.parser(), ByteString.copyFrom(note.orElse(new byte[0])));
-  }
+  static final AccountDataCodec<AccountMark> OF_ACCOUNT =
+      AccountDataCodec.protobuf(AccountDataTypes.RESTORE_MARK, AccountMark.parser());
+
+  private RestoreMark() {}
 
   /** Empty unless a restore has created the domain since it was last removed. */
   static Optional<DomainMark> ofDomain(Optional<byte[]> value, long generation) {

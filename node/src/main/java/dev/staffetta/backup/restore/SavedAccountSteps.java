@@ -16,6 +16,10 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataType;
+import dev.staffetta.ports.accountdata.AccountDataType.Restore.Method;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharing.SharingNote;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.ZoneOffset;
@@ -37,11 +41,7 @@ final class SavedAccountSteps {
     this.saved = saved;
     this.id = id;
     this.account = SavedAccount.read(saved.of(id.key()).records(), id).orElseThrow();
-    this.annotations =
-        MetadataAnnotations.read(
-            saved
-                .note(id, MetadataAnnotations.NOTE_NAME)
-                .map(org.apache.pekko.util.ByteString::fromArrayUnsafe));
+    this.annotations = saved.data(id, MetadataAnnotations.CODEC);
   }
 
   /** The parent of the folders whose own names are in use. */
@@ -68,8 +68,14 @@ final class SavedAccountSteps {
         .get(StoreKeys.quota(id.key()))
         .map(Longs::fromByteArray)
         .ifPresent(step::setQuotaBytes);
-    for (String name : AccountRestorer.NOTES) {
-      saved.note(id, name).ifPresent(note -> step.putNotes(name, ByteString.copyFrom(note)));
+    for (AccountDataType type : AccountDataTypes.all()) {
+      Method method = type.restore().method();
+      if (!type.hasRows() && (method == Method.COPY || method == Method.CONVERT)) {
+        saved
+            .data(id, AccountDataCodec.bytes(type))
+            .ifPresent(
+                value -> step.putNotes(type.name(), ByteString.copyFrom(value.asByteBuffer())));
+      }
     }
     domain
         .suspension(id)
@@ -98,10 +104,7 @@ final class SavedAccountSteps {
 
   /** Whether a folder had grants of its own. */
   boolean isShared(MailboxId mailbox) {
-    return SharingNote.parse(
-            saved.note(id, SharingNote.NAME).map(org.apache.pekko.util.ByteString::fromArrayUnsafe))
-        .sharedFolders()
-        .contains(mailbox.number());
+    return saved.data(id, SharingNote.CODEC).sharedFolders().contains(mailbox.number());
   }
 
   private Map<String, ByteString> annotations(long mailbox) {

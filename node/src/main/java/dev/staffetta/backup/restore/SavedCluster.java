@@ -13,10 +13,12 @@ import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.store.accountdata.AccountDataKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Finds domains and accounts in a backup, reading only the pages that hold them. For one thread.
@@ -57,8 +59,12 @@ final class SavedCluster {
     return domains.asMap().computeIfAbsent(name, any -> SavedDomain.read(of(name).records(), name));
   }
 
-  Optional<byte[]> note(AccountId account, String name) {
-    return of(account.key()).records().get(StoreKeys.note(account.key(), name));
+  <T> T data(AccountId account, AccountDataCodec<T> codec) {
+    return codec.decode(
+        of(account.key())
+            .records()
+            .get(AccountDataKeys.of(account, codec))
+            .map(ByteString::fromArrayUnsafe));
   }
 
   Optional<MailboxTable.AccountRow> account(AccountId id) {

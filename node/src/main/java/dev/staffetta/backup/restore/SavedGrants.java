@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Finds the grants in a backup that were made by, or to, accounts that a restore has recreated.
@@ -48,9 +47,7 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
                 step.setIsTeamGrant(true)
                     .setIsReadOnly(team.isReadOnly())
                     .setMaySendAs(team.maySendAs()));
-    SharedSubscriptions subscriptions =
-        SharedSubscriptions.of(
-            saved.note(user, SharedSubscriptions.NOTE_NAME).map(ByteString::fromArray));
+    SharedSubscriptions subscriptions = saved.data(user, SharedSubscriptions.CODEC);
     saved
         .account(owner)
         .map(row -> row.folders())
@@ -80,6 +77,6 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
   }
 
   private SharingNote note(AccountId account) {
-    return SharingNote.parse(saved.note(account, SharingNote.NAME).map(ByteString::fromArray));
+    return saved.data(account, SharingNote.CODEC);
   }
 }

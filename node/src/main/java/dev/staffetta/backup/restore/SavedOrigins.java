@@ -9,7 +9,6 @@ import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.store.deleted.StoredValues;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import java.util.Optional;
@@ -44,8 +43,7 @@ final class SavedOrigins {
                                 .setAddress(row.address())
                                 .addLineage(id.key() + " " + account.inboxUidValidity())
                                 .addAllLineage(
-                                    RestoreMark.ofAccount(saved.note(id, AccountDataStore.RESTORE))
-                                        .getLineageList())
+                                    saved.data(id, RestoreMark.OF_ACCOUNT).getLineageList())
                                 .setInboxUidValidity(account.inboxUidValidity())
                                 .addAllMailboxes(
                                     row.folders().values().stream()

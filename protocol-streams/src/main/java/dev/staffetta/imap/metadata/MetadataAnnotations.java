@@ -1,7 +1,8 @@
 package dev.staffetta.imap.metadata;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -11,14 +12,15 @@ import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * All annotations of an account, as stored in an account note. They are keyed by mailbox number, so
- * they survive a rename.
+ * All annotations of an account, as stored. They are keyed by mailbox number, so they survive a
+ * rename.
  *
  * @param byMailbox values by the names of their entries, by the numbers of mailboxes
  */
 public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>> byMailbox) {
-  /** The name of the note. */
-  public static final String NOTE_NAME = "metadata";
+  public static final AccountDataCodec<MetadataAnnotations> CODEC =
+      AccountDataCodec.protobuf(AccountDataTypes.METADATA, StoredAnnotations.Annotations.parser())
+          .map(MetadataAnnotations::fromProto, MetadataAnnotations::toProto);
 
   /** In place of a mailbox's number: the account's own. */
   public static final long ACCOUNT = 0;
@@ -36,35 +38,22 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
     byMailbox = Collections.unmodifiableSortedMap(new TreeMap<>(byMailbox));
   }
 
-  /** Those that are noted. */
-  public static MetadataAnnotations read(Optional<ByteString> note) {
+  private static MetadataAnnotations fromProto(StoredAnnotations.Annotations stored) {
     SortedMap<Long, SortedMap<String, ByteString>> all = new TreeMap<>();
-    if (note.isPresent()) {
-      for (StoredAnnotations.Mailbox mailbox : parsed(note.get()).getMailboxList()) {
-        SortedMap<String, ByteString> entries = new TreeMap<>();
-        mailbox
-            .getEntryList()
-            .forEach(
-                entry ->
-                    entries.put(
-                        entry.getName(),
-                        ByteString.fromArrayUnsafe(entry.getValue().toByteArray())));
-        all.put(mailbox.getNumber(), entries);
-      }
+    for (StoredAnnotations.Mailbox mailbox : stored.getMailboxList()) {
+      SortedMap<String, ByteString> entries = new TreeMap<>();
+      mailbox
+          .getEntryList()
+          .forEach(
+              entry ->
+                  entries.put(
+                      entry.getName(), ByteString.fromArrayUnsafe(entry.getValue().toByteArray())));
+      all.put(mailbox.getNumber(), entries);
     }
     return new MetadataAnnotations(all);
   }
 
-  private static StoredAnnotations.Annotations parsed(ByteString note) {
-    try {
-      return StoredAnnotations.Annotations.parseFrom(note.toArrayUnsafe());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("cannot decode the stored annotations", e);
-    }
-  }
-
-  /** What is to be noted; empty: nothing. */
-  public Optional<ByteString> toNote() {
+  private StoredAnnotations.Annotations toProto() {
     StoredAnnotations.Annotations.Builder all = StoredAnnotations.Annotations.newBuilder();
     byMailbox.forEach(
         (number, entries) -> {
@@ -76,9 +65,7 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
                       .setName(name)
                       .setValue(UnsafeByteOperations.unsafeWrap(value.toArrayUnsafe())));
         });
-    return byMailbox.isEmpty()
-        ? Optional.empty()
-        : Optional.of(ByteString.fromArrayUnsafe(all.build().toByteArray()));
+    return all.build();
   }
 
   /** A mailbox's values by the names of their entries. */

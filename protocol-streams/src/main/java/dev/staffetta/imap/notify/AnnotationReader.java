@@ -33,8 +33,7 @@ record AnnotationReader(FolderScan.Target target, WatchedFolders folders) {
                       target
                           .ports()
                           .accountData()
-                          .read(ofOwner.get(0).account(), MetadataAnnotations.NOTE_NAME))
-              .thenApply(MetadataAnnotations::read)
+                          .read(ofOwner.get(0).account(), MetadataAnnotations.CODEC))
               .thenAccept(stored -> ofOwner.forEach(id -> entries.put(id, entriesOf(id, stored))));
     }
     return all.thenApply(done -> entries);

@@ -16,11 +16,11 @@ import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
@@ -80,10 +80,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   record ReadAnnotations(AccountId account) implements ImapEffect<MetadataAnnotations> {
     @Override
     public CompletionStage<MetadataAnnotations> run(ImapEnvironment surroundings) {
-      return surroundings
-          .accountData()
-          .read(account, MetadataAnnotations.NOTE_NAME)
-          .thenApply(MetadataAnnotations::read);
+      return surroundings.accountData().read(account, MetadataAnnotations.CODEC);
     }
   }
 
@@ -105,13 +102,10 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
           .accountData()
           .change(
               account,
-              MetadataAnnotations.NOTE_NAME,
-              note -> {
-                MetadataAnnotations changed =
-                    MetadataAnnotations.read(note).with(mailbox, values).makeRoom(mailboxes);
-                return changed.isWithinLimits()
-                    ? AccountDataStore.Change.none(changed.toNote(), true)
-                    : AccountDataStore.Change.none(note, false);
+              MetadataAnnotations.CODEC,
+              stored -> {
+                MetadataAnnotations changed = stored.with(mailbox, values).makeRoom(mailboxes);
+                return changed.isWithinLimits() ? Change.to(changed, true) : Change.none(false);
               });
     }
   }

@@ -47,7 +47,10 @@ public final class PushSubscriptionGet implements JmapMethod {
     GetArguments call =
         GetArguments.read(
             withAccountId(arguments, context), context, PROPERTIES, PROPERTIES::contains);
-    return PushSubscriptions.of(context.account(), context.ports().accountData())
+    return context
+        .ports()
+        .accountData()
+        .read(context.account(), PushSubscriptions.CODEC)
         .thenApply(
             all -> {
               all.removeExpired(Instant.now());

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,30 +29,31 @@ import org.apache.pekko.util.ByteString;
  * or an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
  */
 public record PushSubscriptions(ObjectNode byId) {
-  /** The name of the note. */
-  public static final String NOTE_NAME = AccountDataStore.PUSH;
+  public static final AccountDataCodec<PushSubscriptions> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.PUSH_SUBSCRIPTIONS,
+          stored ->
+              new PushSubscriptions(
+                  stored
+                      .map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
+                      .orElseGet(JmapJson::object)),
+          all ->
+              all.byId.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all.byId))));
 
   static final int MAX_SUBSCRIPTIONS = 20;
 
   /** Missing in subscriptions of release 6960ab24, which belong to any credential. */
   static final String CREDENTIAL = "credential";
 
-  /** Those that are noted. */
-  public static PushSubscriptions read(Optional<ByteString> note) {
-    return new PushSubscriptions(
-        note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray())).orElseGet(JmapJson::object));
-  }
-
-  /** Those of an account. */
-  public static CompletionStage<PushSubscriptions> of(AccountId account, AccountDataStore accountData) {
-    return accountData.read(account, NOTE_NAME).thenApply(PushSubscriptions::read);
-  }
-
   /** Destroys those of an account whose credential is no longer valid; returns the others. */
   public static CompletionStage<PushSubscriptions> withoutRevoked(
       AccountId account, JmapPorts ports) {
     // Credentials are read second, so that they include that of every subscription read.
-    return of(account, ports.accountData())
+    return ports
+        .accountData()
+        .read(account, CODEC)
         .thenCompose(
             all ->
                 all.byId.findValue(CREDENTIAL) == null
@@ -57,7 +61,8 @@ public record PushSubscriptions(ObjectNode byId) {
                     : ports
                         .accounts()
                         .validCredentials(account)
-                        .thenCompose(valid -> all.destroyAllBut(valid, account, ports.accountData())));
+                        .thenCompose(
+                            valid -> all.destroyAllBut(valid, account, ports.accountData())));
   }
 
   private CompletionStage<PushSubscriptions> destroyAllBut(
@@ -81,25 +86,14 @@ public record PushSubscriptions(ObjectNode byId) {
         || subscription.get(CREDENTIAL).asText().equals(credential);
   }
 
-  /** Changes them; without any, nothing is noted. */
+  /** Stores what a function changes in place. */
   public static <R> CompletionStage<R> change(
       AccountId account,
       AccountDataStore accountData,
       Optional<Instant> due,
       Function<PushSubscriptions, R> change) {
     return accountData.change(
-        account,
-        NOTE_NAME,
-        note -> {
-          PushSubscriptions all = read(note);
-          R answer = change.apply(all);
-          return new AccountDataStore.Change<>(
-              all.byId.isEmpty()
-                  ? Optional.empty()
-                  : Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all.byId))),
-              due,
-              answer);
-        });
+        account, CODEC, all -> new Change<>(Optional.of(all), due, change.apply(all)));
   }
 
   /** One of them; empty: there is no such one, or it is over. */

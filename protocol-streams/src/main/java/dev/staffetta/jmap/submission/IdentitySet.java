@@ -14,7 +14,6 @@ import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.smtp.submission.DirectSubmission;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
-import org.apache.pekko.util.ByteString;
 
 /** {@code Identity/set} (RFC 8621 6.3). */
 final class IdentitySet implements JmapMethod {
@@ -226,16 +224,12 @@ final class IdentitySet implements JmapMethod {
     return context
         .ports()
         .accountData()
-        .change(
+        .update(
             context.account(),
-            SenderIdentities.NOTE_NAME,
-            note -> {
-              ObjectNode all = SenderIdentities.read(note);
+            SenderIdentities.CODEC,
+            all -> {
               identity.ifPresentOrElse(one -> all.set(id, one), () -> all.remove(id));
-              return new AccountDataStore.Change<Void>(
-                  Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all))),
-                  Optional.empty(),
-                  null);
+              return all;
             });
   }
 }

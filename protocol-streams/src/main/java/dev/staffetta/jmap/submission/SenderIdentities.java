@@ -14,6 +14,8 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Rights;
 import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.smtp.message.SenderAuthorization;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -32,15 +34,22 @@ import org.apache.pekko.util.ByteString;
 /**
  * The identities that an account may send as (RFC 8621 6). Its own address and its aliases are
  * present automatically; the client's changes to them, and further identities that it creates, are
- * stored in an account note.
+ * stored.
  */
 record SenderIdentities(Map<String, ObjectNode> all) {
   static final List<String> PROPERTIES =
       List.of(
           "id", "name", "email", "replyTo", "bcc", "textSignature", "htmlSignature", "mayDelete");
 
-  /** The name of the note: an object of identities by their ids. */
-  static final String NOTE_NAME = "identities";
+  /** Stores an object of identities by their ids. */
+  static final AccountDataCodec<ObjectNode> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.IDENTITIES,
+          stored ->
+              stored
+                  .map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
+                  .orElseGet(JmapJson::object),
+          all -> Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all))));
 
   /** All there are now, the account's own first. */
   static CompletionStage<SenderIdentities> of(JmapCallContext context) {
@@ -83,8 +92,8 @@ record SenderIdentities(Map<String, ObjectNode> all) {
                         Streams.stream(others).map(MailAddress::toString))
                     .toList())
         .thenCombine(
-            ports.accountData().read(account, NOTE_NAME),
-            (addresses, note) -> of(account, addresses, read(note)));
+            ports.accountData().read(account, CODEC),
+            (addresses, stored) -> of(account, addresses, stored));
   }
 
   /** The account's address, and the aliases that lead to it, also through other aliases. */
@@ -147,11 +156,6 @@ record SenderIdentities(Map<String, ObjectNode> all) {
     ObjectNode identity = JmapJson.object().put("id", id).put("name", "").put("email", address);
     identity.putNull("replyTo").putNull("bcc");
     return identity.put("textSignature", "").put("htmlSignature", "").put("mayDelete", mayDelete);
-  }
-
-  static ObjectNode read(Optional<ByteString> note) {
-    return note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
-        .orElseGet(JmapJson::object);
   }
 
   /** Changes when any of them does. */

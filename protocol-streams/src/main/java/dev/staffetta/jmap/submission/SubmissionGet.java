@@ -44,10 +44,6 @@ final class SubmissionGet implements JmapMethod {
 
   /** As it is now. */
   static CompletionStage<SubmissionLog> log(JmapCallContext context) {
-    return context
-        .ports()
-        .accountData()
-        .read(context.account(), SubmissionLog.NOTE_NAME)
-        .thenApply(SubmissionLog::read);
+    return context.ports().accountData().read(context.account(), SubmissionLog.CODEC);
   }
 }

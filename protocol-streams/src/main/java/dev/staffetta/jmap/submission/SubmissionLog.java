@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,13 +16,16 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An account's recent and pending submissions, as stored in an account note. {@code state} is a
- * number that grows with each change, and each entry records the states at which it was created and
- * last changed. Only the newest sent submissions are kept. Used within one update of the note.
+ * An account's recent and pending submissions. {@code state} is a number that grows with each
+ * change, and each entry records the states at which it was created and last changed. Only the
+ * newest sent submissions are kept. Mutable; used within one read or change.
  */
 final class SubmissionLog {
-  /** The name of the note. */
-  static final String NOTE_NAME = "submissions";
+  static final AccountDataCodec<SubmissionLog> CODEC =
+      AccountDataCodec.of(
+          AccountDataTypes.SUBMISSIONS,
+          SubmissionLog::decode,
+          log -> Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(log.json))));
 
   /** Entries that are sent, and ids of those that are gone. */
   private static final int MAX_RETAINED = 200;
@@ -34,9 +39,10 @@ final class SubmissionLog {
     this.json = json;
   }
 
-  static SubmissionLog read(Optional<ByteString> note) {
+  private static SubmissionLog decode(Optional<ByteString> stored) {
     return new SubmissionLog(
-        note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
+        stored
+            .map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
             .orElseGet(
                 () -> {
                   ObjectNode empty = JmapJson.object().put("state", 0);
@@ -44,10 +50,6 @@ final class SubmissionLog {
                   empty.putArray("gone");
                   return empty;
                 }));
-  }
-
-  Optional<ByteString> toNote() {
-    return Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(json)));
   }
 
   String state() {

@@ -9,8 +9,9 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.report.DeliveryStatusNotification;
 import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
 import dev.staffetta.report.DeliveryStatusNotification.ReturnedContent;
@@ -53,7 +54,7 @@ public final class SubmissionScheduler {
     ports
         .accountData()
         .onDue(
-            SubmissionLog.NOTE_NAME,
+            AccountDataTypes.SUBMISSIONS,
             account -> ports.directory().withCurrentAddress(account).thenCompose(outbox::look));
   }
 
@@ -126,9 +127,8 @@ public final class SubmissionScheduler {
         .accountData()
         .change(
             account,
-            SubmissionLog.NOTE_NAME,
-            note -> {
-              SubmissionLog log = SubmissionLog.read(note);
+            SubmissionLog.CODEC,
+            log -> {
               List<ObjectNode> due = new ArrayList<>();
               for (ObjectNode submission : log.all().values()) {
                 boolean isDue =
@@ -141,9 +141,7 @@ public final class SubmissionScheduler {
                   due.add(submission);
                 }
               }
-              return due.isEmpty()
-                  ? AccountDataStore.Change.none(note, due)
-                  : new AccountDataStore.Change<>(log.toNote(), Optional.empty(), due);
+              return due.isEmpty() ? Change.none(due) : Change.to(log, due);
             });
   }
 
@@ -192,11 +190,10 @@ public final class SubmissionScheduler {
   private CompletionStage<Void> done(AccountId account, ObjectNode submission, String reply) {
     return ports
         .accountData()
-        .change(
+        .update(
             account,
-            SubmissionLog.NOTE_NAME,
-            note -> {
-              SubmissionLog log = SubmissionLog.read(note);
+            SubmissionLog.CODEC,
+            log -> {
               log.find(submission.path("id").asText())
                   .ifPresent(
                       there -> {
@@ -205,7 +202,7 @@ public final class SubmissionScheduler {
                         sent.set("deliveryStatus", deliveryStatus(sent, reply));
                         log.put(sent);
                       });
-              return new AccountDataStore.Change<Void>(log.toNote(), Optional.empty(), null);
+              return log;
             });
   }
 
@@ -278,12 +275,12 @@ public final class SubmissionScheduler {
   private CompletionStage<Void> renew(AccountId account) {
     return ports
         .accountData()
-        .read(account, SubmissionLog.NOTE_NAME)
+        .read(account, SubmissionLog.CODEC)
         .thenCompose(
-            note -> {
+            log -> {
               CompletionStage<Optional<Instant>> next =
                   CompletableFuture.completedStage(Optional.empty());
-              for (ObjectNode submission : SubmissionLog.read(note).all().values()) {
+              for (ObjectNode submission : log.all().values()) {
                 if (SubmissionLog.isPending(submission)) {
                   Instant due = nextCheckTime(ports, sendAt(submission), now());
                   next =
@@ -304,8 +301,8 @@ public final class SubmissionScheduler {
                         .accountData()
                         .change(
                             account,
-                            SubmissionLog.NOTE_NAME,
-                            note -> new AccountDataStore.Change<Void>(note, next, null)));
+                            SubmissionLog.CODEC,
+                            log -> new Change<SubmissionLog, Void>(Optional.empty(), next, null)));
   }
 
   /** Has a mail's bytes stay for another hour. */

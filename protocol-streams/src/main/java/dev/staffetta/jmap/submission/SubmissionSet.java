@@ -17,8 +17,8 @@ import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Rights;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.smtp.submission.DirectSubmission.SubmissionRejectedException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -246,16 +246,15 @@ final class SubmissionSet implements JmapMethod {
         .accountData()
         .change(
             context.account(),
-            SubmissionLog.NOTE_NAME,
-            note -> {
-              SubmissionLog log = SubmissionLog.read(note);
+            SubmissionLog.CODEC,
+            log -> {
               if (due.isPresent() && log.pendingCount() >= SubmissionLog.MAX_PENDING) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError(
                         "rateLimit", "too many messages are already scheduled for sending"));
               }
               log.put(submission);
-              return new AccountDataStore.Change<>(log.toNote(), due, submission);
+              return new Change<>(Optional.of(log), due, submission);
             });
   }
 
@@ -343,14 +342,7 @@ final class SubmissionSet implements JmapMethod {
     return context
         .ports()
         .accountData()
-        .change(
-            context.account(),
-            SubmissionLog.NOTE_NAME,
-            note -> {
-              SubmissionLog log = SubmissionLog.read(note);
-              ObjectNode answer = change.apply(log);
-              return new AccountDataStore.Change<>(log.toNote(), Optional.empty(), answer);
-            });
+        .change(context.account(), SubmissionLog.CODEC, log -> Change.to(log, change.apply(log)));
   }
 
   private static SetError error(Throwable failure) {

@@ -13,10 +13,7 @@ public final class SubmissionStates {
 
   /** Of {@code EmailSubmission}. */
   public static CompletionStage<String> submissions(AccountId account, JmapPorts ports) {
-    return ports
-        .accountData()
-        .read(account, SubmissionLog.NOTE_NAME)
-        .thenApply(note -> SubmissionLog.read(note).state());
+    return ports.accountData().read(account, SubmissionLog.CODEC).thenApply(SubmissionLog::state);
   }
 
   /** Of {@code Identity}. All aliases of the account's domain are read for it. */

@@ -1,111 +1,85 @@
 package dev.staffetta.ports.accountdata;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.ports.PendingMoves;
-import dev.staffetta.ports.SharedSubscriptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.util.ByteString;
+import java.util.function.UnaryOperator;
 
 /**
- * Stores small named values per account: data other than mail that the user and their clients have
- * set. The bytes are opaque to the store. An acknowledged change is durable and visible on all
+ * Stores the data of {@link AccountDataTypes}. An acknowledged change is durable and visible on all
  * nodes.
  */
 public interface AccountDataStore {
-  /** The name of the note with the push subscriptions: a password change deletes it. */
-  String PUSH = "push";
-
-  /** The name of the note with the domains that the account administers. */
-  String ADMINISTRATOR = "administrator";
-
-  /** The name of the note that links the account to a user at an OpenID provider. */
-  String OIDC = "oidc";
-
-  /** The name of the note that marks an account which a restore from a backup has created. */
-  String RESTORE = "restore";
-
-  /** The names of all notes there are: they go with their account. */
-  List<String> NAMES =
-      List.of(
-          ADMINISTRATOR,
-          "answers",
-          "declared-password",
-          "domain-storage-warning",
-          "duplicates",
-          "identities",
-          "identity",
-          "metadata",
-          OIDC,
-          PendingMoves.NOTE_NAME,
-          PUSH,
-          "quota-warning",
-          RESTORE,
-          "rules",
-          "search",
-          "sending-limits",
-          SharedSubscriptions.NOTE_NAME,
-          "sent-copies",
-          "share-notifications",
-          "sharing",
-          "submissions");
-
-  /** The largest note, in bytes. */
-  int MAX_BYTES = 512 * 1024;
-
-  /** What is remembered; empty: nothing. */
-  CompletionStage<Optional<ByteString>> read(AccountId account, String name);
+  <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec);
 
   /**
-   * Changes a note.
+   * The next rows by id, in the order of their ids' UTF-8 bytes. Empty only after the last one.
    *
-   * @param change from what is there to what is to be there; called again, with what is there then,
-   *     when somebody else was quicker
-   * @return the answer of the change that was written
+   * @param afterId empty for the first rows
    */
-  <R> CompletionStage<R> change(
-      AccountId account, String name, Function<Optional<ByteString>, Change<R>> change);
+  <T> CompletionStage<List<Map.Entry<String, T>>> rows(
+      AccountId account, AccountDataCodec<T> codec, String afterId);
 
   /**
-   * Has notes of a name looked at when they are due: on the node that leads the account's
-   * partition, again until it succeeds, and perhaps once too often.
+   * Changes a value or row atomically.
+   *
+   * @param change called again if a concurrent change came first
+   * @return the result of the change that took effect
    */
-  void onDue(String name, Function<AccountId, CompletionStage<Void>> look);
+  <T, R> CompletionStage<R> change(
+      AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change);
+
+  /** A {@link #change} without a result. */
+  default <T> CompletionStage<Void> update(
+      AccountId account, AccountDataCodec<T> codec, UnaryOperator<T> update) {
+    return change(account, codec, before -> Change.to(update.apply(before), true))
+        .thenAccept(done -> {});
+  }
+
+  /**
+   * Registers the handler for {@link Change#due}. It runs on the leader of the account's partition,
+   * at least once, until it succeeds.
+   */
+  void onDue(AccountDataType type, Function<AccountId, CompletionStage<Void>> handler);
 
   /** How far this node's clock may be ahead, after a jump; usually zero. */
   Duration clockLead();
 
   /**
-   * Has something run for each account that has a note of a name, on the node that leads the
-   * account's partition. It begins some seconds after the note or the lead is there.
+   * Runs a task for each account that has a value of a type, on the leader of its partition. It
+   * starts some seconds after the value is stored or the leadership is gained.
    *
-   * @param begin gives what ends it
+   * @param start returns what stops the task
    */
-  void runWhilePresent(String name, Function<AccountId, Runnable> begin);
+  void runWhilePresent(AccountDataType type, Function<AccountId, Runnable> start);
 
   /**
-   * Has something run after each change of an account's notes, whichever node made it, where nodes
-   * tell one another. One may be missed while they do not reach each other.
+   * Calls a listener after each change of an account's data on any node. Changes may be missed
+   * while nodes cannot reach each other.
    *
-   * @param changed called from any thread; must not block
-   * @return what ends it
+   * @param listener called from any thread; must not block
+   * @return what unsubscribes it
    */
-  Runnable subscribe(AccountId account, Runnable changed);
+  Runnable subscribe(AccountId account, Runnable listener);
 
   /**
-   * What becomes of a note.
+   * The outcome of a change.
    *
-   * @param note empty: nothing is to be remembered
-   * @param due when it is to be looked at; empty: not because of this change
+   * @param value empty: the stored bytes stay as they are
+   * @param due when the type's {@link #onDue} handler is to run; earlier timers stay
    */
-  record Change<R>(Optional<ByteString> note, Optional<Instant> due, R answer) {
-    /** It stays as it is. */
-    public static <R> Change<R> none(Optional<ByteString> note, R answer) {
-      return new Change<>(note, Optional.empty(), answer);
+  record Change<T, R>(Optional<T> value, Optional<Instant> due, R result) {
+    public static <T, R> Change<T, R> to(T value, R result) {
+      return new Change<>(Optional.of(value), Optional.empty(), result);
+    }
+
+    public static <T, R> Change<T, R> none(R result) {
+      return new Change<>(Optional.empty(), Optional.empty(), result);
     }
   }
 }

@@ -1,8 +1,8 @@
 package dev.staffetta.imap.metadata;
 
+import static dev.staffetta.imap.metadata.MetadataAnnotations.CODEC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,21 +11,21 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class MetadataAnnotationsTest {
-  private static final MetadataAnnotations NONE = MetadataAnnotations.read(Optional.empty());
+  private static final MetadataAnnotations NONE = CODEC.decode(Optional.empty());
 
   @Test
   void whatIsNotedIsReadAgain() {
     MetadataAnnotations noted =
         NONE.with(MetadataAnnotations.ACCOUNT, Map.of("/private/a", value(1)))
             .with(7, Map.of("/private/b", value(0), "/shared/c", value(300)));
-    assertThat(MetadataAnnotations.read(noted.toNote())).isEqualTo(noted);
+    assertThat(CODEC.decode(CODEC.encode(noted))).isEqualTo(noted);
   }
 
   @Test
   void nothingIsNotedOfNothing() {
     MetadataAnnotations noted = NONE.with(7, Map.of("/private/a", value(1)));
-    assertThat(noted.with(7, Map.of("/private/a", Optional.empty())).toNote()).isEmpty();
-    assertThat(noted.retainMailboxes(Set.of(8L)).toNote()).isEmpty();
+    assertThat(CODEC.encode(noted.with(7, Map.of("/private/a", Optional.empty())))).isEmpty();
+    assertThat(CODEC.encode(noted.retainMailboxes(Set.of(8L)))).isEmpty();
   }
 
   @Test
@@ -55,7 +55,7 @@ class MetadataAnnotationsTest {
       more = full.with(1, Map.of("/private/" + i, value(MetadataAnnotations.MAX_VALUE_LENGTH)));
     }
     assertThat(full.of(1)).hasSize(15);
-    assertThat(full.toNote().orElseThrow().size()).isLessThan(AccountDataStore.MAX_BYTES);
+    assertThat(CODEC.encode(full).orElseThrow().size()).isLessThan(CODEC.type().maxSizeInBytes());
   }
 
   private static Optional<ByteString> value(int size) {

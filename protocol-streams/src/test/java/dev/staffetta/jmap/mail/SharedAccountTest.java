@@ -12,6 +12,8 @@ import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.PendingMoves;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.PortCall;
 import java.time.Clock;
 import java.util.List;
@@ -238,7 +240,7 @@ final class SharedAccountTest {
             sharing
                 .mail
                 .accountData()
-                .read(sharing.alice, PendingMoves.NOTE_NAME)
+                .read(sharing.alice, AccountDataCodec.bytes(AccountDataTypes.PENDING_MOVES))
                 .toCompletableFuture()
                 .join())
         .isEmpty();
@@ -296,9 +298,15 @@ final class SharedAccountTest {
   }
 
   private void completePendingMoves() {
-    new PendingMoves(sharing.mail.accountData(), sharing.mail.memory().mailboxes(), Clock.systemUTC())
+    new PendingMoves(
+            sharing.mail.accountData(), sharing.mail.memory().mailboxes(), Clock.systemUTC())
         .start();
-    sharing.mail.accountData().look(sharing.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
+    sharing
+        .mail
+        .accountData()
+        .fireTimer(sharing.alice, AccountDataTypes.PENDING_MOVES)
+        .toCompletableFuture()
+        .join();
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
 import java.time.Clock;
 import java.time.Duration;
@@ -113,7 +114,10 @@ class SubmissionAndPushTest {
     SubmissionScheduler.start(alice.ports(), Clock.offset(Clock.systemUTC(), month));
 
     accountData.setClockLead(month);
-    accountData.look(alice.account(), "submissions").toCompletableFuture().join();
+    accountData
+        .fireTimer(alice.account(), AccountDataTypes.SUBMISSIONS)
+        .toCompletableFuture()
+        .join();
     assertThat(undoStatus(id)).isEqualTo("pending");
     String sendAt =
         send(", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {'HOLDFOR': '10'}}, 'rcptTo': [{'email': 'alice@example.com'}]}")
@@ -122,7 +126,10 @@ class SubmissionAndPushTest {
     assertThat(Instant.parse(sendAt)).isBefore(Instant.now().minus(month).plusSeconds(11));
 
     accountData.setClockLead(Duration.ZERO);
-    accountData.look(alice.account(), "submissions").toCompletableFuture().join();
+    accountData
+        .fireTimer(alice.account(), AccountDataTypes.SUBMISSIONS)
+        .toCompletableFuture()
+        .join();
     assertThat(undoStatus(id)).isEqualTo("final");
   }
 

@@ -1,42 +1,63 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataType;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
-/** {@link AccountDataStore} in a map; nothing is ever due by itself. */
+/** {@link AccountDataStore} in a map; no timer fires by itself. */
 public final class MemoryAccountDataStore implements AccountDataStore {
-  private final Map<String, ByteString> notes = new HashMap<>();
-  private final Map<String, Function<AccountId, CompletionStage<Void>>> looks = new HashMap<>();
+  private final Map<String, NavigableMap<String, ByteString>> data = new HashMap<>();
+  private final Map<AccountDataType, Function<AccountId, CompletionStage<Void>>> dueHandlers =
+      new ConcurrentHashMap<>();
 
-  /** Of all accounts: to be told once too often does no harm. */
-  private final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
+  /** Of all accounts: a needless notification does no harm. */
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   private volatile Duration clockLead = Duration.ZERO;
 
   @Override
-  public synchronized CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
-    return CompletableFuture.completedStage(Optional.ofNullable(notes.get(account + " " + name)));
+  public synchronized <T> CompletionStage<T> read(AccountId account, AccountDataCodec<T> codec) {
+    return CompletableFuture.completedStage(
+            Optional.ofNullable(byId(account, codec).get(codec.rowId())))
+        .thenApply(codec::decode);
   }
 
   @Override
-  public synchronized <R> CompletionStage<R> change(
-      AccountId account, String name, Function<Optional<ByteString>, Change<R>> change) {
-    String key = account + " " + name;
+  public synchronized <T> CompletionStage<List<Map.Entry<String, T>>> rows(
+      AccountId account, AccountDataCodec<T> codec, String afterId) {
+    return CompletableFuture.completedStage(
+        byId(account, codec).tailMap(afterId, false).entrySet().stream()
+            .map(row -> Map.entry(row.getKey(), codec.decode(Optional.of(row.getValue()))))
+            .toList());
+  }
+
+  @Override
+  public synchronized <T, R> CompletionStage<R> change(
+      AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change) {
+    Map<String, ByteString> byId = byId(account, codec);
     try {
-      Change<R> wanted = change.apply(Optional.ofNullable(notes.get(key)));
-      wanted.note().ifPresentOrElse(note -> notes.put(key, note), () -> notes.remove(key));
-      followers.forEach(Runnable::run);
-      return CompletableFuture.completedStage(wanted.answer());
+      Change<T, R> wanted =
+          change.apply(codec.decode(Optional.ofNullable(byId.get(codec.rowId()))));
+      wanted
+          .value()
+          .map(codec::encode)
+          .ifPresent(bytes -> byId.compute(codec.rowId(), (id, old) -> bytes.orElse(null)));
+      listeners.forEach(Runnable::run);
+      return CompletableFuture.completedStage(wanted.result());
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
@@ -53,27 +74,27 @@ public final class MemoryAccountDataStore implements AccountDataStore {
   }
 
   @Override
-  public synchronized void onDue(String name, Function<AccountId, CompletionStage<Void>> look) {
-    looks.put(name, look);
+  public void onDue(AccountDataType type, Function<AccountId, CompletionStage<Void>> handler) {
+    dueHandlers.put(type, handler);
   }
 
   @Override
-  public void runWhilePresent(String name, Function<AccountId, Runnable> begin) {
+  public void runWhilePresent(AccountDataType type, Function<AccountId, Runnable> start) {
     // Nothing runs by itself here.
   }
 
   @Override
-  public Runnable subscribe(AccountId account, Runnable changed) {
-    followers.add(changed);
-    return () -> followers.remove(changed);
+  public Runnable subscribe(AccountId account, Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
   }
 
-  /** Has notes of a name looked at now. */
-  public CompletionStage<Void> look(AccountId account, String name) {
-    Function<AccountId, CompletionStage<Void>> look;
-    synchronized (this) {
-      look = looks.get(name);
-    }
-    return look.apply(account);
+  /** Runs a type's {@link #onDue} handler now. */
+  public CompletionStage<Void> fireTimer(AccountId account, AccountDataType type) {
+    return dueHandlers.get(type).apply(account);
+  }
+
+  private NavigableMap<String, ByteString> byId(AccountId account, AccountDataCodec<?> codec) {
+    return data.computeIfAbsent(account + " " + codec.type(), any -> new TreeMap<>());
   }
 }

@@ -1,0 +1,100 @@
+package dev.staffetta.ports.accountdata;
+
+import java.util.Optional;
+
+/**
+ * One entry of {@link AccountDataTypes}. Splits, renames and backups need no policy: the data lies
+ * under its account's key.
+ *
+ * @param name part of the store key, so it never changes
+ * @param description for the manual and for messages
+ * @param hasRows whether an account has rows by id rather than one value
+ * @param maxSizeInBytes of the value, or of each row
+ * @param featureLevel nothing is stored until all nodes have it
+ */
+public record AccountDataType(
+    String name,
+    String description,
+    boolean hasRows,
+    int maxSizeInBytes,
+    int featureLevel,
+    Restore restore,
+    Undelete undelete,
+    Export export,
+    Purge purge) {
+
+  /**
+   * What an account gets when it is recreated from a backup.
+   *
+   * @param omission what the command lists as not restored, in place of the description
+   */
+  public record Restore(Method method, Optional<String> omission) {
+    public static final Restore COPY = new Restore(Method.COPY, Optional.empty());
+    public static final Restore CONVERT = new Restore(Method.CONVERT, Optional.empty());
+    public static final Restore SEPARATELY = new Restore(Method.SEPARATELY, Optional.empty());
+    public static final Restore OMIT = new Restore(Method.OMIT, Optional.empty());
+    public static final Restore INTERNAL = new Restore(Method.INTERNAL, Optional.empty());
+
+    /** How the data gets there. */
+    public enum Method {
+      /** The same bytes. */
+      COPY,
+      /** Through a case of its own in {@code AccountRestorer}. */
+      CONVERT,
+      /** By the steps that restore folders and grants, because it refers to those. */
+      SEPARATELY,
+      /** Not at all, which the command reports. */
+      OMIT,
+      /** Not at all: it is the server's bookkeeping, which no user misses. */
+      INTERNAL
+    }
+
+    Restore reporting(String what) {
+      return new Restore(method, Optional.of(what));
+    }
+  }
+
+  /** What happens when the account is removed but can still be undeleted. */
+  public enum Undelete {
+    KEEP,
+    /** Deleted with the removal, because it has something run or sent in the account's name. */
+    DISCARD
+  }
+
+  /** Whether an export of the account has the data. */
+  public enum Export {
+    /** The stored bytes, a file for each value or row. The command of 0.2.0 cannot read these. */
+    AS_FILES,
+    OMIT
+  }
+
+  /** What happens when the account is erased. */
+  public enum Purge {
+    ERASE,
+    /** Erased; a pending {@link AccountDataStore#onDue} timer stays until it is due. */
+    ERASE_EXCEPT_TIMER
+  }
+
+  public AccountDataType {
+    if (hasRows && (undelete != Undelete.KEEP || restore.method() == Restore.Method.CONVERT)) {
+      throw new IllegalArgumentException(name + ": rows cannot be discarded or converted");
+    }
+  }
+
+  /** Whether users and operators never see it. */
+  public boolean isInternal() {
+    return restore.method() == Restore.Method.INTERNAL;
+  }
+
+  /** What a recreated account lacks of it; empty: nothing that anybody would miss. */
+  public Optional<String> restoreOmission() {
+    return restore
+        .omission()
+        .or(() -> Optional.of(description).filter(any -> restore.method() == Restore.Method.OMIT));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

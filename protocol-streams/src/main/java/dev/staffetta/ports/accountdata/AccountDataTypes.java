@@ -1,0 +1,133 @@
+package dev.staffetta.ports.accountdata;
+
+import dev.staffetta.ports.accountdata.AccountDataType.Export;
+import dev.staffetta.ports.accountdata.AccountDataType.Purge;
+import dev.staffetta.ports.accountdata.AccountDataType.Restore;
+import dev.staffetta.ports.accountdata.AccountDataType.Undelete;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * The table of all types of per-account data.
+ *
+ * <p>To add a type, add a constant here, an {@link AccountDataCodec} to the class of its value, and
+ * a sample to {@code AccountDataSamples}. Restore, undelete, export, purge and their tables in the
+ * manual follow from the constant.
+ */
+public final class AccountDataTypes {
+  /** Filled while the class is initialized; the lifecycle test adds a type of its own. */
+  static final List<AccountDataType> TABLE = new CopyOnWriteArrayList<>();
+
+  private static final int SMALL = 4 * 1024;
+  private static final int LARGE = 512 * 1024;
+  private static final int ANY_LEVEL = 0;
+
+  public static final AccountDataType FILTERS =
+      value("rules", "Sieve scripts, vacation reply and sender lists", LARGE, ANY_LEVEL)
+          .declare(Restore.CONVERT, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType IDENTITIES =
+      value("identities", "JMAP identities", LARGE, ANY_LEVEL)
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType METADATA =
+      value("metadata", "METADATA", LARGE, ANY_LEVEL)
+          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType SHARING =
+      value("sharing", "grants", LARGE, 4)
+          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType SHARED_SUBSCRIPTIONS =
+      value("shared-subscriptions", "subscriptions to shared folders", LARGE, ANY_LEVEL)
+          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType SHARE_NOTIFICATIONS =
+      value("share-notifications", "share notifications", LARGE, 4)
+          .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType OIDC_LINK =
+      value("oidc", "the link to a user at an OpenID provider", LARGE, 4)
+          .declare(
+              Restore.CONVERT.reporting(
+                  "the single sign-on grant (passwords work again after a login at the provider)"),
+              Undelete.KEEP,
+              Export.OMIT,
+              Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType ADMINISTRATOR =
+      value("administrator", "the role as domain administrator", LARGE, 4)
+          .declare(
+              Restore.OMIT.reporting(
+                  "the role as domain administrator (see 'staffetta admin add')"),
+              Undelete.KEEP,
+              Export.OMIT,
+              Purge.ERASE);
+  public static final AccountDataType PUSH_SUBSCRIPTIONS =
+      value("push", "push subscriptions", LARGE, ANY_LEVEL)
+          .declare(Restore.OMIT, Undelete.DISCARD, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType SUBMISSIONS =
+      value("submissions", "scheduled messages and the list of JMAP submissions", LARGE, ANY_LEVEL)
+          .declare(Restore.OMIT, Undelete.DISCARD, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType AUTO_REPLIES =
+      value("answers", "pending vacation replies and the record of sent ones", LARGE, ANY_LEVEL)
+          .declare(Restore.OMIT, Undelete.DISCARD, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType DUPLICATES =
+      value("duplicates", "the record of Sieve's duplicate test", LARGE, ANY_LEVEL)
+          .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType SENDING_LIMITS =
+      value("sending-limits", "sending limits", SMALL, 4)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType ADDRESS =
+      value("identity", "the address after a rename", SMALL, 4)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType DECLARED_PASSWORD =
+      value("declared-password", "the fingerprint of a declared password hash", SMALL, ANY_LEVEL)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType QUOTA_WARNING =
+      value("quota-warning", "the last quota warning", SMALL, 4)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType DOMAIN_STORAGE_WARNING =
+      value("domain-storage-warning", "the last warning of the domain's storage", SMALL, 4)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType PENDING_MOVES =
+      value("pending-moves", "unfinished moves to other accounts", LARGE, ANY_LEVEL)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE_EXCEPT_TIMER);
+  public static final AccountDataType SENT_COPIES =
+      value("sent-copies", "the record of a team's sent copies", LARGE, 4)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+  public static final AccountDataType RESTORE_MARK =
+      value("restore", "the origin of a recreated account", LARGE, ANY_LEVEL)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE);
+
+  /** Has no value: its entry in the index of accounts by type is all there is. */
+  public static final AccountDataType SEARCH =
+      value("search", "the request for a search index", SMALL, ANY_LEVEL)
+          .declare(Restore.INTERNAL, Undelete.DISCARD, Export.OMIT, Purge.ERASE);
+
+  private AccountDataTypes() {}
+
+  public static List<AccountDataType> all() {
+    return List.copyOf(TABLE);
+  }
+
+  /** Empty for a name that only a later release knows. */
+  public static Optional<AccountDataType> named(String name) {
+    return TABLE.stream().filter(type -> type.name().equals(name)).findFirst();
+  }
+
+  private static Draft value(String name, String description, int maxSizeInBytes, int level) {
+    return new Draft(name, description, false, maxSizeInBytes, level);
+  }
+
+  static Draft rows(String name, String description, int maxSizeInBytes, int level) {
+    return new Draft(name, description, true, maxSizeInBytes, level);
+  }
+
+  /** A type that still lacks its policies. */
+  record Draft(String name, String description, boolean hasRows, int maxSizeInBytes, int level) {
+    AccountDataType declare(Restore restore, Undelete undelete, Export export, Purge purge) {
+      if (named(name).isPresent()) {
+        throw new IllegalArgumentException(name + " is declared twice");
+      }
+      TABLE.add(
+          new AccountDataType(
+              name, description, hasRows, maxSizeInBytes, level, restore, undelete, export, purge));
+      return named(name).orElseThrow();
+    }
+  }
+}
