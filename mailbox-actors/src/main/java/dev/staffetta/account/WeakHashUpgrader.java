@@ -8,6 +8,7 @@ import dev.staffetta.account.password.SaltedDigest;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -149,7 +150,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     long found = 0;
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (store.leads(partition)) {
-        try (KeyValueScan scan = store.reader(partition).scan(StoreKeys.quickPasswords())) {
+        try (KeyValueScan scan = store.reader(partition).scan(KeyFamily.WEAK_PASSWORD.range())) {
           for (; scan.hasNext(); scan.next()) {
             found++;
           }
@@ -164,7 +165,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     long end = System.nanoTime() + interval.toNanos();
     long wrapped = 0;
     for (int partition = 0; partition < store.partitions(); partition++) {
-      KeyRange rest = StoreKeys.quickPasswords();
+      KeyRange rest = KeyFamily.WEAK_PASSWORD.range();
       List<byte[]> some = some(partition, rest);
       while (!some.isEmpty()) {
         for (byte[] key : some) {
@@ -197,7 +198,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   /** Wraps one account's; whether it did. */
   private boolean wrap(byte[] key) throws InterruptedException {
-    String persistenceId = StoreKeys.persistenceId(key);
+    String persistenceId = StoreKeys.ownerOf(key);
     String address = persistenceId.substring(persistenceId.indexOf('|') + 1);
     EntityRef<AccountCommand> account = shards.entity(Account.TYPE, address);
     try {

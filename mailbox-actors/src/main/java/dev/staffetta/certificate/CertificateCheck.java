@@ -1,8 +1,8 @@
 package dev.staffetta.certificate;
 
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
+import dev.staffetta.store.keys.KeyBuilder;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.nio.ByteBuffer;
@@ -11,16 +11,13 @@ import java.time.Instant;
 
 /**
  * An entry of the date index that says when a domain's certificate is to be looked at. It is stored
- * in the domain's partition.
- *
- * <pre>
- * 67  queue (1)  milliseconds since 1970 (8)  domain        the value is the number of attempts (1)
- * </pre>
+ * in the domain's partition, as a key of {@link KeyFamily#CERTIFICATE_CHECK} whose value is one
+ * byte: the attempts.
  *
  * @param attempts how often a new domain's host names were found not to lead here
  */
 public record CertificateCheck(Queue queue, Instant due, String domain, int attempts) {
-  private static final byte KIND = 0x67;
+
   private static final int NAME_START = 2 + Long.BYTES;
 
   /** Each has its own share of the work, so that a bulk import delays no renewal. */
@@ -36,6 +33,10 @@ public record CertificateCheck(Queue queue, Instant due, String domain, int atte
 
     Queue(char tag) {
       this.tag = (byte) tag;
+    }
+
+    private KeyBuilder key() {
+      return KeyFamily.CERTIFICATE_CHECK.key().tag(tag);
     }
   }
 
@@ -53,14 +54,11 @@ public record CertificateCheck(Queue queue, Instant due, String domain, int atte
   }
 
   static KeyRange dueBefore(Queue queue, Instant now) {
-    return new KeyRange(
-        new byte[] {KIND, queue.tag}, new CertificateCheck(queue, now, "", 0).key());
+    return new KeyRange(queue.key().build(), new CertificateCheck(queue, now, "", 0).key());
   }
 
   static KeyRange dueFrom(Queue queue, Instant time) {
-    return new KeyRange(
-        new CertificateCheck(queue, time, "", 0).key(),
-        KeyRange.beginningWith(new byte[] {KIND, queue.tag}).to());
+    return new KeyRange(new CertificateCheck(queue, time, "", 0).key(), queue.key().range().to());
   }
 
   static CertificateCheck parse(Queue queue, KeyValueScan.Pair pair) {
@@ -73,9 +71,6 @@ public record CertificateCheck(Queue queue, Instant due, String domain, int atte
   }
 
   private byte[] key() {
-    return Bytes.concat(
-        new byte[] {KIND, queue.tag},
-        Longs.toByteArray(due.toEpochMilli()),
-        domain.getBytes(StandardCharsets.UTF_8));
+    return queue.key().millis(due).utf8(domain).build();
   }
 }

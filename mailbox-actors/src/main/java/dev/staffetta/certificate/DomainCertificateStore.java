@@ -2,6 +2,7 @@ package dev.staffetta.certificate;
 
 import com.google.common.primitives.Longs;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.MergedScan;
@@ -22,13 +23,9 @@ import java.util.stream.Stream;
  * The certificates of hosted domains and their open ACME orders, a key each in the domain's
  * partition, with the {@link CertificateCheck}s that say when to renew them. The previous release
  * knows neither, so they are used only once all nodes are upgraded. Thread-safe.
- *
- * <pre>
- * 66  domain 0  name        an entry's text; with an empty name, when the domain's renewal check is due
- * </pre>
  */
 public final class DomainCertificateStore {
-  private static final String KIND = String.valueOf((char) 0x66);
+
   private static final String RENEWAL_TIME = "";
 
   /**
@@ -158,6 +155,6 @@ public final class DomainCertificateStore {
   }
 
   private static byte[] key(String domain, String name) {
-    return (KIND + domain + "\0" + name).getBytes(StandardCharsets.UTF_8);
+    return KeyFamily.CERTIFICATE.key().text(domain).utf8(name).build();
   }
 }

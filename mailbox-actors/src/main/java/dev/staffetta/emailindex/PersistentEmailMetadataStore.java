@@ -68,7 +68,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
         reader -> {
           try (KeyValueScan scan = reader.scan(StoreKeys.threads(account.key()))) {
             scan.forEachRemaining(
-                pair -> known.accept(threaded(StoreKeys.threadedMail(pair.key()), pair.value())));
+                pair -> known.accept(threaded(StoreKeys.idAtEnd(pair.key()), pair.value())));
           }
           return Done.getInstance();
         });

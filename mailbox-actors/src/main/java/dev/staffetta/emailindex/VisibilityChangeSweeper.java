@@ -3,6 +3,7 @@ package dev.staffetta.emailindex;
 import dev.staffetta.mailbox.VisibilityChangeLog;
 import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -37,7 +38,7 @@ final class VisibilityChangeSweeper {
   private static final int MAILBOXES_PER_SWEEP = 1000;
 
   /** In each partition: the key at which the next sweep begins; no value: at the first. */
-  private static final byte[] CURSOR = {0x72};
+  private static final byte[] CURSOR = KeyFamily.VISIBILITY_SWEEP_CURSOR.key().build();
 
   private final Store store;
   private final Clock clock;
@@ -100,7 +101,7 @@ final class VisibilityChangeSweeper {
   private record Step(WriteBatch.Builder batch, int mailboxesLeft) {}
 
   private Step next(ReplicaReader reader, int maxMailboxes) {
-    KeyRange all = StoreKeys.visibilityChanges();
+    KeyRange all = KeyFamily.VISIBILITY_CHANGE.range();
 
     Optional<byte[]> cursor = reader.get(CURSOR);
     VisibilityChangeLog.Expired expired =

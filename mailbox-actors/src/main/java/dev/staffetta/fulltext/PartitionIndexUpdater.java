@@ -168,7 +168,7 @@ final class PartitionIndexUpdater {
       List<byte[]> keys = firstKeys(rest);
       while (!keys.isEmpty()) {
         for (byte[] key : keys) {
-          String entity = StoreKeys.referringPersistenceId(key);
+          String entity = StoreKeys.ownerOf(key);
           if (entity.startsWith(MAILBOX)) {
             AccountId account =
                 accounts.get(entity.substring(MAILBOX.length(), entity.lastIndexOf('/')));

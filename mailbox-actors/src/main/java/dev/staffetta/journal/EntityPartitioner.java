@@ -1,7 +1,7 @@
 package dev.staffetta.journal;
 
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyPartitioner;
 
 /**
  * Maps an entity id, or a persistence id {@code Type|id}, to a partition.
@@ -19,7 +19,7 @@ public final class EntityPartitioner {
 
   /** By the id of an entity. */
   public static int ofEntity(Store store, String entityId) {
-    int partition = KeyOwner.ofEntity(entityId, store.layout());
+    int partition = KeyPartitioner.ofEntity(entityId, store.layout());
     if (partition < 0 || partition >= store.partitions()) {
       throw new IllegalArgumentException(
           "entity " + entityId + ", but there are " + store.partitions() + " partitions");
@@ -39,6 +39,6 @@ public final class EntityPartitioner {
 
   /** The name that an entity's partition hangs on: an account's address, a domain. */
   public static String name(String entityId) {
-    return KeyOwner.entityName(entityId);
+    return KeyPartitioner.entityName(entityId);
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 public interface KeyChangingEvent {
   /**
    * Keys of a range that only such entities use, or of the entity's own past; see {@code
-   * dev.staffetta.store.keys.Keys}.
+   * dev.staffetta.store.keys.KeyFamily}.
    *
    * @param persistenceId of the entity
    */

@@ -1,13 +1,12 @@
 package dev.staffetta.limits;
 
-import com.google.common.primitives.Bytes;
 import dev.staffetta.account.SentRecipientCounts;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Each count is a conditional write, so all nodes together never exceed the limit. Thread-safe.
  */
 final class DomainRecipientCounter {
-  private static final byte KEY_PREFIX = (byte) 0x90;
+
   private static final int MAX_ATTEMPTS = 50;
   private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -93,8 +92,7 @@ final class DomainRecipientCounter {
   }
 
   private static byte[] key(String domain) {
-    return Bytes.concat(
-        new byte[] {KEY_PREFIX}, domain.getBytes(StandardCharsets.UTF_8), new byte[1]);
+    return KeyFamily.DOMAIN_RECIPIENTS.key().text(domain).build();
   }
 
   private static byte[] encode(SentRecipientCounts counts) {

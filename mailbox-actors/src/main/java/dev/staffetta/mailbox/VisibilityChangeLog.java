@@ -96,7 +96,7 @@ public final class VisibilityChangeLog {
             return new Expired(old, mailboxesLeft, Optional.empty());
           }
           KeyValueScan.Pair pair = scan.next();
-          String mailbox = StoreKeys.visibilityChangePersistenceId(pair.key());
+          String mailbox = StoreKeys.ownerOf(pair.key());
           ByteBuffer value = ByteBuffer.wrap(pair.value());
           ContentId content = new ContentId(value.getLong(), value.getLong());
           value.get();

@@ -1,121 +1,92 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.store.keys.KeyBuilder;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/**
- * The keys of a queue in its partition.
- *
- * <pre>
- * 40  item id (16)                                      an item that waits
- * 41  destination 0  milliseconds (8)  item id (16)     due then; value: accepted,
- *                                                       milliseconds (8), waiting recipients (4)
- * 42  milliseconds (8)  item id (16)                    was finished then
- * 43  Message-ID or content id 0  item id (16)          an item of that message
- * 44  item id (16)                                      an item that is finished
- * 45  destination 0  item id (16)                       an item that waits for it
- * </pre>
- */
-@SuppressWarnings("ByteBufferBackingArray") // every buffer is exactly as long as its key
+/** The keys of a partition's relay queue; {@link KeyFamily} describes their layout. */
 final class QueueKeys {
-  /** When items that are held are due. */
+  /** The due time of held items. */
   static final long HELD = Long.MAX_VALUE;
-
-  private static final byte ITEM = 0x40;
-  private static final byte DUE = 0x41;
-  private static final byte FINISHED_AT = 0x42;
-  private static final byte MESSAGE = 0x43;
-  private static final byte FINISHED = 0x44;
-  private static final byte OF_DESTINATION = 0x45;
-  private static final int ID_BYTES = 16;
 
   private QueueKeys() {}
 
   static byte[] item(ContentId id) {
-    return id(ByteBuffer.allocate(1 + ID_BYTES).put(ITEM), id);
+    return KeyFamily.QUEUE_ITEM.key().id(id).build();
   }
 
   static KeyRange items() {
-    return KeyRange.beginningWith(new byte[] {ITEM});
+    return KeyFamily.QUEUE_ITEM.range();
   }
 
   static byte[] finished(ContentId id) {
-    return id(ByteBuffer.allocate(1 + ID_BYTES).put(FINISHED), id);
+    return KeyFamily.QUEUE_FINISHED_ITEM.key().id(id).build();
   }
 
+  /** The value is the time of acceptance in milliseconds (8), and the waiting recipients (4). */
   static byte[] due(String destination, long millis, ContentId id) {
-    return id(text(DUE, destination, Long.BYTES + ID_BYTES).putLong(millis), id);
+    return named(KeyFamily.QUEUE_DUE, destination).int64(millis).id(id).build();
   }
 
   static KeyRange allDue(String destination) {
-    return KeyRange.beginningWith(text(DUE, destination, 0).array());
+    return named(KeyFamily.QUEUE_DUE, destination).range();
   }
 
   static KeyRange allDue() {
-    return KeyRange.beginningWith(new byte[] {DUE});
+    return KeyFamily.QUEUE_DUE.range();
   }
 
   static String destinationOfDue(byte[] key) {
-    return new String(key, 1, key.length - 1 - 1 - Long.BYTES - ID_BYTES, StandardCharsets.UTF_8);
+    return nameBefore(Long.BYTES + KeyBuilder.CONTENT_ID_BYTES, key);
   }
 
   static long millisOfDue(byte[] key) {
-    return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES - ID_BYTES);
-  }
-
-  /** Of any key that ends with one. */
-  static ContentId idAtEnd(byte[] key) {
-    ByteBuffer buffer = ByteBuffer.wrap(key);
-    return new ContentId(
-        buffer.getLong(key.length - ID_BYTES), buffer.getLong(key.length - Long.BYTES));
+    return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES - KeyBuilder.CONTENT_ID_BYTES);
   }
 
   static byte[] finishedAt(Instant at, ContentId id) {
-    return id(
-        ByteBuffer.allocate(1 + Long.BYTES + ID_BYTES).put(FINISHED_AT).putLong(at.toEpochMilli()),
-        id);
+    return KeyFamily.QUEUE_FINISH_TIME.key().millis(at).id(id).build();
   }
 
   static KeyRange finishedBefore(Instant time) {
-    return new KeyRange(
-        new byte[] {FINISHED_AT},
-        ByteBuffer.allocate(1 + Long.BYTES).put(FINISHED_AT).putLong(time.toEpochMilli()).array());
+    return KeyFamily.QUEUE_FINISH_TIME.key().millis(time).rangeBefore();
   }
 
   static byte[] message(String name, ContentId id) {
-    return id(text(MESSAGE, name, ID_BYTES), id);
+    return named(KeyFamily.QUEUE_BY_MESSAGE, name).id(id).build();
   }
 
   static KeyRange ofMessage(String name) {
-    return KeyRange.beginningWith(text(MESSAGE, name, 0).array());
+    return named(KeyFamily.QUEUE_BY_MESSAGE, name).range();
   }
 
-  /** Of all contents from one to another, and of Message-IDs that begin like theirs. */
+  /** The items of a range of content ids, and of Message-IDs that sort among them. */
   static KeyRange ofContents(ContentId from, ContentId to) {
     return new KeyRange(ofMessage(from.toString()).from(), ofMessage(to.toString()).from());
   }
 
   static String nameOfMessage(byte[] key) {
-    return new String(key, 1, key.length - 1 - 1 - ID_BYTES, StandardCharsets.UTF_8);
+    return nameBefore(KeyBuilder.CONTENT_ID_BYTES, key);
   }
 
   static byte[] ofDestination(String destination, ContentId id) {
-    return id(text(OF_DESTINATION, destination, ID_BYTES), id);
+    return named(KeyFamily.QUEUE_BY_DESTINATION, destination).id(id).build();
   }
 
   static KeyRange ofDestination(String destination) {
-    return KeyRange.beginningWith(text(OF_DESTINATION, destination, 0).array());
+    return named(KeyFamily.QUEUE_BY_DESTINATION, destination).range();
   }
 
-  private static ByteBuffer text(byte kind, String text, int more) {
-    byte[] bytes = text.replace("\0", "").getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(1 + bytes.length + 1 + more).put(kind).put(bytes).put((byte) 0);
+  /** A Message-ID may contain any character. */
+  private static KeyBuilder named(KeyFamily family, String name) {
+    return family.key().text(name.replace("\0", ""));
   }
 
-  private static byte[] id(ByteBuffer key, ContentId id) {
-    return key.putLong(id.high()).putLong(id.low()).array();
+  private static String nameBefore(int trailingBytes, byte[] key) {
+    return new String(key, 1, key.length - 2 - trailingBytes, StandardCharsets.UTF_8);
   }
 }

@@ -7,6 +7,7 @@ import dev.staffetta.smtp.client.LineTruncator;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -165,7 +166,7 @@ record QueueReader(ReplicaReader reader) {
           return due(wanted, new KeyRange(beyond, range.to()), items, Math.min(next, due));
         }
         last = key;
-        ContentId id = QueueKeys.idAtEnd(key);
+        ContentId id = StoreKeys.idAtEnd(key);
         if (wanted.without().contains(id)) {
           continue;
         }
@@ -230,7 +231,7 @@ record QueueReader(ReplicaReader reader) {
         if (isOfAll) {
           items.add(QueueItemCodec.read(pair.value()));
         } else {
-          item(QueueKeys.idAtEnd(pair.key())).ifPresent(items::add);
+          item(StoreKeys.idAtEnd(pair.key())).ifPresent(items::add);
         }
       }
     }
@@ -245,7 +246,7 @@ record QueueReader(ReplicaReader reader) {
     for (String kept : new LinkedHashSet<>(List.of(name, LineTruncator.truncate(name)))) {
       try (KeyValueScan scan = reader.scan(QueueKeys.ofMessage(kept))) {
         while (ids.size() < limit && scan.hasNext()) {
-          ids.add(QueueKeys.idAtEnd(scan.next().key()));
+          ids.add(StoreKeys.idAtEnd(scan.next().key()));
         }
       }
     }
@@ -266,7 +267,7 @@ record QueueReader(ReplicaReader reader) {
         old.add(
             new ExpiredItem(
                 key,
-                reader.get(QueueKeys.finished(QueueKeys.idAtEnd(key))).map(QueueItemCodec::read)));
+                reader.get(QueueKeys.finished(StoreKeys.idAtEnd(key))).map(QueueItemCodec::read)));
       }
     }
     return old;

@@ -2,7 +2,7 @@ package dev.staffetta.store;
 
 import com.google.common.base.Throwables;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -68,14 +68,14 @@ final class PartitionRouter {
         partition,
         layout ->
             prefixes.stream()
-                .map(prefix -> KeyOwner.partitionOf(KeyRange.beginningWith(prefix), layout)),
+                .map(prefix -> KeyPartitioner.partitionOf(KeyRange.beginningWith(prefix), layout)),
         (target, partitions) -> target.firstKeysAtLeader(prefixes, partitions));
   }
 
   CompletionStage<List<KeyValueScan.Pair>> scan(int partition, KeyRange range, int limit) {
     return route(
         partition,
-        layout -> Stream.of(KeyOwner.partitionOf(range, layout)),
+        layout -> Stream.of(KeyPartitioner.partitionOf(range, layout)),
         (target, partitions) -> target.scanAtLeader(range, limit, partitions));
   }
 
@@ -130,7 +130,7 @@ final class PartitionRouter {
   }
 
   private static Stream<OptionalInt> owners(List<byte[]> keys, PartitionLayout layout) {
-    return keys.stream().map(key -> KeyOwner.partitionOf(key, layout));
+    return keys.stream().map(key -> KeyPartitioner.partitionOf(key, layout));
   }
 
   private static WriteBatch stamped(WriteBatch batch, int partitions) {

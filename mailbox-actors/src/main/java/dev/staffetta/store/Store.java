@@ -265,7 +265,7 @@ public final class Store implements AutoCloseable {
   /**
    * The partition of an account's key, an address or a domain. A split changes it, so ask at each
    * use. A request with an outdated answer follows its keys or fails temporarily, if the keys name
-   * their owner ({@link dev.staffetta.store.keys.KeyOwner}); otherwise see {@link #retryOnSplit}.
+   * their owner ({@link dev.staffetta.store.keys.KeyFamily}); otherwise see {@link #retryOnSplit}.
    */
   public int partitionOf(String name) {
     return table.layout().partitionOf(name);

@@ -25,16 +25,16 @@ class AtomicCountersTest {
     try (Store store = TestStores.at(directory).open()) {
       List<CompletionStage<Void>> written = new ArrayList<>();
       for (int i = 1; i <= 500; i++) {
-        written.add(store.write(0, WriteBatch.builder().add(KEY, i).add(KEY, 1).build()));
+        written.add(store.write(0, WriteBatch.uncheckedBuilder().add(KEY, i).add(KEY, 1).build()));
       }
       written.forEach(TestStores::await);
       assertThat(sum(store)).contains(500L * 501 / 2 + 500);
       assertThat(store.status().get(0).entries()).isLessThan(400);
     }
     try (Store store = TestStores.at(directory).open()) {
-      await(store.write(0, WriteBatch.builder().add(KEY, -125_750).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().add(KEY, -125_750).build()));
       assertThat(sum(store)).isEmpty();
-      await(store.write(0, WriteBatch.builder().add(KEY, -7).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().add(KEY, -7).build()));
       assertThat(sum(store)).contains(-7L);
     }
   }

@@ -55,7 +55,9 @@ class LogRetentionTest {
 
   private static void write(Store leader, int from, int to) {
     for (int i = from; i < to; i++) {
-      await(leader.write(0, WriteBatch.builder().put(bytes("k" + i), new byte[500_000]).build()));
+      await(
+          leader.write(
+              0, WriteBatch.uncheckedBuilder().put(bytes("k" + i), new byte[500_000]).build()));
     }
   }
 }

@@ -266,6 +266,6 @@ class MembershipTest {
   }
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 }

@@ -13,6 +13,7 @@ import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -87,7 +88,7 @@ class PartitionSplitTest {
         for (int partition = 0; partition < 2; partition++) {
           int half = partition;
           long own = names().filter(name -> HALVES.partitionOf(name) == half).count();
-          soon().until(() -> keys(store, half, StoreKeys.chunks()).size() == own + 2);
+          soon().until(() -> keys(store, half, KeyFamily.CHUNK.range()).size() == own + 2);
           assertThat(store.reader(half).get(StoreKeys.chunk(SHARED, 0))).isPresent();
           assertThat(store.reader(half).get(StoreKeys.chunk(UPLOAD, 0))).isPresent();
         }

@@ -146,6 +146,6 @@ class QuorumTest {
   }
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 }

@@ -39,7 +39,9 @@ final class RecordingWriters implements AutoCloseable {
             .get()
             .write(
                 partition,
-                WriteBatch.builder().put(TestStores.bytes(key), TestStores.bytes("" + n)).build())
+                WriteBatch.uncheckedBuilder()
+                    .put(TestStores.bytes(key), TestStores.bytes("" + n))
+                    .build())
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS);
         acknowledged.add(key + "=" + n);

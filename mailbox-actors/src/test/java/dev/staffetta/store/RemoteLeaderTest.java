@@ -44,7 +44,7 @@ class RemoteLeaderTest {
       await(
           cluster
               .node(3)
-              .writeAtLeader(0, WriteBatch.builder().put(bytes("large"), large).build()));
+              .writeAtLeader(0, WriteBatch.uncheckedBuilder().put(bytes("large"), large).build()));
       assertThat(await(cluster.node(3).getAtLeader(0, List.of(bytes("large")))).get(0))
           .hasValueSatisfying(v -> assertThat(v).hasSize(large.length));
       assertThatThrownBy(
@@ -53,7 +53,7 @@ class RemoteLeaderTest {
                       cluster
                           .node(3)
                           .writeAtLeader(
-                              0, WriteBatch.builder().requireAbsent(bytes("k0")).build())))
+                              0, WriteBatch.uncheckedBuilder().requireAbsent(bytes("k0")).build())))
           .isInstanceOf(RequirementNotMetException.class);
     }
   }
@@ -70,7 +70,7 @@ class RemoteLeaderTest {
         written.add(
             other.writeAtLeader(
                 0,
-                WriteBatch.builder()
+                WriteBatch.uncheckedBuilder()
                     .requireEquals(bytes("n"), bytes("" + i))
                     .put(bytes("n"), bytes("" + (i + 1)))
                     .build()));
@@ -91,7 +91,8 @@ class RemoteLeaderTest {
         List<CompletionStage<Void>> written = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
           int n = round * 50 + i;
-          WriteBatch.Builder next = WriteBatch.builder().put(bytes("n"), bytes("" + (n + 1)));
+          WriteBatch.Builder next =
+              WriteBatch.uncheckedBuilder().put(bytes("n"), bytes("" + (n + 1)));
           written.add(
               outside.writeAtLeader(
                   0,
@@ -139,7 +140,8 @@ class RemoteLeaderTest {
       StoreCluster.soon().until(() -> cluster.node(1).diskState() == DiskState.NEARLY_FULL);
       assertUnavailable(other.writeAtLeader(0, put("b", "2")));
       await(
-          other.writeAtLeader(0, WriteBatch.builder().delete(bytes("a")).markFreesSpace().build()));
+          other.writeAtLeader(
+              0, WriteBatch.uncheckedBuilder().delete(bytes("a")).markFreesSpace().build()));
       assertThat(get(other, "a", "b")).containsExactly("", "");
     }
   }
@@ -170,6 +172,6 @@ class RemoteLeaderTest {
   }
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 }

@@ -190,7 +190,7 @@ class ReplicaRenewalTest {
   private void write(int from, int to) {
     Store leader = cluster.leader(0);
     for (int i = from; i < to; i++) {
-      await(leader.write(0, WriteBatch.builder().put(key(i), value(i)).build()));
+      await(leader.write(0, WriteBatch.uncheckedBuilder().put(key(i), value(i)).build()));
     }
   }
 

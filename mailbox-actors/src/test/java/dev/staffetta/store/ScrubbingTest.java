@@ -76,7 +76,7 @@ class ScrubbingTest {
   @Test
   void aReplicaThatDiffersFromTwoOthersIsRebuilt() {
     byte[] key = TestStores.bytes("setting");
-    await(cluster.node(1).writeAtLeader(0, WriteBatch.builder().put(key, key).build()));
+    await(cluster.node(1).writeAtLeader(0, WriteBatch.uncheckedBuilder().put(key, key).build()));
     Store store = cluster.node(3);
     await(store.barrier(0));
     TestStores.loseHere(store, key);
@@ -103,7 +103,7 @@ class ScrubbingTest {
       assertThat(store.reader(0).get(TestChunks.key(1)).orElseThrow())
           .isEqualTo(TestChunks.value(1));
 
-      await(store.write(0, WriteBatch.builder().delete(TestChunks.key(0)).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().delete(TestChunks.key(0)).build()));
       soon().until(() -> status(store).damagedChunks() == 0);
     }
   }
@@ -116,7 +116,7 @@ class ScrubbingTest {
       await(
           store.write(
               0,
-              WriteBatch.builder()
+              WriteBatch.uncheckedBuilder()
                   .put(
                       StoreKeys.verificationRequest(),
                       ByteBuffer.allocate(Long.BYTES + 1).putLong(future).array())
@@ -133,7 +133,9 @@ class ScrubbingTest {
         await(
             store.write(
                 0,
-                WriteBatch.builder().put(TestStores.bytes("k" + i), TestChunks.value(i)).build()));
+                WriteBatch.uncheckedBuilder()
+                    .put(TestStores.bytes("k" + i), TestChunks.value(i))
+                    .build()));
       }
     }
     // Opening turns LevelDB's log into a table.

@@ -116,6 +116,6 @@ class SecuredTransportTest {
   }
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 }

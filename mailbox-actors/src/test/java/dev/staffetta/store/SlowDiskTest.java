@@ -109,6 +109,6 @@ class SlowDiskTest {
   }
 
   private static WriteBatch put(String key) {
-    return WriteBatch.builder().put(bytes(key), bytes("1")).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes("1")).build();
   }
 }

@@ -121,7 +121,10 @@ class SlowFollowerBatchingTest {
     for (int i = 0; i < count; i++) {
       await(
           leader.writeAtLeader(
-              0, WriteBatch.builder().put(bytes("k" + written), new byte[valueBytes]).build()));
+              0,
+              WriteBatch.uncheckedBuilder()
+                  .put(bytes("k" + written), new byte[valueBytes])
+                  .build()));
       written++;
     }
   }

@@ -224,7 +224,7 @@ class SnapshotTransferTest {
   private static WriteBatch put(int number) {
     byte[] value = new byte[VALUE_BYTES];
     new Random(number).nextBytes(value);
-    return WriteBatch.builder().put(key(number), value).build();
+    return WriteBatch.uncheckedBuilder().put(key(number), value).build();
   }
 
   private static byte[] key(int number) {

@@ -57,7 +57,7 @@ class StaleLeaderTest {
         // Nobody else is elected while they hear nothing.
         StoreCluster.of(3, directory, "partitions = 1", "raft.election-timeout = 2s")) {
       Store leader = cluster.leader(0);
-      await(leader.write(0, WriteBatch.builder().put(bytes("a"), bytes("1")).build()));
+      await(leader.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), bytes("1")).build()));
       await(leader.barrier(0));
       isHeld.set(true);
       CompletionStage<Void> passed = leader.barrier(0);

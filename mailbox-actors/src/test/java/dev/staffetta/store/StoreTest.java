@@ -11,6 +11,7 @@ import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionHash;
@@ -73,7 +74,7 @@ class StoreTest {
       }
       for (int i = 0; i < 10; i++) {
         String key = "k" + keys.size();
-        await(store.write(0, WriteBatch.builder().put(bytes(key), value).build()));
+        await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes(key), value).build()));
         keys.add(key);
       }
       store.close();
@@ -85,7 +86,7 @@ class StoreTest {
     store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     WriteBatch batch =
-        WriteBatch.builder()
+        WriteBatch.uncheckedBuilder()
             .put(bytes("b"), bytes("2"))
             .requirePresent(bytes("a"))
             .requireAbsent(bytes("a"))
@@ -106,7 +107,7 @@ class StoreTest {
       written.add(
           store.write(
               0,
-              WriteBatch.builder()
+              WriteBatch.uncheckedBuilder()
                   .requireEquals(counter, bytes("" + i))
                   .put(counter, bytes("" + (i + 1)))
                   .build()));
@@ -125,7 +126,7 @@ class StoreTest {
     CompletionStage<Void> first = store.write(0, put("r1", ""));
     CompletionStage<Void> refused = store.write(0, requireNone("r", "x"));
     CompletionStage<Void> deleted =
-        store.write(0, WriteBatch.builder().delete(bytes("r1")).build());
+        store.write(0, WriteBatch.uncheckedBuilder().delete(bytes("r1")).build());
     CompletionStage<Void> allowed = store.write(0, requireNone("r", "y"));
     await(first);
     assertThatThrownBy(() -> await(refused)).isInstanceOf(RequirementNotMetException.class);
@@ -141,7 +142,7 @@ class StoreTest {
     await(store.write(0, put("b", "2")));
     try (KeyValueScan scan = store.reader(0).scan(ALL)) {
       await(store.write(0, put("c", "3")));
-      await(store.write(0, WriteBatch.builder().delete(bytes("b")).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().delete(bytes("b")).build()));
       List<String> keys = new ArrayList<>();
       scan.forEachRemaining(p -> keys.add(TestStores.text(p.key())));
       assertThat(keys).containsExactly("a", "b");
@@ -160,7 +161,8 @@ class StoreTest {
   @Test
   void aBatchTooLargeIsTheCallersMistake() {
     store = TestStores.at(directory).open();
-    WriteBatch batch = WriteBatch.builder().put(bytes("a"), new byte[WriteBatch.MAX_BYTES]).build();
+    WriteBatch batch =
+        WriteBatch.uncheckedBuilder().put(bytes("a"), new byte[WriteBatch.MAX_BYTES]).build();
     assertThatThrownBy(() -> await(store.write(0, batch)))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -182,14 +184,17 @@ class StoreTest {
     store = TestStores.at(directory).open();
     await(
         store.write(
-            0, WriteBatch.builder().put(StoreKeys.staged(new byte[16], 0), new byte[10]).build()));
+            0,
+            WriteBatch.uncheckedBuilder()
+                .put(StoreKeys.staged(new byte[16], 0), new byte[10])
+                .build()));
     store.close();
     store = TestStores.at(directory).open();
     Awaitility.await().until(() -> staged() == 0);
   }
 
   private static WriteBatch.Builder large(int pairs, String value) {
-    WriteBatch.Builder batch = WriteBatch.builder();
+    WriteBatch.Builder batch = WriteBatch.uncheckedBuilder();
     for (int i = 0; i < pairs; i++) {
       batch.put(bytes("k" + i), bytes(value.repeat(500_000)));
     }
@@ -198,7 +203,7 @@ class StoreTest {
 
   private int staged() {
     int count = 0;
-    try (KeyValueScan scan = store.reader(0).scan(StoreKeys.staged())) {
+    try (KeyValueScan scan = store.reader(0).scan(KeyFamily.STAGED.range())) {
       for (; scan.hasNext(); scan.next()) {
         count++;
       }
@@ -210,7 +215,7 @@ class StoreTest {
   void theLargestBatchFits() {
     store = TestStores.at(directory).open();
     byte[] value = new byte[PartitionWriter.MAX_ENTRY_BYTES - 20];
-    await(store.write(0, WriteBatch.builder().put(bytes("a"), value).build()));
+    await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), value).build()));
     assertThat(store.reader(0).get(bytes("a")).orElseThrow()).hasSize(value.length);
   }
 
@@ -220,7 +225,8 @@ class StoreTest {
     List<CompletionStage<Void>> written = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       written.add(
-          store.write(0, WriteBatch.builder().put(bytes("k" + i), new byte[100_000]).build()));
+          store.write(
+              0, WriteBatch.uncheckedBuilder().put(bytes("k" + i), new byte[100_000]).build()));
     }
     int refused = 0;
     for (CompletionStage<Void> stage : written) {
@@ -246,7 +252,7 @@ class StoreTest {
             .open();
     byte[] value = new byte[100_000];
     for (int i = 0; i < 300; i++) {
-      await(store.write(0, WriteBatch.builder().put(bytes("k" + (i % 7)), value).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("k" + (i % 7)), value).build()));
     }
     // Files go while they are looked at.
     Awaitility.await()
@@ -338,7 +344,8 @@ class StoreTest {
     assertThatThrownBy(() -> await(store.write(0, put("b", "2"))))
         .isInstanceOfSatisfying(
             Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
-    await(store.write(0, WriteBatch.builder().delete(bytes("a")).markFreesSpace().build()));
+    await(
+        store.write(0, WriteBatch.uncheckedBuilder().delete(bytes("a")).markFreesSpace().build()));
 
     free.set(5_100);
     free.set(6_000);
@@ -351,7 +358,8 @@ class StoreTest {
             () ->
                 await(
                     store.write(
-                        0, WriteBatch.builder().delete(bytes("c")).markFreesSpace().build())))
+                        0,
+                        WriteBatch.uncheckedBuilder().delete(bytes("c")).markFreesSpace().build())))
         .isInstanceOf(Refusal.class);
     assertThat(heard).containsExactly(DiskState.NEARLY_FULL, DiskState.ROOMY, DiskState.FULL);
     assertThat(pairs(store.reader(0), ALL)).containsExactly("c=3");
@@ -407,11 +415,11 @@ class StoreTest {
   private static final int EXAMPLE = 0;
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 
   private static WriteBatch requireNone(String prefix, String key) {
-    return WriteBatch.builder()
+    return WriteBatch.uncheckedBuilder()
         .requireNoneBeginningWith(bytes(prefix))
         .put(bytes(key), new byte[0])
         .build();

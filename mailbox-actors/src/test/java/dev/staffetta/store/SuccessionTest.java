@@ -46,6 +46,6 @@ class SuccessionTest {
   }
 
   private static WriteBatch put(String key, String value) {
-    return WriteBatch.builder().put(bytes(key), bytes(value)).build();
+    return WriteBatch.uncheckedBuilder().put(bytes(key), bytes(value)).build();
   }
 }

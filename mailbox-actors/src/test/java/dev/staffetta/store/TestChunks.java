@@ -3,6 +3,7 @@ package dev.staffetta.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -45,7 +46,7 @@ public final class TestChunks {
   /** Requires that a store's own replica of partition 0 has exactly these. */
   public static void assertHas(Store store, int from, int to) {
     int next = from;
-    try (KeyValueScan scan = store.reader(0).scan(StoreKeys.chunks())) {
+    try (KeyValueScan scan = store.reader(0).scan(KeyFamily.CHUNK.range())) {
       for (; scan.hasNext(); next++) {
         KeyValueScan.Pair pair = scan.next();
         assertThat(pair.key()).isEqualTo(key(next));

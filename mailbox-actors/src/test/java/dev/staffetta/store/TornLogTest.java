@@ -179,7 +179,7 @@ class TornLogTest {
 
   private static void put(Store store, int from, int to) {
     for (int i = from; i < to; i++) {
-      await(store.write(0, WriteBatch.builder().put(bytes("k" + i), VALUE).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("k" + i), VALUE).build()));
     }
   }
 

@@ -84,7 +84,11 @@ final class TransferBenchmark {
       window.acquireUninterruptibly();
       CompletionStage<Void> unused =
           leader
-              .write(0, WriteBatch.builder().put(bytes(String.format("f%08d", i)), value).build())
+              .write(
+                  0,
+                  WriteBatch.uncheckedBuilder()
+                      .put(bytes(String.format("f%08d", i)), value)
+                      .build())
               .whenComplete(
                   (written, failure) -> {
                     if (failure != null) {
@@ -121,7 +125,7 @@ final class TransferBenchmark {
           leader
               .write(
                   0,
-                  WriteBatch.builder()
+                  WriteBatch.uncheckedBuilder()
                       .put(bytes(String.format("w%06d", i % 10_000)), value)
                       .build())
               .whenComplete(

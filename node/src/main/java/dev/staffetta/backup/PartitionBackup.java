@@ -140,7 +140,7 @@ final class PartitionBackup {
                 "message %d of %s (content %s) %s"
                     .formatted(
                         StoreKeys.sequenceNumber(key),
-                        StoreKeys.referringPersistenceId(key).replace('|', ' '),
+                        StoreKeys.ownerOf(key).replace('|', ' '),
                         StoreKeys.contentOf(key),
                         why == SliceData.State.DAMAGED
                             ? "is damaged on every replica"

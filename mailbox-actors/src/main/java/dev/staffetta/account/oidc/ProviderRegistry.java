@@ -1,6 +1,5 @@
 package dev.staffetta.account.oidc;
 
-import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.password.RandomSecret;
@@ -10,6 +9,7 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
@@ -36,9 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class ProviderRegistry {
   private static final Logger log = LoggerFactory.getLogger(ProviderRegistry.class);
 
-  private static final byte PREFIX = (byte) 0xA4;
   private static final int PARTITION = 0;
-  private static final KeyRange INDEX = KeyRange.beginningWith(new byte[] {PREFIX});
+  private static final KeyRange INDEX = KeyFamily.OIDC_DOMAIN.range();
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /** Until then an entry may belong to a change that is still under way. */
@@ -166,10 +165,7 @@ public final class ProviderRegistry {
   }
 
   private CompletionStage<Void> index(String domain) {
-    byte[] key =
-        Bytes.concat(
-            new byte[] {PREFIX},
-            AccountAddressValidator.domain(domain).getBytes(StandardCharsets.UTF_8));
+    byte[] key = KeyFamily.OIDC_DOMAIN.key().utf8(AccountAddressValidator.domain(domain)).build();
     return store.writeAtLeader(
         PARTITION, WriteBatch.builder().put(key, Longs.toByteArray(clock.millis())).build());
   }

@@ -191,7 +191,7 @@ public final class AliasGrants {
 
   /** The names of the index have an {@code @}, so a domain is never one of them. */
   private static byte[] key(String domain, MailAddress target, String alias) {
-    return utf8(AliasIndexKey.KIND + String.join("\0", domain, name(target), alias));
+    return AliasIndexKey.join(domain, name(target), alias);
   }
 
   private static String name(MailAddress target) {

@@ -1,6 +1,7 @@
 package dev.staffetta.domain.alias;
 
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.store.keys.KeyFamily;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -16,16 +17,15 @@ import java.nio.charset.StandardCharsets;
  * @param target as the domain stores it
  */
 public record AliasIndexKey(String name, boolean isBound, String domain, MailAddress target) {
-  static final String KIND = String.valueOf((char) 0x62);
 
   /** What the keys of a name begin with. */
   public static byte[] prefix(String name) {
-    return utf8(KIND + name + "\0");
+    return join(name, "");
   }
 
   /** What its bound keys begin with. */
   static byte[] boundPrefix(String name) {
-    return utf8(KIND + name + "\0bound\0");
+    return join(name, "bound", "");
   }
 
   public static AliasIndexKey parse(byte[] key) {
@@ -35,18 +35,11 @@ public record AliasIndexKey(String name, boolean isBound, String domain, MailAdd
   }
 
   byte[] bytes() {
-    return utf8(
-        KIND
-            + String.join(
-                "\0",
-                name,
-                isBound ? "bound" : "loose",
-                domain,
-                target.localPart(),
-                target.domain()));
+    return join(name, isBound ? "bound" : "loose", domain, target.localPart(), target.domain());
   }
 
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  /** A key of this family, with a zero byte between its parts. */
+  static byte[] join(String... parts) {
+    return KeyFamily.ALIAS_INDEX.key().utf8(String.join("\0", parts)).build();
   }
 }

@@ -6,6 +6,7 @@ import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,10 +22,11 @@ import org.apache.pekko.stream.javadsl.Sink;
  */
 public final class AliasIndexMigration {
   /** In partition 0: the last domain that was indexed, or {@link #COMPLETE}. */
-  private static final byte[] PROGRESS = {0x63};
+  private static final byte[] PROGRESS = KeyFamily.ALIAS_INDEX_PROGRESS.key().build();
 
   /** In partition 0: present once the named senders of lists are indexed. */
-  private static final byte[] SENDERS_INDEXED = {0x63, 'S'};
+  private static final byte[] SENDERS_INDEXED =
+      KeyFamily.ALIAS_INDEX_PROGRESS.key().tag('S').build();
 
   private static final String COMPLETE = "*";
   private static final int DOMAINS_PER_STEP = 100;

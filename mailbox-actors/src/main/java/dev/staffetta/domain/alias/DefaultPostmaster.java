@@ -70,7 +70,7 @@ public final class DefaultPostmaster {
   }
 
   private byte[] key() {
-    return utf8(AliasIndexKey.KIND + NAME + "\0" + accountAddress());
+    return AliasIndexKey.join(NAME, accountAddress());
   }
 
   private String accountAddress() {

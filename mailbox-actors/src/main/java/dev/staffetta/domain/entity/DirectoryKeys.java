@@ -7,6 +7,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.DirectoryListing.Query;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class DirectoryKeys {
-  private static final String KIND = String.valueOf((char) 0x64);
 
   /** What is listed. */
   public enum Kind {
@@ -45,8 +45,8 @@ public final class DirectoryKeys {
     private final String byAddress;
 
     Kind(char tag) {
-      byDomain = KIND + tag;
-      byAddress = KIND + Character.toLowerCase(tag);
+      byDomain = String.valueOf(tag);
+      byAddress = String.valueOf(Character.toLowerCase(tag));
     }
   }
 
@@ -165,17 +165,17 @@ public final class DirectoryKeys {
   }
 
   public static byte[] counter(Kind kind) {
-    return utf8(KIND + "#" + kind.byDomain.substring(1));
+    return key("#" + kind.byDomain);
   }
 
   /** The counters, followed by all keys that they count. */
   public static KeyRange countersAndCounted() {
-    return new KeyRange(utf8(KIND + "#"), all(Kind.DOMAIN).to());
+    return new KeyRange(key("#"), all(Kind.DOMAIN).to());
   }
 
   /** One key for each entry of a kind. */
   public static KeyRange all(Kind kind) {
-    return KeyRange.beginningWith(utf8(kind.byDomain));
+    return KeyRange.beginningWith(key(kind.byDomain));
   }
 
   /** Whether the results of a query are ordered by address and not by domain. */
@@ -185,7 +185,7 @@ public final class DirectoryKeys {
 
   /** The key by which a query finds an entry. */
   public static byte[] key(Kind kind, Query query, String name) {
-    return isByAddress(kind, query) ? utf8(kind.byAddress + name) : byDomain(kind, name);
+    return isByAddress(kind, query) ? key(kind.byAddress + name) : byDomain(kind, name);
   }
 
   /** The keys that a query selects; empty: there can be none. */
@@ -224,16 +224,16 @@ public final class DirectoryKeys {
   private static List<byte[]> keys(Kind kind, String name) {
     return kind == Kind.DOMAIN
         ? List.of(byDomain(kind, name))
-        : List.of(byDomain(kind, name), utf8(kind.byAddress + name));
+        : List.of(byDomain(kind, name), key(kind.byAddress + name));
   }
 
   private static byte[] byDomain(Kind kind, String name) {
     int at = kind == Kind.DOMAIN ? -1 : name.lastIndexOf('@');
-    return utf8(
+    return key(
         kind.byDomain + (at < 0 ? name : name.substring(at + 1) + "\0" + name.substring(0, at)));
   }
 
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  private static byte[] key(String text) {
+    return KeyFamily.DIRECTORY.key().utf8(text).build();
   }
 }

@@ -15,6 +15,7 @@ import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -48,7 +49,7 @@ public final class DirectoryKeysMigration {
   private static final Logger log = LoggerFactory.getLogger(DirectoryKeysMigration.class);
 
   /** In each partition: the last domain that was compared, or {@link #COMPLETE}. */
-  private static final byte[] PROGRESS = {0x65};
+  private static final byte[] PROGRESS = KeyFamily.DIRECTORY_PROGRESS.key().build();
 
   private static final byte[] COMPLETE = {'*'};
   private static final int DOMAINS_PER_STEP = 200;

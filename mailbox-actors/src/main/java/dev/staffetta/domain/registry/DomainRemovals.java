@@ -1,10 +1,9 @@
 package dev.staffetta.domain.registry;
 
-import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletionStage;
  * happened before that time is hidden from the new administrators.
  */
 public final class DomainRemovals {
-  private static final byte PREFIX = (byte) 0xA2;
 
   private final Store store;
 
@@ -41,6 +39,6 @@ public final class DomainRemovals {
   }
 
   private static byte[] key(String domain) {
-    return Bytes.concat(new byte[] {PREFIX}, domain.getBytes(StandardCharsets.UTF_8), new byte[1]);
+    return KeyFamily.DOMAIN_REMOVAL.key().text(domain).build();
   }
 }

@@ -1,11 +1,11 @@
 package dev.staffetta.domain.rotation;
 
-import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RotationSchedule {
   private static final Logger log = LoggerFactory.getLogger(RotationSchedule.class);
-  private static final byte KEY_PREFIX = (byte) 0x91;
+
   private static final int DOMAIN_OFFSET = 1 + Long.BYTES;
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
@@ -96,7 +96,8 @@ public final class RotationSchedule {
     List<KeyValueScan.Pair> due = new ArrayList<>();
     try (KeyValueScan scan =
         replica.scan(
-            new KeyRange(new byte[] {KEY_PREFIX}, key(clock.instant().plusSeconds(1), "")))) {
+            new KeyRange(
+                KeyFamily.DKIM_ROTATION.range().from(), key(clock.instant().plusSeconds(1), "")))) {
       while (scan.hasNext() && due.size() < MAX_PER_PARTITION) {
         due.add(scan.next());
       }
@@ -146,11 +147,7 @@ public final class RotationSchedule {
   }
 
   private static byte[] key(Instant due, String domain) {
-    return Bytes.concat(
-        new byte[] {KEY_PREFIX},
-        Longs.toByteArray(due.getEpochSecond()),
-        domain.getBytes(StandardCharsets.UTF_8),
-        new byte[1]);
+    return KeyFamily.DKIM_ROTATION.key().int64(due.getEpochSecond()).text(domain).build();
   }
 
   private static byte[] unique() {

@@ -78,9 +78,7 @@ final class ContentOwnershipChecker {
 
   private static boolean proves(List<Optional<byte[]>> keys, AccountId account) {
     Optional<String> referrer =
-        keys.get(0)
-            .map(StoreKeys::referringPersistenceId)
-            .flatMap(ContentOwnershipChecker::accountOf);
+        keys.get(0).map(StoreKeys::ownerOf).flatMap(ContentOwnershipChecker::accountOf);
     return referrer.equals(Optional.of(account.key())) || keys.get(1).isPresent();
   }
 }

@@ -154,7 +154,7 @@ public final class ContentSweeper implements AutoCloseable {
   }
 
   private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] mark) {
-    ContentId content = StoreKeys.sweptContent(mark);
+    ContentId content = StoreKeys.idAtEnd(mark);
     byte[] newest = StoreKeys.newestSweep(content);
     byte[] due = Arrays.copyOfRange(mark, 1, 1 + Long.BYTES);
     Optional<byte[]> newestDue = reader.get(newest);

@@ -1,8 +1,7 @@
 package dev.staffetta.store.deleted;
 
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
@@ -60,7 +59,7 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
 
   /** The keys of all tasks that are due. */
   public static KeyRange dueBefore(Instant now) {
-    return new KeyRange(new byte[] {UndeleteKeys.DUE}, prefix(now));
+    return KeyFamily.UNDELETE_TASK.key().millis(now).rangeBefore();
   }
 
   /** The task of a key; empty if a later release wrote it. */
@@ -80,18 +79,11 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
   }
 
   public byte[] key() {
-    return Bytes.concat(
-        prefix(due),
-        UndeleteKeys.text(name),
-        (kind.code + argument).getBytes(StandardCharsets.UTF_8));
+    return KeyFamily.UNDELETE_TASK.key().millis(due).text(name).utf8(kind.code + argument).build();
   }
 
   /** Schedules it in a batch of the partition of its name. */
   public void writeTo(WriteBatch.Builder batch) {
     batch.put(key(), new byte[0]);
-  }
-
-  private static byte[] prefix(Instant time) {
-    return Bytes.concat(new byte[] {UndeleteKeys.DUE}, Longs.toByteArray(time.toEpochMilli()));
   }
 }

@@ -38,7 +38,7 @@ public record KeyShare(int partition, PartitionLayout layout) {
 
   /** Whether a key belongs to another partition. */
   public boolean isForeign(byte[] key) {
-    return KeyOwner.partitionOf(key, layout).orElse(partition) != partition;
+    return KeyPartitioner.partitionOf(key, layout).orElse(partition) != partition;
   }
 
   /** A scan without the keys of other partitions. */

@@ -1,161 +1,62 @@
 package dev.staffetta.store.keys;
 
+import static dev.staffetta.store.keys.KeyBuilder.CONTENT_ID_BYTES;
+
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * The keys of a partition. The first byte says what it is; numbers are big-endian, so that the
- * order of keys is the order of numbers; texts are UTF-8 and end with a zero byte.
- *
- * <pre>
- * 00                                                    index and term of the last entry applied
- * 01  batch id (16)  piece (4)                          a piece of a batch too large for one entry
- * 02                                                    of this replica alone, and hidden from readers
- *                                                       (dev.staffetta.store.volume)
- * 03                                                    the last request to verify the replicas
- * 04                                                    the partition's {@link KeyShare} since its last split
- * 05                                                    the key at which the clean-up after it resumes
- * 10  persistence id 0  sequence number (8)             an event
- * 11  persistence id 0                                  highest sequence number, deleted up to
- * 20  persistence id 0  sequence number (8)             root of a snapshot
- * 21  persistence id 0  generation (8)  number (4)      segment of snapshots
- * 22  persistence id 0                                  generation of the last snapshot begun
- * 30  content id (16)                                   size and summary of a content
- * 31  content id (16)  chunk (4)                        its bytes
- * 32  content id (16)  persistence id 0  number (8)     that entity refers to the content, for its
- *                                                       message of this number: a UID
- * 33  milliseconds since 1970 (8)  content id (16)      look then whether something refers to it
- * 34  content id (16)                                   the newest such time, 8 bytes
- * 35  content id (16)                                   its header once more, where the rest is longer
- * 36  content id (16)  account 0                        the account uploaded it or expunged it, and may
- *                                                       read it until it is swept
- * 40 to 4f                                              what waits to be sent (dev.staffetta.relay)
- * 50  persistence id 0                                  this account's password has a quick hash still
- * 60  account 0                                         octets of all its messages, 8 bytes
- * 61  account 0                                         how many it may have, 8 bytes
- * 62, 63                                                which aliases lead to an address (dev.staffetta.domain)
- * 64, 65                                                lists of domains and addresses (dev.staffetta.domain)
- * 66, 67                                                certificates of domains (dev.staffetta.certificate)
- * 70  persistence id 0  modseq (8)  UID (4)             a message went out of sight then, or came back
- * 71  account 0  content id (16)                        the thread that a mail was put into
- * 72                                                    the mailbox at which the sweep of 70 resumes
- * 80  account 0  name 0                                 a note of an account (dev.staffetta.store.accountdata)
- * 81  milliseconds since 1970 (8)  account 0  name 0    look at that note then
- * 82  name 0  account 0                                 the account has a note of this name
- * 90  domain 0                                          recipients that it has sent to (dev.staffetta.limits)
- * 91  seconds since 1970 (8)  domain                    its DKIM key rotation is due (dev.staffetta.domain.rotation)
- * b0                                                    the state of backups (dev.staffetta.backup)
- * </pre>
- *
- * <p>Splits and restores must know the partition of every kind of key: see {@link KeyOwner}.
+ * Builds and parses the keys that several packages share. {@link KeyFamily} describes their layout
+ * and meaning.
  */
-@SuppressWarnings(
-    "ByteBufferBackingArray") // every buffer is allocated here, exactly as long as its key
 public final class StoreKeys {
-  private static final byte APPLIED = 0x00;
-  private static final byte STAGED = 0x01;
-  private static final byte LOCAL = 0x02;
-  private static final byte VERIFICATION_REQUEST = 0x03;
-  private static final byte SHARE = 0x04;
-  private static final byte CLEANUP_CURSOR = 0x05;
-  private static final byte EVENT = 0x10;
-  private static final byte HIGHEST = 0x11;
-  private static final byte SNAPSHOT = 0x20;
-  private static final byte SEGMENT = 0x21;
-  private static final byte GENERATION = 0x22;
-  private static final byte CONTENT = 0x30;
-  private static final byte CHUNK = 0x31;
-  private static final byte REFERENCE = 0x32;
-  private static final byte SWEEP = 0x33;
-  private static final byte NEWEST_SWEEP = 0x34;
-  private static final byte HEADER = 0x35;
-  private static final byte HOLDER = 0x36;
-  private static final byte QUICK_PASSWORD = 0x50;
-  private static final byte USED = 0x60;
-  private static final byte QUOTA = 0x61;
-  private static final byte VISIBILITY_CHANGE = 0x70;
-  private static final byte THREAD = 0x71;
-  private static final byte NOTE = (byte) 0x80;
-  private static final byte DUE_NOTE = (byte) 0x81;
-  private static final byte WITH_NOTE = (byte) 0x82;
-
-  private static final byte IMPORT_RECORDS = (byte) 0x98;
-
-  private static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
-
   private StoreKeys() {}
 
-  /**
-   * Whether a pair is one of the few numbers that an entity or an account is asked for all along.
-   */
+  /** Whether a key holds one of the small numbers that are read often enough to be cached. */
   public static boolean isCounter(byte[] key) {
-    return key.length > 0 && (key[0] == HIGHEST || key[0] == USED || key[0] == QUOTA);
+    return KeyFamily.HIGHEST_SEQUENCE_NUMBER.contains(key)
+        || KeyFamily.USED_BYTES.contains(key)
+        || KeyFamily.QUOTA.contains(key);
   }
 
-  /** Where the state machine keeps how far it has got. */
   public static byte[] applied() {
-    return new byte[] {APPLIED};
+    return KeyFamily.APPLIED.key().build();
   }
 
   /** A key that never has a value. */
   public static byte[] unused() {
-    return new byte[] {APPLIED, 0};
+    return KeyFamily.APPLIED.key().tag(0).build();
   }
 
-  /** All keys. */
+  /** All keys, including those of families that this release does not know. */
   public static KeyRange all() {
     return new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
   }
 
-  /** The keys that a replica keeps for itself; they differ between replicas. */
-  public static KeyRange local() {
-    return KeyRange.beginningWith(new byte[] {LOCAL});
-  }
-
   /** Writing this key has every replica verify its data as of that log entry. */
   public static byte[] verificationRequest() {
-    return new byte[] {VERIFICATION_REQUEST};
+    return KeyFamily.VERIFICATION_REQUEST.key().build();
   }
 
   /** Absent until a split concerns the partition. */
   public static byte[] share() {
-    return new byte[] {SHARE};
+    return KeyFamily.SHARE.key().build();
   }
 
   /** Present while the partition has keys that a split gave to another; empty at first. */
   public static byte[] cleanupCursor() {
-    return new byte[] {CLEANUP_CURSOR};
+    return KeyFamily.CLEANUP_CURSOR.key().build();
   }
 
-  /** The keys of the partition's relay queue. */
-  public static KeyRange relayQueue() {
-    return new KeyRange(new byte[] {0x40}, new byte[] {QUICK_PASSWORD});
+  /** A part of a staged batch, from 0. */
+  public static byte[] staged(byte[] batchId, int part) {
+    return KeyFamily.STAGED.key().bytes(batchId).int32(part).build();
   }
 
-  /** Whether a key is one that {@link #reference} gives. */
-  public static boolean isReference(byte[] key) {
-    return key.length > 1 + CONTENT_ID_BYTES && key[0] == REFERENCE;
-  }
-
-  /** A piece of a staged batch, from 0. */
-  public static byte[] staged(byte[] batchId, int piece) {
-    return ByteBuffer.allocate(1 + batchId.length + Integer.BYTES)
-        .put(STAGED)
-        .put(batchId)
-        .putInt(piece)
-        .array();
-  }
-
-  /** All pieces of all staged batches. */
-  public static KeyRange staged() {
-    return KeyRange.beginningWith(new byte[] {STAGED});
-  }
-
-  /** An event. */
   public static byte[] event(String persistenceId, long sequenceNumber) {
-    return number(EVENT, persistenceId, sequenceNumber);
+    return KeyFamily.EVENT.key().text(persistenceId).int64(sequenceNumber).build();
   }
 
   /** Events with sequence numbers from {@code first} to {@code last}, both included. */
@@ -163,7 +64,7 @@ public final class StoreKeys {
     return new KeyRange(
         event(persistenceId, first),
         last == Long.MAX_VALUE
-            ? KeyRange.beginningWith(text(EVENT, persistenceId, 0).array()).to()
+            ? KeyFamily.EVENT.key().text(persistenceId).range().to()
             : event(persistenceId, last + 1));
   }
 
@@ -172,131 +73,101 @@ public final class StoreKeys {
     return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
   }
 
-  /** Highest sequence number ever written, and up to where events were deleted. */
   public static byte[] highest(String persistenceId) {
-    return text(HIGHEST, persistenceId, 0).array();
+    return KeyFamily.HIGHEST_SEQUENCE_NUMBER.key().text(persistenceId).build();
   }
 
-  /** The root of a snapshot. */
   public static byte[] snapshot(String persistenceId, long sequenceNumber) {
-    return number(SNAPSHOT, persistenceId, sequenceNumber);
+    return KeyFamily.SNAPSHOT.key().text(persistenceId).int64(sequenceNumber).build();
   }
 
-  /** The roots of all snapshots. */
   public static KeyRange snapshots(String persistenceId) {
-    return KeyRange.beginningWith(text(SNAPSHOT, persistenceId, 0).array());
+    return KeyFamily.SNAPSHOT.key().text(persistenceId).range();
   }
 
-  /** A segment: the {@code number}th of those that the snapshot of this generation wrote. */
+  /** The {@code number}th segment that the snapshot of this generation wrote. */
   public static byte[] segment(String persistenceId, long generation, int number) {
-    ByteBuffer key = text(SEGMENT, persistenceId, Long.BYTES + Integer.BYTES);
-    return key.putLong(generation).putInt(number).array();
+    KeyBuilder key = KeyFamily.SNAPSHOT_SEGMENT.key().text(persistenceId);
+    return key.int64(generation).int32(number).build();
   }
 
-  /** The generation of the last snapshot begun, and how many segments it may have written. */
+  /** Holds the generation of the last snapshot, and how many segments it may have written. */
   public static byte[] generation(String persistenceId) {
-    return text(GENERATION, persistenceId, 0).array();
+    return KeyFamily.SNAPSHOT_GENERATION.key().text(persistenceId).build();
   }
 
-  /** Size and summary of a content; written when all of its bytes are. */
+  /** Written once all of the content's bytes are. */
   public static byte[] content(ContentId content) {
-    return content(CONTENT, content, 0).array();
+    return KeyFamily.CONTENT.key().id(content).build();
   }
 
-  /** The header of a content, apart from its chunks; not every content has one. */
   public static byte[] header(ContentId content) {
-    return content(HEADER, content, 0).array();
+    return KeyFamily.HEADER.key().id(content).build();
   }
 
-  /** The content of a key that {@link #content} gave, {@link #header}, or {@link #reference}. */
+  /** The content id that follows the prefix of a key. */
   public static ContentId contentOf(byte[] key) {
-    ByteBuffer buffer = ByteBuffer.wrap(key);
-    return new ContentId(buffer.getLong(1), buffer.getLong(1 + Long.BYTES));
+    return idAt(key, 1);
+  }
+
+  /** The content id that a key ends with. */
+  public static ContentId idAtEnd(byte[] key) {
+    return idAt(key, key.length - CONTENT_ID_BYTES);
   }
 
   /** A chunk of a content, from 0. */
   public static byte[] chunk(ContentId content, int number) {
-    return content(CHUNK, content, Integer.BYTES).putInt(number).array();
+    return KeyFamily.CHUNK.key().id(content).int32(number).build();
   }
 
-  /** Whether a key is one that {@link #chunk} gives. */
   public static boolean isChunk(byte[] key) {
-    return key.length == 1 + CONTENT_ID_BYTES + Integer.BYTES && key[0] == CHUNK;
+    return key.length == 1 + CONTENT_ID_BYTES + Integer.BYTES && KeyFamily.CHUNK.contains(key);
   }
 
-  /** The chunks of all contents. */
-  public static KeyRange chunks() {
-    return KeyRange.beginningWith(new byte[] {CHUNK});
-  }
-
-  /** All chunks of a content. */
   public static KeyRange chunks(ContentId content) {
-    return KeyRange.beginningWith(content(CHUNK, content, 0).array());
+    return KeyFamily.CHUNK.key().id(content).range();
   }
 
-  /** Says that an entity refers to a content, for its {@code number}th message; empty value. */
+  /** An entity refers to a content, for its message of this number; empty value. */
   public static byte[] reference(ContentId content, String persistenceId, long number) {
-    byte[] owner = utf8(persistenceId);
-    return content(REFERENCE, content, owner.length + 1 + Long.BYTES)
-        .put(owner)
-        .put((byte) 0)
-        .putLong(number)
-        .array();
+    return KeyFamily.REFERENCE.key().id(content).text(persistenceId).int64(number).build();
   }
 
-  /** What the references to a content begin with. */
+  /** The prefix of the references to a content. */
   public static byte[] references(ContentId content) {
-    return content(REFERENCE, content, 0).array();
+    return references(content, "");
   }
 
   /** The prefix of the references to a content by entities whose persistence ids begin so. */
   public static byte[] references(ContentId content, String persistenceIdPrefix) {
-    byte[] owner = utf8(persistenceIdPrefix);
-    return content(REFERENCE, content, owner.length).put(owner).array();
+    return KeyFamily.REFERENCE.key().id(content).utf8(persistenceIdPrefix).build();
   }
 
-  /** Says that an account may read a content without a reference to it; empty value. */
-  public static byte[] holder(ContentId content, String account) {
-    byte[] bytes = utf8(account);
-    return content(HOLDER, content, bytes.length + 1).put(bytes).put((byte) 0).array();
-  }
-
-  /** All such keys of a content. */
-  public static KeyRange holders(ContentId content) {
-    return KeyRange.beginningWith(content(HOLDER, content, 0).array());
-  }
-
-  /** What refers to this content, and to all with higher ids. */
+  /** The references to this content, and to all with higher ids. */
   public static KeyRange referencesFrom(ContentId first) {
-    return new KeyRange(references(first), KeyRange.beginningWith(new byte[] {REFERENCE}).to());
+    return new KeyRange(references(first), KeyFamily.REFERENCE.range().to());
   }
 
-  /** The entity that refers, by a key that {@link #reference} gave; {@link #contentOf}: to what. */
-  public static String referringPersistenceId(byte[] key) {
-    int begin = 1 + CONTENT_ID_BYTES;
-    return new String(key, begin, key.length - begin - 1 - Long.BYTES, StandardCharsets.UTF_8);
+  /** An account may read a content without a reference to it; empty value. */
+  public static byte[] holder(ContentId content, String account) {
+    return KeyFamily.HOLDER.key().id(content).text(account).build();
   }
 
-  /** Says that from {@code due} on a content may be swept if nothing refers to it. */
+  public static KeyRange holders(ContentId content) {
+    return KeyFamily.HOLDER.key().id(content).range();
+  }
+
   public static byte[] sweep(Instant due, ContentId content) {
-    return ByteBuffer.allocate(1 + Long.BYTES + CONTENT_ID_BYTES)
-        .put(SWEEP)
-        .putLong(due.toEpochMilli())
-        .putLong(content.high())
-        .putLong(content.low())
-        .array();
+    return KeyFamily.SWEEP.key().millis(due).id(content).build();
   }
 
-  /** When a content is due at the latest: a sweep key of an earlier time says nothing any more. */
+  /** Holds the content's latest sweep time; sweep keys of earlier times are obsolete. */
   public static byte[] newestSweep(ContentId content) {
-    return content(NEWEST_SWEEP, content, 0).array();
+    return KeyFamily.NEWEST_SWEEP.key().id(content).build();
   }
 
-  /** All sweep keys due before {@code now}. */
   public static KeyRange sweepsDueBefore(Instant now) {
-    return new KeyRange(
-        new byte[] {SWEEP},
-        ByteBuffer.allocate(1 + Long.BYTES).put(SWEEP).putLong(now.toEpochMilli()).array());
+    return KeyFamily.SWEEP.key().millis(now).rangeBefore();
   }
 
   /** All sweep keys of one millisecond. */
@@ -304,161 +175,92 @@ public final class StoreKeys {
     return new KeyRange(sweepsDueBefore(due).to(), sweepsDueBefore(due.plusMillis(1)).to());
   }
 
-  /** The content of a sweep key. */
-  public static ContentId sweptContent(byte[] sweepKey) {
-    ByteBuffer key = ByteBuffer.wrap(sweepKey);
-    return new ContentId(key.getLong(1 + Long.BYTES), key.getLong(1 + 2 * Long.BYTES));
-  }
-
-  /** Says that an account's password is kept by a hash that is quick to try; empty value. */
   public static byte[] quickPassword(String persistenceId) {
-    return text(QUICK_PASSWORD, persistenceId, 0).array();
+    return KeyFamily.WEAK_PASSWORD.key().text(persistenceId).build();
   }
 
-  /** All such accounts. */
-  public static KeyRange quickPasswords() {
-    return KeyRange.beginningWith(new byte[] {QUICK_PASSWORD});
-  }
-
-  /** The account of such a key. */
-  public static String persistenceId(byte[] quickPasswordKey) {
-    return new String(quickPasswordKey, 1, quickPasswordKey.length - 2, StandardCharsets.UTF_8);
-  }
-
-  /**
-   * How many octets the messages in all mailboxes of an account have: a number that is added to.
-   */
+  /** A counter, changed by {@link WriteBatch.Builder#add}. */
   public static byte[] used(String account) {
-    return text(USED, account, 0).array();
+    return KeyFamily.USED_BYTES.key().text(account).build();
   }
 
-  /** How many octets an account may have; it has no value where the settings say. */
   public static byte[] quota(String account) {
-    return text(QUOTA, account, 0).array();
+    return KeyFamily.QUOTA.key().text(account).build();
   }
 
-  /** Says that a mailbox's message went out of its reader's sight at a modseq, or came back. */
   public static byte[] visibilityChange(String persistenceId, long modseq, long uid) {
-    return text(VISIBILITY_CHANGE, persistenceId, Long.BYTES + Integer.BYTES)
-        .putLong(modseq)
-        .putInt((int) uid)
-        .array();
+    KeyBuilder key = KeyFamily.VISIBILITY_CHANGE.key().text(persistenceId);
+    return key.int64(modseq).int32((int) uid).build();
   }
 
-  /** All that is said so of a mailbox, after a modseq. */
   public static KeyRange visibilityChangesAfter(String persistenceId, long modseq) {
     return new KeyRange(
         visibilityChange(persistenceId, modseq + 1, 0),
-        KeyRange.beginningWith(text(VISIBILITY_CHANGE, persistenceId, 0).array()).to());
+        KeyFamily.VISIBILITY_CHANGE.key().text(persistenceId).range().to());
   }
 
-  /** All that is said so of any mailbox. */
-  public static KeyRange visibilityChanges() {
-    return KeyRange.beginningWith(new byte[] {VISIBILITY_CHANGE});
-  }
-
-  /** The mailbox of such a key, by its persistence id. */
-  public static String visibilityChangePersistenceId(byte[] key) {
-    return new String(key, 1, key.length - 2 - Long.BYTES - Integer.BYTES, StandardCharsets.UTF_8);
-  }
-
-  /** The modseq and the UID of such a key. */
+  /** The modseq and the UID in the key of a visibility change. */
   public static long[] visibilityChangeNumbers(byte[] key) {
     ByteBuffer numbers = ByteBuffer.wrap(key, key.length - Long.BYTES - Integer.BYTES, 12);
     return new long[] {numbers.getLong(), Integer.toUnsignedLong(numbers.getInt())};
   }
 
-  /** The records of one write of an import into a mailbox, from 0. */
+  /** Positions count from 0. */
   public static byte[] importRecords(String persistenceId, int position) {
-    return number(IMPORT_RECORDS, persistenceId, position);
+    return KeyFamily.IMPORT_RECORDS.key().text(persistenceId).int64(position).build();
   }
 
-  /** Where it is said which thread a mail of an account is in. */
-  public static byte[] thread(String account, ContentId mail) {
-    return text(THREAD, account, CONTENT_ID_BYTES).putLong(mail.high()).putLong(mail.low()).array();
+  public static byte[] thread(String account, ContentId message) {
+    return KeyFamily.THREAD.key().text(account).id(message).build();
   }
 
-  /** The threads of all mails of an account. */
   public static KeyRange threads(String account) {
-    return KeyRange.beginningWith(text(THREAD, account, 0).array());
+    return KeyFamily.THREAD.key().text(account).range();
   }
 
-  /** The mail of such a key. */
-  public static ContentId threadedMail(byte[] key) {
-    ByteBuffer id = ByteBuffer.wrap(key, key.length - CONTENT_ID_BYTES, CONTENT_ID_BYTES);
-    return new ContentId(id.getLong(), id.getLong());
-  }
-
-  /** Something that is remembered for an account. */
   public static byte[] note(String account, String name) {
-    byte[] bytes = utf8(name);
-    return text(NOTE, account, bytes.length + 1).put(bytes).put((byte) 0).array();
+    return KeyFamily.ACCOUNT_DATA.key().text(account).text(name).build();
   }
 
-  /** All that is remembered for an account. */
   public static KeyRange notes(String account) {
-    return KeyRange.beginningWith(text(NOTE, account, 0).array());
+    return KeyFamily.ACCOUNT_DATA.key().text(account).range();
   }
 
-  /** Says that a note is to be looked at then; the value tells this wish from others. */
+  /** The value is random, so that a later request for the same time can be told from this one. */
   public static byte[] dueNote(Instant due, String account, String name) {
-    byte[] note = note(account, name);
-    return ByteBuffer.allocate(note.length + Long.BYTES)
-        .put(DUE_NOTE)
-        .putLong(due.toEpochMilli())
-        .put(note, 1, note.length - 1)
-        .array();
+    return KeyFamily.ACCOUNT_DATA_DUE.key().millis(due).text(account).text(name).build();
   }
 
-  /** All that is to be looked at before {@code now}. */
   public static KeyRange notesDueBefore(Instant now) {
-    return new KeyRange(
-        new byte[] {DUE_NOTE},
-        ByteBuffer.allocate(1 + Long.BYTES).put(DUE_NOTE).putLong(now.toEpochMilli()).array());
+    return KeyFamily.ACCOUNT_DATA_DUE.key().millis(now).rangeBefore();
   }
 
-  /** The account and the name of such a key. */
+  /** The account and the name in the key of a due note. */
   public static String[] dueNote(byte[] key) {
     int begin = 1 + Long.BYTES;
     return new String(key, begin, key.length - begin - 1, StandardCharsets.UTF_8).split("\0", -1);
   }
 
-  /** Says that an account has a note of a name; empty value. */
   public static byte[] accountWithNote(String name, String account) {
-    byte[] bytes = utf8(account);
-    return text(WITH_NOTE, name, bytes.length + 1).put(bytes).put((byte) 0).array();
+    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(name).text(account).build();
   }
 
-  /** All accounts that have one. */
   public static KeyRange accountsWithNote(String name) {
-    return KeyRange.beginningWith(text(WITH_NOTE, name, 0).array());
+    return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(name).range();
   }
 
-  /** The account of such a key. */
+  /** The account in such a key. */
   public static String accountWithNote(byte[] key) {
-    return new String(key, 1, key.length - 2, StandardCharsets.UTF_8).split("\0", -1)[1];
+    return ownerOf(key);
   }
 
-  private static byte[] number(byte kind, String text, long number) {
-    return text(kind, text, Long.BYTES).putLong(number).array();
+  /** The persistence id, account, address or domain in a key that has an owner. */
+  public static String ownerOf(byte[] key) {
+    return KeyFamily.of(key).flatMap(family -> family.owner().nameIn(key)).orElseThrow();
   }
 
-  private static ByteBuffer text(byte kind, String text, int more) {
-    byte[] bytes = utf8(text);
-    return ByteBuffer.allocate(1 + bytes.length + 1 + more).put(kind).put(bytes).put((byte) 0);
-  }
-
-  private static ByteBuffer content(byte kind, ContentId content, int more) {
-    return ByteBuffer.allocate(1 + CONTENT_ID_BYTES + more)
-        .put(kind)
-        .putLong(content.high())
-        .putLong(content.low());
-  }
-
-  private static byte[] utf8(String text) {
-    if (text.indexOf('\0') >= 0) {
-      throw new IllegalArgumentException("a key's text may not contain a zero character: " + text);
-    }
-    return text.getBytes(StandardCharsets.UTF_8);
+  private static ContentId idAt(byte[] key, int offset) {
+    ByteBuffer buffer = ByteBuffer.wrap(key);
+    return new ContentId(buffer.getLong(offset), buffer.getLong(offset + Long.BYTES));
   }
 }

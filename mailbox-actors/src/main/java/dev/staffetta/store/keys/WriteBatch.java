@@ -7,6 +7,7 @@ import dev.staffetta.store.proto.Change;
 import dev.staffetta.store.proto.CompressedValue;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Requirement.Kind;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,20 +21,25 @@ import java.util.Optional;
  * happens between the check and the change. This fences a writer that no longer owns a key.
  */
 public final class WriteBatch {
-  /** Size of the largest there can be. */
+  /** The maximum size of a batch. */
   public static final int MAX_BYTES = 32 << 20;
 
   private final Batch batch;
-  private final boolean makesRoom;
+  private final boolean freesSpace;
 
-  private WriteBatch(Batch batch, boolean makesRoom) {
+  private WriteBatch(Batch batch, boolean freesSpace) {
     this.batch = batch;
-    this.makesRoom = makesRoom;
+    this.freesSpace = freesSpace;
   }
 
-  /** Starts an empty batch. */
+  /** Starts an empty batch, which refuses to change a key of no {@link KeyFamily}. */
   public static Builder builder() {
-    return new Builder();
+    return new Builder(true);
+  }
+
+  /** The same for keys that another release wrote, which may be of no {@link KeyFamily} here. */
+  public static Builder uncheckedBuilder() {
+    return new Builder(false);
   }
 
   /** Its size in the log, in bytes. */
@@ -41,9 +47,9 @@ public final class WriteBatch {
     return batch.getSerializedSize();
   }
 
-  /** Whether it is let through when the disk is nearly full. */
+  /** Whether it is accepted when the disk is nearly full. */
   public boolean freesSpace() {
-    return makesRoom;
+    return freesSpace;
   }
 
   /** The keys that it changes. */
@@ -53,28 +59,30 @@ public final class WriteBatch {
 
   /** The same batch, which a partition refuses if its last split made more partitions than this. */
   public WriteBatch routedAmong(int partitions) {
-    return new WriteBatch(batch.toBuilder().setPartitions(partitions).build(), makesRoom);
+    return new WriteBatch(batch.toBuilder().setPartitions(partitions).build(), freesSpace);
   }
 
-  /** As the log has it. */
   public Batch toProto() {
     return batch;
   }
 
-  /** Arrays given to it are not copied and must not change afterwards. Not for several threads. */
+  /** Arrays given to it are not copied and must not change afterwards. Not thread-safe. */
   public static final class Builder {
     private final Batch.Builder batch = Batch.newBuilder();
 
-    /** Once a key: the state machine does not look for what the same batch did before. */
+    /** One sum per key: the state machine does not see earlier changes of the same batch. */
     private final Map<ByteString, Long> sums = new LinkedHashMap<>();
 
-    private boolean makesRoom;
+    private final boolean checksKeys;
+    private boolean freesSpace;
 
-    private Builder() {}
+    private Builder(boolean checksKeys) {
+      this.checksKeys = checksKeys;
+    }
 
     /** Sets a key's value. */
     public Builder put(byte[] key, byte[] value) {
-      batch.addChanges(Change.newBuilder().setKey(wrap(key)).setValue(wrap(value)));
+      batch.addChanges(Change.newBuilder().setKey(declared(key)).setValue(wrap(value)));
       return this;
     }
 
@@ -83,23 +91,23 @@ public final class WriteBatch {
       if (!StoreKeys.isChunk(key)) {
         throw new IllegalArgumentException("only the chunks of contents can be compressed");
       }
-      batch.addChanges(Change.newBuilder().setKey(wrap(key)).setCompressed(value));
+      batch.addChanges(Change.newBuilder().setKey(declared(key)).setCompressed(value));
       batch.setHasCompressed(true);
       return this;
     }
 
-    /** Takes a key away; nothing happens if it has no value. */
+    /** Deletes a key; nothing happens if it has no value. */
     public Builder delete(byte[] key) {
-      batch.addChanges(Change.newBuilder().setKey(wrap(key)));
+      batch.addChanges(Change.newBuilder().setKey(declared(key)));
       return this;
     }
 
     /**
-     * Adds to the number that a key has, or to 0 if it has none; it goes when it comes to 0. Not
-     * for a key that the batch changes otherwise.
+     * Adds to a key's counter. An absent key counts as 0, and a counter that reaches 0 is deleted.
+     * The batch must not change that key in another way.
      */
     public Builder add(byte[] key, long number) {
-      sums.merge(wrap(key), number, Long::sum);
+      sums.merge(declared(key), number, Long::sum);
       return this;
     }
 
@@ -129,11 +137,11 @@ public final class WriteBatch {
     }
 
     /**
-     * Says that the batch leaves less on the disk than there was, sooner or later: it is let
-     * through when the disk is nearly full.
+     * Marks a batch that frees disk space, now or later, so that it is accepted when the disk is
+     * nearly full.
      */
     public Builder markFreesSpace() {
-      makesRoom = true;
+      freesSpace = true;
       return this;
     }
 
@@ -142,18 +150,26 @@ public final class WriteBatch {
       return batch.getChangesCount() + sums.size();
     }
 
-    /** The batch. */
     public WriteBatch build() {
       sums.forEach(
           (key, number) -> batch.addChanges(Change.newBuilder().setKey(key).setAdded(number)));
       sums.clear();
-      return new WriteBatch(batch.build(), makesRoom);
+      return new WriteBatch(batch.build(), freesSpace);
     }
 
     private Builder require(Kind kind, byte[] key, byte[] value) {
       batch.addRequirements(
           Requirement.newBuilder().setKind(kind).setKey(wrap(key)).setValue(wrap(value)));
       return this;
+    }
+
+    private ByteString declared(byte[] key) {
+      if (checksKeys && KeyFamily.of(key).isEmpty()) {
+        throw new IllegalArgumentException(
+            "cannot write a key whose prefix is not declared in KeyFamily: "
+                + HexFormat.of().formatHex(key, 0, Math.min(1, key.length)));
+      }
+      return wrap(key);
     }
 
     private static ByteString wrap(byte[] bytes) {

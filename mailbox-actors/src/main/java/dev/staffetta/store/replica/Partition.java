@@ -10,6 +10,7 @@ import dev.staffetta.store.api.StoreTraffic;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -462,7 +463,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** Pieces that were staged under an earlier leader are never completed. */
   private void dropStaged() {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    try (KeyValueScan staged = scan(StoreKeys.staged())) {
+    try (KeyValueScan staged = scan(KeyFamily.STAGED.range())) {
       staged.forEachRemaining(piece -> batch.delete(piece.key()));
     } catch (StoreException | Refusal e) {
       log.debug("{} is closing", this, e);

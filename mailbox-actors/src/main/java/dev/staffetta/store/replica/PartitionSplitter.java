@@ -5,6 +5,7 @@ import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -129,9 +130,12 @@ final class PartitionSplitter {
     try (ReplicaStore copy =
         ReplicaStore.open(
             files.level(), files.volumes(), child.options(), ChunkSource.NONE, how -> {})) {
-      // These keys name no owner, so they cannot be left to the clean-up.
-      deleteAll(copy, StoreKeys.relayQueue(), position);
-      deleteAll(copy, StoreKeys.staged(), position);
+      for (KeyFamily family : KeyFamily.values()) {
+        // These keys name no owner, so they cannot be left to the clean-up.
+        if (family.split() == KeyFamily.Split.KEEP_IN_PARENT) {
+          deleteAll(copy, family.range(), position);
+        }
+      }
       split.applyTo(copy, split.child(), position);
     }
     staging.initialize(peers(parent, split), position);

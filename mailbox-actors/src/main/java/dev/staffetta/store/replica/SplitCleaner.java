@@ -2,7 +2,8 @@ package dev.staffetta.store.replica;
 
 import com.google.common.primitives.Longs;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.keys.KeyFamily.Split;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -10,11 +11,12 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Plans one step of deleting the keys that a split gave to the other half. The steps go through the
@@ -22,17 +24,19 @@ import java.util.stream.IntStream;
  * reference is marked for the sweeper, which deletes it unless this half needs it too.
  */
 final class SplitCleaner {
-  /**
-   * All keys that can have an owner. The directory is first, since its totals are too high until
-   * then.
-   */
+  /** By prefix, but the directory first, since its totals are too high until it is done. */
+  private static final Comparator<byte[]> ORDER =
+      Comparator.comparing(key -> KeyFamily.DIRECTORY.contains(key) ? -1 : key[0] & 0xFF);
+
+  /** The families of which a partition can hold another's keys. */
   private static final List<KeyRange> RANGES =
-      List.of(
-          range(0x64, 0x65),
-          range(0x10, 0x30),
-          range(0x32, 0x33),
-          range(0x36, 0x64),
-          range(0x65, 0xFF));
+      Arrays.stream(KeyFamily.values())
+          .filter(
+              family ->
+                  family.split() == Split.FOLLOW_OWNER || family.split() == Split.KEEP_IN_FIRST)
+          .map(KeyFamily::range)
+          .sorted(Comparator.comparing(KeyRange::from, ORDER))
+          .toList();
 
   private static final int MAX_KEYS_READ = 5_000;
   private static final int MAX_CHANGES = 1_000;
@@ -42,6 +46,7 @@ final class SplitCleaner {
   private final Instant due;
   private final WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
   private final Set<ContentId> released = new HashSet<>();
+  private int keysRead;
 
   private SplitCleaner(ReplicaStore replica, KeyShare share, Instant due) {
     this.replica = replica;
@@ -67,26 +72,32 @@ final class SplitCleaner {
   private WriteBatch plan(byte[] cursor) {
     batch.requireEquals(StoreKeys.share(), share.toBytes());
     batch.requireEquals(StoreKeys.cleanupCursor(), cursor);
-    byte[] from = cursor.length == 0 ? RANGES.get(0).from() : cursor;
-    int index =
-        IntStream.range(0, RANGES.size())
-            .filter(i -> RANGES.get(i).contains(from))
-            .findFirst()
-            .orElseThrow();
-    deleteSome(new KeyRange(from, RANGES.get(index).to()))
-        .or(() -> RANGES.stream().skip(index + 1L).findFirst().map(KeyRange::from))
+    deleteFrom(cursor.length == 0 ? RANGES.get(0).from() : cursor)
         .ifPresentOrElse(
             next -> batch.put(StoreKeys.cleanupCursor(), next),
             () -> batch.delete(StoreKeys.cleanupCursor()));
     return batch.build().routedAmong(share.epoch());
   }
 
-  /** Returns the first key of the range that is left for the next step. */
+  /** Returns the first key that is left for the next step. */
+  private Optional<byte[]> deleteFrom(byte[] cursor) {
+    for (KeyRange range : RANGES) {
+      if (ORDER.compare(range.from(), cursor) >= 0) {
+        Optional<byte[]> next =
+            deleteSome(range.contains(cursor) ? new KeyRange(cursor, range.to()) : range);
+        if (next.isPresent()) {
+          return next;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   private Optional<byte[]> deleteSome(KeyRange range) {
     try (KeyValueScan scan = replica.scan(range)) {
-      for (int read = 0; scan.hasNext(); read++) {
+      while (scan.hasNext()) {
         byte[] key = scan.next().key();
-        if (read == MAX_KEYS_READ || batch.changes() >= MAX_CHANGES) {
+        if (keysRead++ == MAX_KEYS_READ || batch.changes() >= MAX_CHANGES) {
           return Optional.of(key);
         }
         if (share.isForeign(key)) {
@@ -99,8 +110,11 @@ final class SplitCleaner {
 
   private void delete(byte[] key) {
     batch.delete(key);
-    KeyOwner.counterOf(key).ifPresent(counter -> batch.add(counter, -1));
-    if (StoreKeys.isReference(key) && released.add(StoreKeys.contentOf(key))) {
+    // The partition counts its listed domains and accounts.
+    if (KeyFamily.DIRECTORY.contains(key) && (key[1] == 'D' || key[1] == 'A')) {
+      batch.add(KeyFamily.DIRECTORY.key().tag('#').tag(key[1]).build(), -1);
+    }
+    if (KeyFamily.REFERENCE.contains(key) && released.add(StoreKeys.contentOf(key))) {
       markForSweep(StoreKeys.contentOf(key));
     }
   }
@@ -116,9 +130,5 @@ final class SplitCleaner {
       batch.put(StoreKeys.sweep(due, content), new byte[0]);
       batch.put(newest, Longs.toByteArray(due.toEpochMilli()));
     }
-  }
-
-  private static KeyRange range(int from, int to) {
-    return new KeyRange(new byte[] {(byte) from}, new byte[] {(byte) to});
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.store.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -69,8 +70,8 @@ final class ChunkProtocol {
             .setLeveldbBytes(store.levelDbBytes());
     KeyRange range =
         query.getAfterKey().isEmpty()
-            ? StoreKeys.chunks()
-            : StoreKeys.chunks().after(query.getAfterKey().toByteArray());
+            ? KeyFamily.CHUNK.range()
+            : KeyFamily.CHUNK.range().after(query.getAfterKey().toByteArray());
     long bytes = 0;
     try (ReplicaView view = store.view();
         KeyValueScan scan = view.scanChecksums(range)) {

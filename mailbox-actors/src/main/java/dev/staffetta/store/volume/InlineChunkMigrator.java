@@ -1,5 +1,6 @@
 package dev.staffetta.store.volume;
 
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -22,7 +23,7 @@ public final class InlineChunkMigrator {
 
   private final String name;
   private final VolumeSet parts;
-  private KeyRange remaining = StoreKeys.chunks();
+  private KeyRange remaining = KeyFamily.CHUNK.range();
   private boolean hasMovedAny;
 
   public InlineChunkMigrator(String name, ReplicaStore store) {
@@ -62,7 +63,8 @@ public final class InlineChunkMigrator {
     parts
         .level()
         .compact(
-            new KeyRange(StoreKeys.chunks().from(), isDone ? remaining.to() : remaining.from()));
+            new KeyRange(
+                KeyFamily.CHUNK.range().from(), isDone ? remaining.to() : remaining.from()));
     if (isDone) {
       parts.writer().write(ChunkIndex.Update::markMigrated);
       if (hasMovedAny) {

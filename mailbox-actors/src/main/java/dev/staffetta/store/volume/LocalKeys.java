@@ -1,14 +1,13 @@
 package dev.staffetta.store.volume;
 
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Ints;
+import dev.staffetta.store.keys.KeyBuilder;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The keys that a replica keeps for itself, within {@link StoreKeys#local}.
+ * The keys that a replica keeps for itself, within {@link KeyFamily#LOCAL}.
  *
  * <pre>
  * 02 01  chunk key               ChunkPointer
@@ -29,7 +28,7 @@ final class LocalKeys {
   private LocalKeys() {}
 
   static byte[] pointer(byte[] chunkKey) {
-    return Bytes.concat(prefix(POINTER), chunkKey);
+    return key(POINTER).bytes(chunkKey).build();
   }
 
   static KeyRange pointers(KeyRange chunks) {
@@ -51,11 +50,11 @@ final class LocalKeys {
   }
 
   static byte[] stats(int volume) {
-    return Bytes.concat(prefix(STATS), Ints.toByteArray(volume));
+    return key(STATS).int32(volume).build();
   }
 
   static KeyRange stats() {
-    return KeyRange.beginningWith(prefix(STATS));
+    return key(STATS).range();
   }
 
   /** The volume in a key of {@link #stats(int)}. */
@@ -64,26 +63,26 @@ final class LocalKeys {
   }
 
   static byte[] tail() {
-    return prefix(4);
+    return key(4).build();
   }
 
   static byte[] migrated() {
-    return prefix(5);
+    return key(5).build();
   }
 
   static byte[] fetchedUpTo() {
-    return prefix(6);
+    return key(6).build();
   }
 
   static byte[] scrubState() {
-    return prefix(7);
+    return key(7).build();
   }
 
   private static byte[] location(int volume, int offset) {
-    return Bytes.concat(prefix(LOCATION), Ints.toByteArray(volume), Ints.toByteArray(offset));
+    return key(LOCATION).int32(volume).int32(offset).build();
   }
 
-  private static byte[] prefix(int kind) {
-    return new byte[] {StoreKeys.local().from()[0], (byte) kind};
+  private static KeyBuilder key(int kind) {
+    return KeyFamily.LOCAL.key().tag(kind);
   }
 }

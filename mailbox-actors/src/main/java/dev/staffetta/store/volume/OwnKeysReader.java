@@ -1,7 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.model.Refusal;
-import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -32,7 +32,7 @@ public record OwnKeysReader(ReplicaStore replica) implements ReplicaReader {
     if (share.isEmpty()) {
       return scan;
     }
-    OptionalInt owner = KeyOwner.partitionOf(range, share.get().layout());
+    OptionalInt owner = KeyPartitioner.partitionOf(range, share.get().layout());
     if (owner.isEmpty()) {
       return share.get().filter(scan);
     }

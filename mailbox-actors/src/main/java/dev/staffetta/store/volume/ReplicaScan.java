@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import com.google.common.collect.Iterators;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -42,13 +43,13 @@ final class ReplicaScan implements KeyValueScan {
       Runnable onClose) {
     this.onClose = onClose;
     try {
-      KeyRange local = StoreKeys.local();
+      KeyRange local = KeyFamily.LOCAL.range();
       Iterator<Pair> replicated =
           Iterators.concat(
               open(level, range.intersect(new KeyRange(new byte[0], local.from()))),
               open(level, range.intersect(new KeyRange(local.to(), range.to()))));
       Iterator<Pair> pointers =
-          open(level, range.intersect(StoreKeys.chunks()).map(LocalKeys::pointers));
+          open(level, range.intersect(KeyFamily.CHUNK.range()).map(LocalKeys::pointers));
       this.pairs =
           Iterators.mergeSorted(
               List.of(

@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -95,8 +96,8 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
 
   @Override
   public KeyValueScan scan(KeyRange range) {
-    if (range.intersect(StoreKeys.chunks()).isEmpty()
-        && range.intersect(StoreKeys.local()).isEmpty()) {
+    if (range.intersect(KeyFamily.CHUNK.range()).isEmpty()
+        && range.intersect(KeyFamily.LOCAL.range()).isEmpty()) {
       return level.scan(range);
     }
     ReplicaView view = view();

@@ -275,6 +275,7 @@ class SingleNodeRecoveryTest {
 
   private static void put(Store leader, int partition, int number) {
     await(
-        leader.write(partition, WriteBatch.builder().put(bytes("k" + number), bytes("v")).build()));
+        leader.write(
+            partition, WriteBatch.uncheckedBuilder().put(bytes("k" + number), bytes("v")).build()));
   }
 }

@@ -50,21 +50,21 @@ class PartitionLayoutTest {
                 StoreKeys.holder(CONTENT, ALICE),
                 StoreKeys.dueNote(Instant.EPOCH, ALICE, "name"),
                 StoreKeys.accountWithNote("name", ALICE)))
-        .allSatisfy(key -> assertThat(KeyOwner.partitionOf(key, layout)).hasValue(own));
+        .allSatisfy(key -> assertThat(KeyPartitioner.partitionOf(key, layout)).hasValue(own));
     assertThat(
             List.of(
                 StoreKeys.events(mailbox, 1, 2),
                 StoreKeys.events(mailbox, 1, Long.MAX_VALUE),
                 StoreKeys.notes(ALICE)))
-        .allSatisfy(range -> assertThat(KeyOwner.partitionOf(range, layout)).hasValue(own));
+        .allSatisfy(range -> assertThat(KeyPartitioner.partitionOf(range, layout)).hasValue(own));
     assertThat(
             List.of(
                 StoreKeys.accountsWithNote("name"),
-                StoreKeys.quickPasswords().after(StoreKeys.quickPassword(mailbox)),
+                KeyFamily.WEAK_PASSWORD.range().after(StoreKeys.quickPassword(mailbox)),
                 StoreKeys.holders(CONTENT),
                 StoreKeys.all()))
-        .allSatisfy(range -> assertThat(KeyOwner.partitionOf(range, layout)).isEmpty());
-    assertThat(KeyOwner.partitionOf(StoreKeys.highest("RelayQueue|#4"), layout)).hasValue(4);
-    assertThat(KeyOwner.partitionOf(StoreKeys.chunk(CONTENT, 0), layout)).isEmpty();
+        .allSatisfy(range -> assertThat(KeyPartitioner.partitionOf(range, layout)).isEmpty());
+    assertThat(KeyPartitioner.partitionOf(StoreKeys.highest("RelayQueue|#4"), layout)).hasValue(4);
+    assertThat(KeyPartitioner.partitionOf(StoreKeys.chunk(CONTENT, 0), layout)).isEmpty();
   }
 }

@@ -321,6 +321,6 @@ class RaftGuardsTest {
   private void write(int node, String key) {
     Store store = cluster.node(node);
     soon().until(() -> store.leads(0));
-    await(store.write(0, WriteBatch.builder().put(bytes(key), bytes("1")).build()));
+    await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes(key), bytes("1")).build()));
   }
 }

@@ -26,7 +26,8 @@ class PausedLeaderTest {
       long term = store.status().get(0).term();
       wakesAfter(TimeDuration.valueOf(30, TimeUnit.SECONDS), ReplicaTestAccess.division(store, 0));
       for (int i = 0; i < 200; i++) {
-        await(store.write(0, WriteBatch.builder().put(bytes("a" + i), bytes("1")).build()));
+        await(
+            store.write(0, WriteBatch.uncheckedBuilder().put(bytes("a" + i), bytes("1")).build()));
       }
       assertThat(store.leads(0)).isTrue();
       assertThat(store.status().get(0).term()).isEqualTo(term);

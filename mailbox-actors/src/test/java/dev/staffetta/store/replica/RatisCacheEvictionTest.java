@@ -23,7 +23,7 @@ class RatisCacheEvictionTest {
       RaftServer.Division division = ReplicaTestAccess.division(store, 0);
       RatisCacheEviction.stop(division.getRaftServer(), division.getMemberId().getGroupId());
       assertThat(threads()).isEmpty();
-      await(store.write(0, WriteBatch.builder().put(bytes("a"), bytes("1")).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), bytes("1")).build()));
       assertThat(store.reader(0).get(bytes("a"))).isPresent();
     }
   }

@@ -19,7 +19,7 @@ class RatisLogWorkerStopperTest {
   @Test
   void itsThreadEndsWithTheReplicaAndNotWhenItLooksNext() throws Exception {
     try (Store store = TestStores.at(directory, "partitions = 1").node("writing").open()) {
-      await(store.write(0, WriteBatch.builder().put(bytes("a"), bytes("1")).build()));
+      await(store.write(0, WriteBatch.uncheckedBuilder().put(bytes("a"), bytes("1")).build()));
       assertThat(isWriting()).isTrue();
       ReplicaTestAccess.stateMachine(store, 0).close();
       StoreCluster.soon().until(() -> !isWriting());

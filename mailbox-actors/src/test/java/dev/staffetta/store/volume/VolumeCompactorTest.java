@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.TestChunks;
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.leveldb.LevelDbLibrary;
 import dev.staffetta.store.leveldb.LevelDbStore;
 import dev.staffetta.store.throttle.Throttle;
@@ -89,7 +89,7 @@ class VolumeCompactorTest {
 
   @Test
   void aVolumeIsKeptForAReaderThatBeganBefore() throws IOException {
-    try (KeyValueScan scan = store.scan(StoreKeys.chunks())) {
+    try (KeyValueScan scan = store.scan(KeyFamily.CHUNK.range())) {
       deleteEvery(1);
       compactAll(Long.MAX_VALUE);
       IntStream.range(0, 100)

@@ -2,6 +2,7 @@ package dev.staffetta.admin.access;
 
 import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.admin.endpoint.Tenancy;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.Arrays;
@@ -74,10 +75,10 @@ final class TokenStore {
   }
 
   private static byte[] recordKey(String id) {
-    return AdminRecords.key(AdminRecords.TOKENS, "r", id);
+    return AdminRecords.key(KeyFamily.TOKEN, "r", id);
   }
 
   private static byte[] indexKey(String index, String position) {
-    return AdminRecords.key(AdminRecords.TOKENS, "i", index, position);
+    return AdminRecords.key(KeyFamily.TOKEN, "i", index, position);
   }
 }

@@ -5,6 +5,7 @@ import dev.staffetta.admin.endpoint.AdminRecords;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.Page;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
@@ -26,7 +27,7 @@ final class AuditLog {
   static final String ALL = "*";
 
   private static final int PRUNED_PER_BATCH = 200;
-  private static final byte[] COUNT = AdminRecords.key(AdminRecords.AUDIT, "n");
+  private static final byte[] COUNT = AdminRecords.key(KeyFamily.AUDIT, "n");
 
   private final AdminRecords records;
   private final AdminSettings.Audit limits;
@@ -94,7 +95,7 @@ final class AuditLog {
   }
 
   private CompletionStage<List<KeyValueScan.Pair>> obsolete(long excess, Instant cutoff) {
-    KeyRange all = KeyRange.beginningWith(AdminRecords.key(AdminRecords.AUDIT, "r"));
+    KeyRange all = KeyRange.beginningWith(AdminRecords.key(KeyFamily.AUDIT, "r"));
     return excess > 0
         ? records.scan(all, (int) Math.min(excess, PRUNED_PER_BATCH))
         : records.scan(new KeyRange(all.from(), recordKey(positionAt(cutoff))), PRUNED_PER_BATCH);
@@ -135,11 +136,11 @@ final class AuditLog {
   }
 
   private static byte[] recordKey(String position) {
-    return AdminRecords.key(AdminRecords.AUDIT, "r", position);
+    return AdminRecords.key(KeyFamily.AUDIT, "r", position);
   }
 
   private static byte[] indexKey(String index, String position) {
-    return AdminRecords.key(AdminRecords.AUDIT, "i", index, invert(position));
+    return AdminRecords.key(KeyFamily.AUDIT, "i", index, invert(position));
   }
 
   /** Reverses the order of positions, since the store scans only upwards. */

@@ -1,10 +1,10 @@
 package dev.staffetta.admin.endpoint;
 
-import com.google.common.primitives.Bytes;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
@@ -19,9 +19,8 @@ import java.util.concurrent.CompletionStage;
  * are JSON. Every read goes to the leader, so it sees all acknowledged changes.
  */
 public final class AdminRecords {
-  public static final byte TOKENS = (byte) 0xA0;
-  public static final byte ADMINISTRATORS = (byte) 0xA1;
-  public static final byte AUDIT = (byte) 0xA3;
+
+  public static final KeyFamily ADMINISTRATORS = KeyFamily.ADMINISTRATOR;
 
   private static final int PARTITION = 0;
 
@@ -34,9 +33,8 @@ public final class AdminRecords {
   }
 
   /** A key of parts that contain no zero character. It is a prefix of the keys with more parts. */
-  public static byte[] key(byte prefix, String... parts) {
-    byte[] text = (String.join("\0", parts) + "\0").getBytes(StandardCharsets.UTF_8);
-    return Bytes.concat(new byte[] {prefix}, text);
+  public static byte[] key(KeyFamily family, String... parts) {
+    return family.key().utf8(String.join("\0", parts)).tag(0).build();
   }
 
   /** The last part of a {@link #key}. */

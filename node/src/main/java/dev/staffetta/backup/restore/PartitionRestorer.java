@@ -25,8 +25,8 @@ import java.util.TreeSet;
 
 /**
  * Writes one partition of a backup into a new store. If the store has another number of partitions,
- * or the saved cluster had split, each record goes where {@link RecordKind} says, and each message
- * to all who refer to it.
+ * or the saved cluster had split, each record goes where {@link RestoreRouter} says, and each
+ * message to all who refer to it.
  */
 final class PartitionRestorer {
   private static final int ROW_OVERHEAD_BYTES = 16;
@@ -61,11 +61,11 @@ final class PartitionRestorer {
   private void restoreRecord(TableRow row, RecordTable contents) {
     byte[] key = row.getKey().toByteArray();
     byte[] value = row.getValue().toByteArray();
-    if (RecordKind.isOfOldCluster(key)) {
+    if (RestoreRouter.isOfOldCluster(key)) {
       return;
     }
     OptionalInt target =
-        keepsPartitions ? OptionalInt.of(partition) : RecordKind.repartition(key, job.store());
+        keepsPartitions ? OptionalInt.of(partition) : RestoreRouter.repartition(key, job.store());
     if (target.isPresent()) {
       loader.add(
           target.getAsInt(),
@@ -101,7 +101,7 @@ final class PartitionRestorer {
         List.of(KeyRange.beginningWith(StoreKeys.references(id)), StoreKeys.holders(id))) {
       try (KeyValueScan scan = records.scan(owners)) {
         scan.forEachRemaining(
-            owner -> RecordKind.repartition(owner.key(), job.store()).ifPresent(targets::add));
+            owner -> RestoreRouter.repartition(owner.key(), job.store()).ifPresent(targets::add));
       }
     }
     Optional<Instant> sweep =

@@ -36,7 +36,7 @@ final class StoreLoader {
 
   /** Adds changes of about this size. They must be safe to apply twice. */
   void add(int partition, int bytes, Consumer<WriteBatch.Builder> changes) {
-    changes.accept(open.computeIfAbsent(partition, none -> WriteBatch.builder()));
+    changes.accept(open.computeIfAbsent(partition, none -> WriteBatch.uncheckedBuilder()));
     totalOpenBytes += bytes;
     if (openBytes.merge(partition, bytes, Integer::sum) >= BATCH_BYTES) {
       send(partition);

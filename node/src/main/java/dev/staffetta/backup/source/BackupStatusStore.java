@@ -5,6 +5,7 @@ import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.BackupStatus;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import java.util.function.Function;
  * The cluster's {@link BackupStatus}: one key of partition 0, changed by compare-and-set. Blocks.
  */
 public final class BackupStatusStore {
-  private static final byte STATUS = (byte) 0xB0;
 
   private final Store store;
 
@@ -59,6 +59,6 @@ public final class BackupStatusStore {
   }
 
   private static byte[] key() {
-    return new byte[] {STATUS};
+    return KeyFamily.BACKUP_STATUS.key().build();
   }
 }

@@ -12,6 +12,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
@@ -32,12 +33,10 @@ final class PartitionExport implements AutoCloseable {
   private static final int REPLY_BYTES = 768 << 10;
 
   private static final int BATCH_BYTES = 256 << 10;
-  private static final ContentId ANY = new ContentId(0, 0);
-  private static final byte CONTENT = StoreKeys.content(ANY)[0];
 
   /** Chunks are read by id, and the separate header is a copy of their beginning. */
-  private static final Set<Byte> MESSAGE_BYTES =
-      Set.of(StoreKeys.chunk(ANY, 0)[0], StoreKeys.header(ANY)[0]);
+  private static final Set<Integer> MESSAGE_BYTES =
+      Set.of(KeyFamily.CHUNK.prefix(), KeyFamily.HEADER.prefix());
 
   private final int partition;
   private final ReplicaView view;
@@ -51,9 +50,9 @@ final class PartitionExport implements AutoCloseable {
     this.partition = partition;
     this.view = view;
     this.epoch = view.epoch();
-    int first = StoreKeys.verificationRequest()[0] + 1;
+    int first = KeyFamily.VERIFICATION_REQUEST.prefix() + 1;
     for (int kind = first; kind < 0xFF; kind++) {
-      if (!MESSAGE_BYTES.contains((byte) kind)) {
+      if (!MESSAGE_BYTES.contains(kind)) {
         remaining.add(KeyRange.beginningWith(new byte[] {(byte) kind}));
       }
     }
@@ -104,7 +103,7 @@ final class PartitionExport implements AutoCloseable {
           KeyValueScan.Pair pair = scan.next();
           byte[] key = pair.key();
           byte[] value = pair.value();
-          if (key[0] == CONTENT) {
+          if (KeyFamily.CONTENT.contains(key)) {
             if (epoch == 0 || isInUse(StoreKeys.contentOf(key))) {
               addContent(key, value, contents, batch);
             }

@@ -9,7 +9,7 @@ import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.node.TestAdminRecords;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyFamily;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,8 +40,7 @@ class AuditLogTest {
           .extracting(one -> one.id() + " " + one.result())
           .containsExactly("5 unknown", "4 ok", "3 ok");
       await(log.prune(now.plus(Duration.ofDays(2))));
-      assertThat(await(records.scan(KeyRange.beginningWith(new byte[] {AdminRecords.AUDIT}), 10)))
-          .isEmpty();
+      assertThat(await(records.scan(KeyFamily.AUDIT.range(), 10))).isEmpty();
     }
   }
 

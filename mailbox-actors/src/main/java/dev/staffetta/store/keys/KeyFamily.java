@@ -1,0 +1,247 @@
+package dev.staffetta.store.keys;
+
+import static dev.staffetta.store.keys.KeyBuilder.CONTENT_ID_BYTES;
+import static dev.staffetta.store.keys.KeyOwner.ACCOUNT;
+import static dev.staffetta.store.keys.KeyOwner.ADDRESS;
+import static dev.staffetta.store.keys.KeyOwner.DOMAIN;
+import static dev.staffetta.store.keys.KeyOwner.ENTITY;
+import static dev.staffetta.store.keys.KeyOwner.NONE;
+
+import java.util.Optional;
+
+/**
+ * The table of all keys in the store. A family is the keys with one first byte. Its row says whose
+ * they are, and what a split, a cluster restore and the erasure of the owner do with them. Every
+ * key starts from {@link #key}, and a {@link WriteBatch} refuses a key of no family.
+ *
+ * <p>Each comment gives what follows the prefix. Numbers are big-endian, with their sizes in bytes;
+ * texts are UTF-8, and {@code 0} is a zero byte. A prefix never changes and is never reused.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // KeyOwner is a record of immutable values.
+public enum KeyFamily {
+  /** The index and term of the last log entry applied. */
+  APPLIED(0x00, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+  /** {@code batch id (16), part (4)}: a part of a batch that is too large for one log entry. */
+  STAGED(0x01, NONE, Split.KEEP_IN_PARENT, Restore.OMIT, Erasure.NO_OWNER),
+  /** Private to one replica, and hidden from readers; see {@code LocalKeys}. */
+  LOCAL(0x02, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+  /** The last request to verify the replicas. */
+  VERIFICATION_REQUEST(0x03, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+  /** The partition's {@link KeyShare} since its last split. */
+  SHARE(0x04, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+  /** The key at which the clean-up after a split resumes. */
+  CLEANUP_CURSOR(0x05, NONE, Split.COPY, Restore.OMIT, Erasure.NO_OWNER),
+
+  /** {@code persistence id 0, sequence number (8)}: an event. */
+  EVENT(0x10, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** {@code persistence id 0}: the highest sequence number, and up to which events are deleted. */
+  HIGHEST_SEQUENCE_NUMBER(0x11, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** {@code persistence id 0, sequence number (8)}: the root of a snapshot. */
+  SNAPSHOT(0x20, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** {@code persistence id 0, generation (8), number (4)}: a segment of snapshots. */
+  SNAPSHOT_SEGMENT(0x21, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** {@code persistence id 0}: the generation of the last snapshot that was started. */
+  SNAPSHOT_GENERATION(0x22, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+
+  /** {@code content id (16)}: the size and summary of a content. */
+  CONTENT(0x30, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code content id (16), chunk (4)}: its bytes. */
+  CHUNK(0x31, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code content id (16), persistence id 0, UID (8)}: an entity refers to the content. */
+  REFERENCE(0x32, ENTITY.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code milliseconds (8), content id (16)}: sweep the content then, if it is unreferenced. */
+  SWEEP(0x33, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code content id (16)}: the latest such time. */
+  NEWEST_SWEEP(0x34, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code content id (16)}: a copy of the header of a large content. */
+  HEADER(0x35, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code content id (16), account 0}: the account may read the content until it is swept. */
+  HOLDER(0x36, ACCOUNT.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+
+  /** {@code item id (16)}: a waiting item of the partition's relay queue. */
+  QUEUE_ITEM(0x40, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code destination 0, milliseconds (8), item id (16)}: when an item is due. */
+  QUEUE_DUE(0x41, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code milliseconds (8), item id (16)}: when an item was finished. */
+  QUEUE_FINISH_TIME(0x42, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code Message-ID or content id 0, item id (16)}: the items of a message. */
+  QUEUE_BY_MESSAGE(0x43, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code item id (16)}: a finished item. */
+  QUEUE_FINISHED_ITEM(0x44, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code destination 0, item id (16)}: the waiting items of a destination. */
+  QUEUE_BY_DESTINATION(0x45, NONE, Split.KEEP_IN_PARENT, Restore.REBUILD, Erasure.NO_OWNER),
+
+  /** {@code persistence id 0}: the account's password hash is still a weak one. */
+  WEAK_PASSWORD(0x50, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code account 0}: the total size of its messages. */
+  USED_BYTES(0x60, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code account 0}: its quota, unless that is the default. */
+  QUOTA(0x61, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /**
+   * {@code address or domain 0, ...}: the aliases that lead to an address ({@code AliasIndexKey}),
+   * and who may send as them, which outlives them ({@code AliasGrants}, {@code DefaultPostmaster}).
+   */
+  ALIAS_INDEX(0x62, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** The progress of building that index. */
+  ALIAS_INDEX_PROGRESS(0x63, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
+  /** The listings of domains and addresses; see {@code DirectoryKeys}. */
+  DIRECTORY(0x64, KeyOwner.LISTED_DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** The progress of building the partition's listings. */
+  DIRECTORY_PROGRESS(0x65, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+  /** {@code domain 0, name}: a certificate or ACME order; without a name, the renewal time. */
+  CERTIFICATE(0x66, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code queue (1), milliseconds (8), domain}: check the domain's certificate then. */
+  CERTIFICATE_CHECK(
+      0x67, DOMAIN.after(1 + Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+
+  /** {@code persistence id 0, modseq (8), UID (4)}: a message disappeared or reappeared. */
+  VISIBILITY_CHANGE(0x70, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code account 0, content id (16)}: the thread of a message. */
+  THREAD(0x71, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** The key at which the sweep of visibility changes resumes. */
+  VISIBILITY_SWEEP_CURSOR(0x72, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
+
+  /** {@code account 0, type 0}: a value of an account. */
+  ACCOUNT_DATA(0x80, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code milliseconds (8), account 0, type 0}: that value is due then. */
+  ACCOUNT_DATA_DUE(
+      0x81, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code type 0, account 0}: the accounts that have a value of a type. */
+  ACCOUNT_DATA_BY_TYPE(0x82, ACCOUNT.afterText(), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+
+  /** {@code domain 0}: how many recipients it has sent to lately. */
+  DOMAIN_RECIPIENTS(0x90, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code seconds (8), domain 0}: its DKIM key rotation is due then. */
+  DKIM_ROTATION(0x91, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
+  /** {@code persistence id 0, position (8)}: the records of one write of an import. */
+  IMPORT_RECORDS(0x98, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+
+  /** Admin API tokens and their indexes; see {@code TokenStore}. */
+  TOKEN(0xA0, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
+  /** {@code tenancy 0, account 0}: the index of domain administrators. */
+  ADMINISTRATOR(0xA1, ACCOUNT.afterText(), Split.KEEP_IN_FIRST, Restore.COPY, Erasure.KEEP),
+  /** {@code domain 0}: when it was last removed. */
+  DOMAIN_REMOVAL(0xA2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** The audit log and its indexes; see {@code AuditLog}. */
+  AUDIT(0xA3, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
+  /** {@code domain}: it has an OpenID Connect provider. */
+  OIDC_DOMAIN(0xA4, DOMAIN, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
+  /** The status of backups. */
+  BACKUP_STATUS(0xB0, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
+
+  /** {@code account 0, ...}: what undelete can restore; see {@code UndeleteKeys}. */
+  DELETED(0xD0, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code address 0, account 0}: an account with this address was removed. */
+  REMOVED_ACCOUNT(0xD1, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
+  /** {@code domain 0, ...}: its removals and restores; see {@code UndeleteKeys}. */
+  DOMAIN_HISTORY(0xD2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
+  /** {@code milliseconds (8), account or domain 0, kind (1), argument}: a {@code DueTask}. */
+  UNDELETE_TASK(0xD3, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE);
+
+  /** Where the keys are after their partition has split. */
+  public enum Split {
+    /** In the half that has their owner. */
+    FOLLOW_OWNER,
+    /** In partition 0, where they always are. */
+    KEEP_IN_FIRST,
+    /** In the partition that has split; the new one starts without them. */
+    KEEP_IN_PARENT,
+    /** In both halves. */
+    COPY
+  }
+
+  /**
+   * What the restore of a whole cluster does. If the partitions are those of the backup, all that
+   * is not omitted returns to its partition.
+   */
+  public enum Restore {
+    /** Copies each key to the partition that {@link Split} gives it. */
+    COPY,
+    /**
+     * Does not copy them into other partitions. Contents and waiting queue items are written anew,
+     * and background jobs start again.
+     */
+    REBUILD,
+    /** Leaves them out: they describe the old cluster. */
+    OMIT
+  }
+
+  /** What becomes of the keys when their owner is removed and purged. */
+  public enum Erasure {
+    /** They are gone when the erasure is complete. */
+    DELETE,
+    /** A background job deletes them later. */
+    EXPIRE,
+    /** Some or all of them stay, and the next owner of the name finds them. */
+    KEEP,
+    /** They belong to the partition or the cluster. */
+    NO_OWNER
+  }
+
+  private static final KeyFamily[] BY_PREFIX = new KeyFamily[256];
+
+  static {
+    for (KeyFamily family : values()) {
+      if (BY_PREFIX[family.prefix] != null) {
+        throw new IllegalStateException(family + " has the prefix of " + BY_PREFIX[family.prefix]);
+      }
+      BY_PREFIX[family.prefix] = family;
+    }
+  }
+
+  private final int prefix;
+  private final KeyOwner owner;
+  private final Split split;
+  private final Restore restore;
+  private final Erasure erasure;
+
+  KeyFamily(int prefix, KeyOwner owner, Split split, Restore restore, Erasure erasure) {
+    this.prefix = prefix;
+    this.owner = owner;
+    this.split = split;
+    this.restore = restore;
+    this.erasure = erasure;
+  }
+
+  /** The family of a key; empty if this release does not know its prefix. */
+  public static Optional<KeyFamily> of(byte[] key) {
+    return key.length == 0
+        ? Optional.empty()
+        : Optional.ofNullable(BY_PREFIX[Byte.toUnsignedInt(key[0])]);
+  }
+
+  /** Starts a key of this family. */
+  public KeyBuilder key() {
+    return new KeyBuilder(prefix);
+  }
+
+  /** All keys of this family. */
+  public KeyRange range() {
+    return key().range();
+  }
+
+  public boolean contains(byte[] key) {
+    return key.length > 0 && key[0] == (byte) prefix;
+  }
+
+  /** The first byte of its keys, unsigned. */
+  public int prefix() {
+    return prefix;
+  }
+
+  public KeyOwner owner() {
+    return owner;
+  }
+
+  public Split split() {
+    return split;
+  }
+
+  public Restore restore() {
+    return restore;
+  }
+
+  public Erasure erasure() {
+    return erasure;
+  }
+}
