@@ -1,5 +1,6 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.membership.ClusterMembership;
 import dev.staffetta.model.Refusal;
@@ -208,13 +209,8 @@ public final class ClusterNodeService {
                           r))
               .toCompletableFuture());
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                all.stream()
-                    .map(CompletableFuture::join)
-                    .sorted(Comparator.comparing(NodeMember::node))
-                    .toList());
+    return Stages.all(all)
+        .thenApply(found -> found.stream().sorted(Comparator.comparing(NodeMember::node)).toList());
   }
 
   private void compareClocks(PeerReports peers) {

@@ -1,12 +1,12 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.membership.ClusterMembership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
@@ -28,13 +28,11 @@ record PeerReports(
   /** Asks reachable nodes, chosen at random. Never fails. */
   CompletionStage<List<NodeStatusReport>> sample() {
     long began = System.nanoTime();
-    List<CompletableFuture<Optional<NodeStatusReport>>> asked =
-        someOtherNodes().stream().map(node -> ask.apply(node).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+    return Stages.map(someOtherNodes(), ask)
         .thenApply(
-            all ->
+            reports ->
                 System.nanoTime() - began < MAX_ROUND_TRIP.toNanos()
-                    ? asked.stream().flatMap(report -> report.join().stream()).toList()
+                    ? reports.stream().flatMap(Optional::stream).toList()
                     : List.of());
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelayLimitsSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -243,10 +243,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
   }
 
   private Behavior<Command> onOpenFailed(OpenFailed failure) {
-    Throwable cause =
-        failure.failure() instanceof CompletionException && failure.failure().getCause() != null
-            ? failure.failure().getCause()
-            : failure.failure();
+    Throwable cause = Stages.cause(failure.failure());
     boolean canFallBackToPlainText =
         cause instanceof HopFailedException failed
             && failed.stage() == HopFailedException.Stage.TLS

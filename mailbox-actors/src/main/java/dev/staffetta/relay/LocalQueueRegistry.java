@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.relay.RelayQueueCommand.Drain;
 import java.time.Duration;
 import java.util.Map;
@@ -48,9 +49,6 @@ final class LocalQueueRegistry {
 
   /** Drains all queues permanently, for node shutdown. */
   CompletionStage<Void> drainAll() {
-    return CompletableFuture.allOf(
-        queuesById.keySet().stream()
-            .map(id -> drain(id, true).toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
+    return Stages.map(queuesById.keySet(), id -> drain(id, true)).thenAccept(drained -> {});
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.model.Refusal;
@@ -405,19 +406,17 @@ final class ShardedQueueAdmin implements QueueAdmin {
 
   /** Asks all queues concurrently. */
   private <R> CompletionStage<QueueReplies<R>> askAll(IntFunction<CompletionStage<R>> request) {
-    List<CompletableFuture<Optional<R>>> all =
+    List<CompletionStage<Optional<R>>> all =
         IntStream.range(0, store.partitions())
             .mapToObj(request)
             .map(
                 answer ->
                     answer.thenApply(Optional::of).exceptionally(unresponsive -> Optional.empty()))
-            .map(CompletionStage::toCompletableFuture)
             .toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+    return Stages.all(all)
         .thenApply(
-            done -> {
-              List<R> answers =
-                  all.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+            replies -> {
+              List<R> answers = replies.stream().flatMap(Optional::stream).toList();
               return new QueueReplies<>(answers, all.size() - answers.size());
             });
   }

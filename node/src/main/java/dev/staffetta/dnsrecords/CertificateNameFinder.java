@@ -1,6 +1,7 @@
 package dev.staffetta.dnsrecords;
 
 import com.google.common.net.InetAddresses;
+import dev.staffetta.async.Stages;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.MailHost;
 import dev.staffetta.ports.Directory;
@@ -62,8 +63,7 @@ public final class CertificateNameFinder {
               names.forEach(domain -> wanted.add(DomainHostNames.of(domain)));
               Set<InetAddress> own = addresses(known.awake());
               UncachedDnsResolver.LookupSession look = dns.newSession();
-              return DnsRecordVerifier.all(
-                  wanted.stream().map(some -> served(some, own, look)).toList());
+              return Stages.all(wanted.stream().map(some -> served(some, own, look)).toList());
             })
         .thenCompose(found -> found);
   }
@@ -86,7 +86,7 @@ public final class CertificateNameFinder {
 
   private static CompletionStage<List<String>> served(
       List<String> names, Set<InetAddress> own, UncachedDnsResolver.LookupSession look) {
-    return DnsRecordVerifier.all(names.stream().map(name -> leadsHere(name, own, look)).toList())
+    return Stages.all(names.stream().map(name -> leadsHere(name, own, look)).toList())
         .thenApply(
             here -> {
               List<String> served = new ArrayList<>();

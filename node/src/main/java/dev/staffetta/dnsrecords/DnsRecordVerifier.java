@@ -1,6 +1,7 @@
 package dev.staffetta.dnsrecords;
 
 import com.google.common.net.InetAddresses;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.DomainsSettings.MtaSts;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.placement.MailHost;
@@ -100,7 +101,7 @@ final class DnsRecordVerifier {
     Optional<MailAddress> sender =
         isHost ? Optional.empty() : Optional.of(new MailAddress("postmaster", facts.domain()));
     CompletionStage<Answer<String>> texts = look.records(wanted.name(), "TXT");
-    return all(hosts.stream().map(host -> verdicts(host, sender)).toList())
+    return Stages.all(hosts.stream().map(host -> verdicts(host, sender)).toList())
         .thenCombine(
             texts,
             (verdicts, answer) -> {
@@ -119,7 +120,7 @@ final class DnsRecordVerifier {
     return addresses(host)
         .thenCompose(
             addresses ->
-                all(
+                Stages.all(
                     addresses.stream()
                         .map(
                             address ->
@@ -218,12 +219,5 @@ final class DnsRecordVerifier {
         found.stream().anyMatch(own::contains)
             ? DnsRecordVerdict.RIGHT
             : DnsRecordVerdict.wrong("points to " + String.join(", ", there)));
-  }
-
-  static <T> CompletionStage<List<T>> all(List<? extends CompletionStage<T>> stages) {
-    List<CompletableFuture<T>> futures =
-        stages.stream().map(CompletionStage::toCompletableFuture).toList();
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.dnsrecords;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.DomainsSettings;
 import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.config.ListenerService;
@@ -133,7 +134,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
     MtaStsPolicyChecker.check(facts, look)
         .map(policy -> inTime(policy, "mta-sts." + facts.domain(), "policy", false))
         .ifPresent(asked::add);
-    return DnsRecordVerifier.all(asked)
+    return Stages.all(asked)
         .thenCombine(
             reachability.check(facts.hosts(), judge, look),
             (records, reached) -> {

@@ -1,6 +1,7 @@
 package dev.staffetta.dnsrecords;
 
 import com.google.common.net.InetAddresses;
+import dev.staffetta.async.Stages;
 import dev.staffetta.dnsbl.DnsList;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.dnsbl.DnsListResult;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -61,7 +61,7 @@ final class SmtpReachabilityChecker {
   CompletionStage<List<DomainCheckFinding>> check(
       List<MailHost> hosts, DnsRecordVerifier judge, UncachedDnsResolver.LookupSession look) {
     DnsListChecker asked = new DnsListChecker(lists, look.names(), clock);
-    return DnsRecordVerifier.all(hosts.stream().map(host -> check(host, judge, asked)).toList())
+    return Stages.all(hosts.stream().map(host -> check(host, judge, asked)).toList())
         .thenApply(all -> all.stream().flatMap(List::stream).toList());
   }
 
@@ -71,7 +71,7 @@ final class SmtpReachabilityChecker {
         .published(host.name())
         .thenCompose(
             addresses ->
-                DnsRecordVerifier.all(
+                Stages.all(
                     Stream.concat(
                             addresses.stream().map(address -> reached(host, address)),
                             addresses.stream()
@@ -140,10 +140,7 @@ final class SmtpReachabilityChecker {
   }
 
   private static String why(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Stages.cause(failure);
     return Optional.ofNullable(cause.getMessage())
         .map(message -> message.replaceFirst("^Tcp command .* failed because of ", ""))
         .orElseGet(() -> cause.getClass().getSimpleName());

@@ -13,6 +13,7 @@ import dev.staffetta.admin.cluster.VerificationRounds;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.mail.InboundMailQueries;
 import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.Settings;
 import dev.staffetta.dnsrecords.DomainDnsAdvisor;
 import dev.staffetta.listen.InvalidCertificateException;
@@ -199,9 +200,7 @@ final class NodeAdminOperations implements AdminOperations {
                         .thenApply(round -> new VerificationRounds.Started(number, round))
                         .toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> new VerificationRounds(started.stream().map(CompletableFuture::join).toList()));
+    return Stages.all(started).thenApply(VerificationRounds::new);
   }
 
   @Override

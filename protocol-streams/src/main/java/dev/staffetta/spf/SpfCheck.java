@@ -6,6 +6,7 @@ import dev.staffetta.spf.SpfRecord.Directive;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -33,7 +34,7 @@ public final class SpfCheck {
   public static CompletionStage<SpfVerdict> of(
       SpfRequest request, String receiver, Instant now, DnsResolver dns) {
     SpfCheck check = new SpfCheck(request, new SpfDnsLookups(request, receiver, now, dns));
-    return ParallelLookups.done(request.domain())
+    return CompletableFuture.completedStage(request.domain())
         .thenCompose(check::checkHost)
         .thenCompose(check::withExplanation)
         .exceptionally(
@@ -57,7 +58,7 @@ public final class SpfCheck {
    */
   private CompletionStage<SpfVerdict> withExplanation(SpfDomainResult outcome) {
     if (outcome.result() != SpfResult.FAIL || outcome.explanation().isEmpty()) {
-      return ParallelLookups.done(verdict(outcome, ""));
+      return CompletableFuture.completedStage(verdict(outcome, ""));
     }
     SpfMacroString name = outcome.explanation().get().name();
     String domain = outcome.explanation().get().domain();
@@ -70,7 +71,7 @@ public final class SpfCheck {
 
   private CompletionStage<String> explanation(List<String> texts, String domain) {
     if (texts.size() != 1 || texts.get(0).length() > SpfLimits.MAX_RECORD_LENGTH) {
-      return ParallelLookups.done("");
+      return CompletableFuture.completedStage("");
     }
     try {
       return lookups
@@ -78,7 +79,7 @@ public final class SpfCheck {
               SpfMacroString.explanation(texts.get(0)), domain, SpfLimits.MAX_EXPLANATION_LENGTH)
           .thenApply(text -> isDisplayable(text) ? text : "");
     } catch (SpfSyntaxException e) {
-      return ParallelLookups.done("");
+      return CompletableFuture.completedStage("");
     }
   }
 
@@ -95,18 +96,19 @@ public final class SpfCheck {
   private CompletionStage<SpfDomainResult> checkHost(String domain) {
     return DnsName.isValid(domain) && domain.indexOf('.') > 0
         ? lookups.txtRecords(domain).thenCompose(texts -> selectAndEvaluate(texts, domain))
-        : ParallelLookups.done(SpfDomainResult.of(SpfResult.NONE, "no valid domain to check"));
+        : CompletableFuture.completedStage(
+            SpfDomainResult.of(SpfResult.NONE, "no valid domain to check"));
   }
 
   /** Selects the SPF record among the TXT records, and evaluates it (RFC 7208 4.5). */
   private CompletionStage<SpfDomainResult> selectAndEvaluate(Answer<String> texts, String domain) {
     if (texts instanceof Answer.Failed) {
-      return ParallelLookups.done(
+      return CompletableFuture.completedStage(
           SpfDomainResult.of(SpfResult.TEMPERROR, "temporary DNS failure looking up " + domain));
     }
     List<String> records = texts.orNone().stream().filter(SpfRecordParser::isRecord).toList();
     if (records.size() != 1) {
-      return ParallelLookups.done(
+      return CompletableFuture.completedStage(
           records.isEmpty()
               ? SpfDomainResult.of(SpfResult.NONE, domain + " has no SPF record")
               : SpfDomainResult.of(SpfResult.PERMERROR, domain + " has more than one SPF record"));
@@ -115,7 +117,7 @@ public final class SpfCheck {
       return evaluate(SpfRecordParser.parse(records.get(0)), domain, 0);
     } catch (SpfSyntaxException e) {
       String reason = "the SPF record of " + domain + " is invalid: " + e.getMessage();
-      return ParallelLookups.done(SpfDomainResult.of(SpfResult.PERMERROR, reason));
+      return CompletableFuture.completedStage(SpfDomainResult.of(SpfResult.PERMERROR, reason));
     }
   }
 
@@ -130,17 +132,17 @@ public final class SpfCheck {
       if (mechanism instanceof SpfMechanism.All
           || (mechanism instanceof SpfMechanism.IpRange literal
               && literal.network().contains(request.client()))) {
-        return ParallelLookups.done(matched(directive, domain, record));
+        return CompletableFuture.completedStage(matched(directive, domain, record));
       } else if (!(mechanism instanceof SpfMechanism.IpRange) && canMatch(mechanism)) {
         int next = i + 1;
         return evaluateDnsMechanism(mechanism, domain)
             .thenCompose(
                 match -> {
                   if (match instanceof MechanismMatch.Failed failed) {
-                    return ParallelLookups.done(failed.outcome());
+                    return CompletableFuture.completedStage(failed.outcome());
                   }
                   return match.equals(MechanismMatch.of(true))
-                      ? ParallelLookups.done(matched(directive, domain, record))
+                      ? CompletableFuture.completedStage(matched(directive, domain, record))
                       : evaluate(record, domain, next);
                 });
       }
@@ -150,7 +152,7 @@ public final class SpfCheck {
         .map(target -> redirect(target, domain))
         .orElseGet(
             () ->
-                ParallelLookups.done(
+                CompletableFuture.completedStage(
                     SpfDomainResult.of(
                         SpfResult.NEUTRAL, "nothing in the SPF record of " + domain + " matches")));
   }
@@ -172,7 +174,10 @@ public final class SpfCheck {
       SpfMechanism mechanism, String domain) {
     return lookups
         .beginTerm()
-        .map(tooMany -> ParallelLookups.<MechanismMatch>done(new MechanismMatch.Failed(tooMany)))
+        .map(
+            tooMany ->
+                CompletableFuture.<MechanismMatch>completedStage(
+                    new MechanismMatch.Failed(tooMany)))
         .orElseGet(
             () ->
                 lookups
@@ -208,7 +213,7 @@ public final class SpfCheck {
   private CompletionStage<SpfDomainResult> redirect(SpfMacroString target, String domain) {
     return lookups
         .beginTerm()
-        .map(ParallelLookups::done)
+        .map(CompletableFuture::completedStage)
         .orElseGet(
             () ->
                 lookups

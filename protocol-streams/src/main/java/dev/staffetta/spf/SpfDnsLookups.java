@@ -1,5 +1,6 @@
 package dev.staffetta.spf;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.IpNetwork;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DnsResolver.Answer;
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -46,7 +48,7 @@ final class SpfDnsLookups {
   CompletionStage<Answer<String>> txtRecords(String name) {
     return DnsName.isValid(name)
         ? dns.txtRecords(name)
-        : ParallelLookups.done(new Answer.NoRecords<String>(true));
+        : CompletableFuture.completedStage(new Answer.NoRecords<String>(true));
   }
 
   /** The target name of a term: its expanded domain-spec, or else the record's own domain. */
@@ -55,7 +57,7 @@ final class SpfDnsLookups {
         .map(
             text ->
                 expand(text, domain, SpfLimits.MAX_NAME_LENGTH).thenApply(DnsName::truncateLeft))
-        .orElseGet(() -> ParallelLookups.done(domain));
+        .orElseGet(() -> CompletableFuture.completedStage(domain));
   }
 
   /**
@@ -66,7 +68,8 @@ final class SpfDnsLookups {
     return text.has('p')
         ? clientNames()
             .thenApply(ptrNames -> text.expand(values(domain, ptrNames.preferredFor(domain)), most))
-        : ParallelLookups.done(text.expand(values(domain, SpfMacroValues.UNKNOWN), most));
+        : CompletableFuture.completedStage(
+            text.expand(values(domain, SpfMacroValues.UNKNOWN), most));
   }
 
   private SpfMacroValues values(String domain, String hostName) {
@@ -97,7 +100,9 @@ final class SpfDnsLookups {
   /** Evaluates the exists mechanism, with an A lookup even for an IPv6 client (RFC 7208 5.7). */
   CompletionStage<MechanismMatch> matchExists(String name) {
     CompletionStage<Answer<InetAddress>> answer =
-        DnsName.isValid(name) ? dns.ipv4(name) : ParallelLookups.done(new Answer.NoRecords<>(true));
+        DnsName.isValid(name)
+            ? dns.ipv4(name)
+            : CompletableFuture.completedStage(new Answer.NoRecords<>(true));
     return answer.thenApply(found -> match(found, name, true));
   }
 
@@ -118,19 +123,19 @@ final class SpfDnsLookups {
     CompletionStage<Answer<String>> answer =
         DnsName.isValid(domain)
             ? dns.mxHosts(domain)
-            : ParallelLookups.done(new Answer.NoRecords<>(true));
+            : CompletableFuture.completedStage(new Answer.NoRecords<>(true));
     return answer.thenCompose(
         found -> {
           List<String> hosts = found.orNone();
           if (hosts.isEmpty()) {
-            return ParallelLookups.done(match(found, domain, false));
+            return CompletableFuture.completedStage(match(found, domain, false));
           } else if (hosts.size() > SpfLimits.MAX_HOSTS) {
-            return ParallelLookups.done(
+            return CompletableFuture.completedStage(
                 MechanismMatch.failed(
                     SpfResult.PERMERROR,
                     domain + " has more than " + SpfLimits.MAX_HOSTS + " MX hosts"));
           }
-          return ParallelLookups.all(hosts, this::addresses)
+          return Stages.map(hosts, this::addresses)
               .thenApply(addresses -> anyOf(hosts, addresses, prefixes));
         });
   }

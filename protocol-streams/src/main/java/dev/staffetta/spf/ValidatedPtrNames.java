@@ -1,11 +1,13 @@
 package dev.staffetta.spf;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DnsResolver.Answer;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -21,7 +23,7 @@ public record ValidatedPtrNames(List<String> confirmed, boolean isVoid) {
         .thenCompose(
             hosts -> {
               List<String> candidates = hosts.orNone().stream().limit(SpfLimits.MAX_HOSTS).toList();
-              return ParallelLookups.all(candidates, host -> addresses(host, client, dns))
+              return Stages.map(candidates, host -> addresses(host, client, dns))
                   .thenApply(
                       found ->
                           new ValidatedPtrNames(
@@ -37,7 +39,7 @@ public record ValidatedPtrNames(List<String> confirmed, boolean isVoid) {
   static CompletionStage<Answer<InetAddress>> addresses(
       String host, InetAddress client, DnsResolver dns) {
     if (!DnsName.isValid(host)) {
-      return ParallelLookups.done(new Answer.NoRecords<>(true));
+      return CompletableFuture.completedStage(new Answer.NoRecords<>(true));
     }
     return client instanceof Inet4Address ? dns.ipv4(host) : dns.ipv6(host);
   }

@@ -8,6 +8,7 @@ import dev.staffetta.account.password.HashingQueue;
 import dev.staffetta.account.password.HashingQueue.Requester;
 import dev.staffetta.account.password.PasswordCache;
 import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.config.LdapSettings;
 import dev.staffetta.model.AccountId;
@@ -15,7 +16,6 @@ import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -243,7 +243,7 @@ final class LdapPasswordVerifier {
   private void silent(Throwable failure) {
     long now = nanoTime.getAsLong();
     if (silentUntil.getAndSet(now + OUTAGE_BACKOFF.toNanos()) - now <= 0) {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwable cause = Stages.cause(failure);
       log.warn(
           "LDAP directory unavailable, only users with a cached recent login can log in: {}",
           cause.getMessage() == null ? "no response within " + timeout : cause.getMessage());

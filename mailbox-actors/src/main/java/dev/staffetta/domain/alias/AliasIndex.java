@@ -1,5 +1,6 @@
 package dev.staffetta.domain.alias;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
@@ -124,14 +125,10 @@ public final class AliasIndex {
           .computeIfAbsent(store.partitionOf(key.name()), partition -> WriteBatch.builder())
           .put(key.bytes(), new byte[0]);
     }
-    return CompletableFuture.allOf(
-        batches.entrySet().stream()
-            .map(
-                batch ->
-                    store
-                        .writeAtLeader(batch.getKey(), batch.getValue().build())
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
+    return Stages.map(
+            batches.entrySet(),
+            batch -> store.writeAtLeader(batch.getKey(), batch.getValue().build()))
+        .thenAccept(written -> {});
   }
 
   /** Notes that a domain is about to refer to an account's future address. */

@@ -1,6 +1,7 @@
 package dev.staffetta.domain.alias;
 
 import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AccountForward;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DistributionList;
@@ -170,17 +171,10 @@ public final class ShardedAliases {
    */
   private CompletionStage<List<MailAddress>> checked(
       MailAddress address, List<MailAddress> targets) {
-    List<CompletableFuture<MailAddress>> checks =
-        targets.stream()
-            .map(
-                target ->
-                    recipients
-                        .withoutAliasDomain(target)
-                        .thenCompose(meant -> checked(address, meant))
-                        .toCompletableFuture())
-            .toList();
-    return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> checks.stream().map(CompletableFuture::join).toList())
+    return Stages.map(
+            targets,
+            target ->
+                recipients.withoutAliasDomain(target).thenCompose(meant -> checked(address, meant)))
         .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.domain.dkim;
 
 import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.async.Stages;
 import dev.staffetta.dkim.DkimSigner;
 import dev.staffetta.dkim.DkimSigningKey;
 import dev.staffetta.domain.entity.DomainDkimKey;
@@ -104,7 +105,7 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   }
 
   private static List<DkimSigningKey> noneIfNoDomain(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Stages.cause(failure);
     if (cause instanceof Refusal refusal && refusal.code() == Refusal.Code.NONEXISTENT) {
       return List.of();
     }

@@ -1,6 +1,7 @@
 package dev.staffetta.domain.recipient;
 
 import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
@@ -241,7 +242,7 @@ public final class RecipientResolver {
       return CompletableFuture.completedStage(before);
     }
     List<MailAddress> addresses = List.copyOf(open.keySet());
-    return resolveAll(addresses, resolver)
+    return Stages.map(addresses, resolver)
         .thenCompose(
             resolutions -> {
               Map<MailAddress, AliasExpansion.Lookup> steps = new LinkedHashMap<>();
@@ -254,14 +255,5 @@ public final class RecipientResolver {
               int room = MAX_ADDRESSES - trail.steps().size();
               return follow(trail, trail.unresolved(steps.keySet(), room), resolver, depth + 1);
             });
-  }
-
-  private static CompletionStage<List<AddressResolution>> resolveAll(
-      List<MailAddress> addresses,
-      Function<MailAddress, CompletionStage<AddressResolution>> resolver) {
-    List<CompletableFuture<AddressResolution>> all =
-        addresses.stream().map(address -> resolver.apply(address).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelayDnsSettings;
 import dev.staffetta.relay.route.DnsCache.Question;
 import java.net.SocketTimeoutException;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -199,10 +199,7 @@ final class CachingDnsClient {
   }
 
   private static String describe(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null && cause instanceof CompletionException) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Stages.cause(failure);
     return cause instanceof TimeoutException || cause instanceof SocketTimeoutException
         ? "no name server answered in time"
         : Optional.ofNullable(cause.getMessage()).orElse(cause.getClass().getSimpleName());

@@ -1,5 +1,6 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelayDnsSettings.AddressFamily;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -7,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.xbill.DNS.AAAARecord;
@@ -38,14 +38,9 @@ record HostAddresses(
   /** Looks up a host's addresses in the given families. */
   static CompletionStage<HostAddresses> of(
       CachingDnsClient dns, List<AddressFamily> families, Name host, Random random) {
-    List<CompletableFuture<DnsAnswer>> lookups =
-        families.stream()
-            .map(family -> family == AddressFamily.IPV6 ? Type.AAAA : Type.A)
-            .map(type -> dns.query(host, type).toCompletableFuture())
-            .toList();
-    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> of(host, lookups.stream().map(CompletableFuture::join).toList(), random));
+    return Stages.map(
+            families, family -> dns.query(host, family == AddressFamily.IPV6 ? Type.AAAA : Type.A))
+        .thenApply(answers -> of(host, answers, random));
   }
 
   private static HostAddresses of(Name host, List<DnsAnswer> answers, Random random) {

@@ -1,5 +1,6 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelayTlsSettings;
 import dev.staffetta.relay.tlsrpt.TlsResultCollector;
 import dev.staffetta.relay.tlsrpt.TlsResultType;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -230,10 +230,7 @@ final class MtaStsPolicyCache {
   }
 
   private static String describe(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Stages.cause(failure);
     return cause.getClass().getSimpleName() + " " + cause.getMessage();
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.IpAddresses;
 import dev.staffetta.config.RelayRoutesSettings.ConfiguredRoute;
 import dev.staffetta.config.RelaySettings;
@@ -14,14 +15,12 @@ import dev.staffetta.smtp.client.RemoteReply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -239,13 +238,15 @@ public final class MxRouteResolver implements RouteResolver {
 
   private CompletionStage<Route> route(
       Name domain, MxHosts mxHosts, TlsRequirement tlsRequirement) {
-    return all(mxHosts.hosts(), mx -> addresses(mx.host()).thenApply(found -> new Host(mx, found)))
+    return Stages.map(
+            mxHosts.hosts(), mx -> addresses(mx.host()).thenApply(found -> new Host(mx, found)))
         .thenApply(hosts -> withoutOwnHosts(domain, hosts))
         .thenCompose(
             hosts ->
                 tlsPolicyResolver
                     .ofDomain(mxHosts.domain(), mxHosts.isSecure(), tlsRequirement)
-                    .thenCompose(domainPolicy -> all(hosts, host -> hops(domainPolicy, host)))
+                    .thenCompose(
+                        domainPolicy -> Stages.map(hosts, host -> hops(domainPolicy, host)))
                     .thenApply(hops -> route(hosts, hops)));
   }
 
@@ -353,23 +354,12 @@ public final class MxRouteResolver implements RouteResolver {
     return HostAddresses.of(dns, settings.dns().families(), host, random);
   }
 
-  private static <T, R> CompletionStage<List<R>> all(
-      List<T> items, Function<T, CompletionStage<R>> lookup) {
-    List<CompletableFuture<R>> lookups = new ArrayList<>();
-    items.forEach(item -> lookups.add(lookup.apply(item).toCompletableFuture()));
-    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
-        .thenApply(done -> lookups.stream().map(CompletableFuture::join).toList());
-  }
-
   private static Route noRoute(String domain, Throwable failure) {
     return new Route.None(reply(domain, failure));
   }
 
   private static RemoteReply reply(String subject, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Stages.cause(failure);
     if (cause instanceof NoUsableHostException none) {
       return none.reply();
     }

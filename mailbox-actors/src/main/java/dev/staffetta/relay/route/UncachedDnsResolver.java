@@ -1,11 +1,11 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DnsResolver.Answer;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -98,12 +98,7 @@ public final class UncachedDnsResolver {
               .orElseThrow(() -> new IllegalArgumentException("not a domain: " + domain));
       return new HttpsPolicyFetcher(system, settings, dns, sslContext, HTTPS_PORT)
           .fetch(name)
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedStage(
-                      failure instanceof CompletionException && failure.getCause() != null
-                          ? failure.getCause()
-                          : failure));
+          .exceptionallyCompose(failure -> CompletableFuture.failedStage(Stages.cause(failure)));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.relay.tlsrpt;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.client.HopFailedException;
@@ -13,7 +14,6 @@ import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -61,10 +61,7 @@ final class DirectReportMailer {
   }
 
   private static boolean canFallBackToPlainText(NextHop hop, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Stages.cause(failure);
     return cause instanceof HopFailedException failed
         && failed.stage() == HopFailedException.Stage.TLS
         && hop.security().mode() == HopSecurity.Mode.OPPORTUNISTIC;

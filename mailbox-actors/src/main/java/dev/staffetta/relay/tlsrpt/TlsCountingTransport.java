@@ -1,5 +1,6 @@
 package dev.staffetta.relay.tlsrpt;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.smtp.client.HopFailedException;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.NextHop;
@@ -7,7 +8,6 @@ import dev.staffetta.smtp.client.TlsPolicy;
 import dev.staffetta.smtp.client.TlsProblem;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Opens connections through another transport and counts their TLS results. */
@@ -35,7 +35,7 @@ public final class TlsCountingTransport implements MailTransport {
   private void count(TlsPolicy policy, NextHop hop, Channel channel, Throwable failure) {
     if (failure == null) {
       count(policy, hop, channel.problem(), "");
-    } else if (cause(failure) instanceof HopFailedException failed
+    } else if (Stages.cause(failure) instanceof HopFailedException failed
         && failed.problem().isPresent()) {
       count(policy, hop, failed.problem(), failed.reply().text());
     }
@@ -54,11 +54,5 @@ public final class TlsCountingTransport implements MailTransport {
               hop.source().map(InetAddress::getHostAddress).orElse(""),
               reason));
     }
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

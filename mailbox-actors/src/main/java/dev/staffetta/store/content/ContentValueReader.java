@@ -1,5 +1,6 @@
 package dev.staffetta.store.content;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.StoreException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -51,7 +51,7 @@ final class ContentValueReader {
         .read(partition, reader -> Optional.of(reading.apply(reader)))
         .exceptionallyCompose(
             failure -> {
-              Throwable cause = cause(failure);
+              Throwable cause = Stages.cause(failure);
               return isNotHere(cause)
                   ? CompletableFuture.completedFuture(Optional.empty())
                   : CompletableFuture.failedFuture(cause);
@@ -107,12 +107,6 @@ final class ContentValueReader {
               return collectAtLeader(
                   partition, keys.subList(now.size(), keys.size()), atOnce, into);
             });
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 
   /** Values that came together, to be read as from a replica. Of one thread at a time. */

@@ -3,6 +3,7 @@ package dev.staffetta.store.content;
 import com.google.common.base.Throwables;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -470,7 +471,7 @@ public final class StoredContentStore implements ContentStore {
       if (failure == null) {
         return bytes;
       }
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwable cause = Stages.cause(failure);
       Throwables.throwIfUnchecked(cause);
       throw new CompletionException(cause);
     };

@@ -1,10 +1,10 @@
 package dev.staffetta.store.leader;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.store.link.LeaderRequestDispatcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -65,10 +65,7 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
 
   /** The group or the server is closed: nothing will come of it. */
   private static boolean isClosed(Throwable failure) {
-    Throwable inner =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable inner = Stages.cause(failure);
     return inner instanceof GroupMismatchException || inner instanceof AlreadyClosedException;
   }
 

@@ -1,12 +1,12 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.store.disk.RaftMetadata;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -317,10 +317,7 @@ final class LinkListener {
     }
 
     private String reason(Throwable failure) {
-      Throwable inner =
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure;
+      Throwable inner = Stages.cause(failure);
       return inner.getClass().getSimpleName() + ": " + inner.getMessage();
     }
 

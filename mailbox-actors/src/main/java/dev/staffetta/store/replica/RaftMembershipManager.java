@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StorePeer;
@@ -153,7 +154,7 @@ final class RaftMembershipManager {
     } catch (CompletionException e) {
       partition.discard("it cannot be opened");
       partition.setUnhealthyReason(
-          Optional.of(partition + " cannot be opened again: " + inner(e).getMessage()));
+          Optional.of(partition + " cannot be opened again: " + Stages.cause(e).getMessage()));
       partition.setDamaged(DamagedReplicaException.indicatesDamage(e));
       throw e;
     }
@@ -338,7 +339,7 @@ final class RaftMembershipManager {
    * on (seen for minutes; 3.2.0, {@code TransferLeadership.start}). The next election ends it.
    */
   private void endIfStuck(Partition partition, Optional<Throwable> failure) {
-    String why = failure.map(f -> String.valueOf(inner(f).getMessage())).orElse("");
+    String why = failure.map(f -> String.valueOf(Stages.cause(f).getMessage())).orElse("");
     if (STUCK_TRANSFER_MESSAGES.stream().anyMatch(why::contains)) {
       log.warn("{} could not be handed over; its leader steps down: {}", partition, firstLine(why));
       var unused = answered(partition, () -> handOver(partition, Optional.empty()));
@@ -364,7 +365,7 @@ final class RaftMembershipManager {
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (answer, failure) -> {
-              Throwable why = failure != null ? inner(failure) : answer.getException();
+              Throwable why = failure != null ? Stages.cause(failure) : answer.getException();
               if (why != null) {
                 throw refusal(partition, why);
               }
@@ -387,14 +388,6 @@ final class RaftMembershipManager {
         why instanceof TimeoutException
             ? "not done within " + timeout.toSeconds() + " s, it may still be going on"
             : String.valueOf(why.getMessage()));
-  }
-
-  private static Throwable inner(Throwable failure) {
-    Throwable inner = failure;
-    while (inner instanceof CompletionException && inner.getCause() != null) {
-      inner = inner.getCause();
-    }
-    return inner;
   }
 
   private static Refusal unavailable(Partition partition, String because) {

@@ -3,6 +3,7 @@ package dev.staffetta.admin.cluster;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admission.AccountLoad;
 import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.async.Stages;
 import dev.staffetta.ports.Directory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +37,7 @@ public final class LoadRoutes {
   }
 
   private CompletionStage<List<AccountLoadBody>> busiest() {
-    List<CompletableFuture<AccountLoadBody>> rows =
-        admission.get().top(MAX_ACCOUNTS).stream().map(this::withCurrentAddress).toList();
-    return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> rows.stream().map(CompletableFuture::join).toList());
+    return Stages.map(admission.get().top(MAX_ACCOUNTS), this::withCurrentAddress);
   }
 
   /** The list is needed most when the cluster is slow, so an earlier address will do. */

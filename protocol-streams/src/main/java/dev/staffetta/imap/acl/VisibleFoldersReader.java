@@ -1,5 +1,6 @@
 package dev.staffetta.imap.acl;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.imap.acl.OtherUsersNamespace.SharedName;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
@@ -120,10 +121,8 @@ public final class VisibleFoldersReader {
   }
 
   private CompletionStage<List<AccountFolders>> trees(Stream<Access> accounts) {
-    List<CompletableFuture<Optional<AccountFolders>>> reads =
-        accounts.map(access -> tree(access).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> reads.stream().flatMap(read -> read.join().stream()).toList());
+    return Stages.map(accounts.toList(), this::tree)
+        .thenApply(trees -> trees.stream().flatMap(Optional::stream).toList());
   }
 
   /**
