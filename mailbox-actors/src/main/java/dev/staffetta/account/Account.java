@@ -54,7 +54,10 @@ public final class Account
   public static final EntityTypeKey<AccountCommand> TYPE =
       EntityTypeKey.create(AccountCommand.class, "Account");
 
-  /** How long who deletes a mailbox waits for its messages to be gone. */
+  /**
+   * Maximum time that the reply to a folder deletion waits for the mailbox's messages to be
+   * deleted.
+   */
   private static final Duration MAX_DELETION_WAIT = Duration.ofMillis(500);
 
   private static final long BYTES_PER_FOLDER = 256;
@@ -62,49 +65,49 @@ public final class Account
   private final AccountId id;
   private final AccountSettings settings;
   private final Clock clock;
-  private final long epoch;
+  private final long recoveryEpoch;
   private final ActorContext<AccountCommand> context;
   private final TimerScheduler<AccountCommand> timers;
 
-  // What follows is this incarnation's alone and is used on the actor's thread only.
+  // The following fields are not persisted, and are used only on the actor's thread.
 
-  private final RecipientRateLimiter recipients;
-  private final MailboxTaskRunner chores;
+  private final RecipientRateLimiter recipientLimiter;
+  private final MailboxTaskRunner taskRunner;
   private final MaildropHolder maildropHolder;
-  private final TotpAttemptLimiter wrongCodes = new TotpAttemptLimiter();
+  private final TotpAttemptLimiter totpLimiter = new TotpAttemptLimiter();
 
-  /** An account. */
+  /** Creates the behavior of an account entity. */
   public static Behavior<AccountCommand> create(
-      AccountId id, AccountSettings settings, AccountCollaborators neighbours, Clock clock) {
+      AccountId id, AccountSettings settings, AccountCollaborators collaborators, Clock clock) {
     return start(
-        AccountCommand.class, start -> new Account(id, settings, neighbours, clock, start));
+        AccountCommand.class, start -> new Account(id, settings, collaborators, clock, start));
   }
 
   private Account(
       AccountId id,
       AccountSettings settings,
-      AccountCollaborators neighbours,
+      AccountCollaborators collaborators,
       Clock clock,
       StartContext<AccountCommand> start) {
     super(
         persistenceId(id),
         start,
-        neighbours.place(),
+        collaborators.place(),
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.id = id;
     this.settings = settings;
     this.clock = clock;
-    this.epoch = neighbours.place().recoveryEpoch();
+    this.recoveryEpoch = collaborators.place().recoveryEpoch();
     this.context = start.context();
     this.timers = start.timers();
-    this.recipients = new RecipientRateLimiter(settings.submission());
-    this.chores = new MailboxTaskRunner(id, neighbours, context);
+    this.recipientLimiter = new RecipientRateLimiter(settings.submission());
+    this.taskRunner = new MailboxTaskRunner(id, collaborators, context);
     this.maildropHolder = new MaildropHolder(context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
 
-  /** What an account's events are filed under. */
+  /** The persistence id under which an account's events are stored. */
   static String persistenceId(AccountId id) {
     return "Account|" + id.key();
   }
@@ -122,16 +125,17 @@ public final class Account
 
   @Override
   protected AccountContext decisionContext(long lastChange) {
-    return new AccountContext(clock.instant(), settings, lastChange, epoch);
+    return new AccountContext(clock.instant(), settings, lastChange, recoveryEpoch);
   }
 
   @Override
   protected void recovered(AccountState state) {
-    if (state.stage() == Stage.ACTIVE && state.epoch() < epoch) {
-      // Written before any question is answered: its flush is queued ahead of the store's reply.
+    if (state.stage() == Stage.ACTIVE && state.epoch() < recoveryEpoch) {
+      // The renewal is written before any query is answered: its flush is queued ahead of the
+      // store's reply.
       enqueue(new AccountCommand.Renew(context.getSystem().ignoreRef()));
     }
-    chores.start(state);
+    taskRunner.start(state);
     if (state.maildropLease().isPresent()) {
       maildropHolder.await();
       timers.startSingleTimer(Signal.GRACE_OVER, settings.maildropGrace());
@@ -140,22 +144,25 @@ public final class Account
 
   @Override
   protected void written(AccountState state) {
-    chores.start(state);
+    taskRunner.start(state);
   }
 
   @Override
   protected void confirmed(AccountState state) {
     if (isIdle()) {
-      leaveIfAbsent(state);
+      passivateIfAbsent(state);
     }
   }
 
   @Override
   protected void ended() {
-    chores.refuseAll();
+    taskRunner.refuseAll();
   }
 
-  /** Some are answered only when a mailbox has done its part, and one watches who asks. */
+  /**
+   * Handles the commands whose reply waits for a mailbox task, the maildrop lock and browser
+   * logins. All others go straight into the batch.
+   */
   @Override
   protected void decide(
       CommandBatch<AccountState, AccountChange, AccountContext> batch,
@@ -163,17 +170,17 @@ public final class Account
     if (command instanceof RenameFolder rename) {
       if (batch.take(rename).isEmpty()) {
         long target = batch.state().operations().find(rename.operation()).orElseThrow();
-        chores.awaitRename(target, rename.replyTo());
+        taskRunner.awaitRename(target, rename.replyTo());
       }
     } else if (command instanceof FolderDeletion deletion) {
       delete(batch, deletion);
     } else if (command instanceof Remove remove) {
       if (batch.take(remove).isEmpty()) {
-        chores.awaitRemoval(remove.replyTo());
+        taskRunner.awaitRemoval(remove.replyTo());
       }
     } else if (command instanceof FinishTask finish) {
       batch.take(finish);
-      batch.afterWrite(() -> chores.finished(finish.chore(), batch.state()));
+      batch.afterWrite(() -> taskRunner.finished(finish.chore(), batch.state()));
     } else if (command instanceof LockMaildrop lock) {
       lock(batch, lock);
     } else if (command instanceof UnlockMaildrop unlock) {
@@ -181,45 +188,49 @@ public final class Account
         maildropHolder.release();
       }
       batch.take(unlock);
-    } else if (command instanceof OpenBrowserSession page) {
-      openPage(batch, page);
+    } else if (command instanceof OpenBrowserSession open) {
+      openBrowserSession(batch, open);
     } else {
       batch.take(command);
     }
   }
 
-  /** Who deletes a mailbox to make room finds it made, unless that takes long. */
+  /**
+   * Delays the reply until the messages are deleted, at most {@link #MAX_DELETION_WAIT}, so that a
+   * client that deletes a mailbox to free quota finds it freed.
+   */
   private void delete(
       CommandBatch<AccountState, AccountChange, AccountContext> batch, FolderDeletion deletion) {
     if (batch.take(deletion).isEmpty()) {
-      List<MailboxTask> toDo = batch.state().chores();
-      MailboxTask newest = toDo.get(toDo.size() - 1);
-      chores.awaitDeletion(newest, deletion.replyTo());
+      List<MailboxTask> pendingTasks = batch.state().chores();
+      MailboxTask newest = pendingTasks.get(pendingTasks.size() - 1);
+      taskRunner.awaitDeletion(newest, deletion.replyTo());
       timers.startSingleTimer(newest, new TaskWaitExpired(newest), MAX_DELETION_WAIT);
     }
   }
 
   /**
-   * Recovery codes are too long to be guessed: by them its owner gets in while somebody guesses.
+   * Limits wrong TOTP codes. Recovery codes are exempt: they are too long to guess, and let the
+   * owner log in during a brute-force attack.
    */
-  private void openPage(
-      CommandBatch<AccountState, AccountChange, AccountContext> batch, OpenBrowserSession page) {
-    boolean isShort = !page.code().isEmpty() && Totp.isCode(page.code());
-    if (isShort && wrongCodes.isLimitReached(clock.instant())) {
-      page.refuse(Refusal.Code.LIMIT, "too many wrong codes: wait an hour, or use a recovery code");
+  private void openBrowserSession(
+      CommandBatch<AccountState, AccountChange, AccountContext> batch, OpenBrowserSession open) {
+    boolean isTotpCode = !open.code().isEmpty() && Totp.isCode(open.code());
+    if (isTotpCode && totpLimiter.isLimitReached(clock.instant())) {
+      open.refuse(Refusal.Code.LIMIT, "too many wrong codes: wait an hour, or use a recovery code");
     } else if (batch
-        .take(page)
+        .take(open)
         .filter(EntityReply.done(BrowserLoginResult.WRONG_CODE)::equals)
         .isPresent()) {
-      wrongCodes.add(clock.instant());
+      totpLimiter.add(clock.instant());
     }
   }
 
   private void lock(
       CommandBatch<AccountState, AccountChange, AccountContext> batch, LockMaildrop command) {
-    boolean isAnothers =
+    boolean isHeldByOther =
         batch.state().maildropLease().filter(lease -> !lease.equals(command.lease())).isPresent();
-    if (isAnothers && maildropHolder.isMissing()) {
+    if (isHeldByOther && maildropHolder.isMissing()) {
       command.refuse(
           Refusal.Code.UNAVAILABLE,
           "the maildrop is still reserved for an earlier session, try again shortly");
@@ -238,31 +249,33 @@ public final class Account
     if (message instanceof CountRecipients count) {
       return onCount(state, count);
     } else if (message instanceof TaskFailed failed) {
-      chores.failed(failed.chore());
+      taskRunner.failed(failed.chore());
       timers.startSingleTimer(Signal.REMIND, settings.remindAfter());
-    } else if (message instanceof TaskWaitExpired lasting) {
-      chores.releaseWaiters(lasting.chore());
+    } else if (message instanceof TaskWaitExpired expired) {
+      taskRunner.releaseWaiters(expired.chore());
     } else if (message == Signal.REMIND) {
-      chores.start(state);
+      taskRunner.start(state);
     } else if (message == Signal.GRACE_OVER) {
       onGraceOver(state);
     } else if (message == Signal.IDLE
         && isIdle()
         && state.maildropLease().isEmpty()
         && state.chores().isEmpty()
-        && wrongCodes.isEmpty(clock.instant())) {
+        && totpLimiter.isEmpty(clock.instant())) {
       requestPassivation();
     }
     return Effect().none();
   }
 
   /**
-   * What is counted and not written is this incarnation's alone, see {@link RecipientRateLimiter}.
+   * Applies the submission limits. Counts that are not yet persisted exist only in this actor's
+   * memory, see {@link RecipientRateLimiter}.
    */
   private Effect<AccountChange, AccountState> onCount(AccountState state, CountRecipients command) {
     try {
       AccountDecisions.requireActive(state);
-      List<AccountChange> changes = recipients.count(state.submitted(), command, clock.instant());
+      List<AccountChange> changes =
+          recipientLimiter.count(state.submitted(), command, clock.instant());
       EntityReply<Done> done = EntityReply.done(Done.getInstance());
       if (changes.isEmpty()) {
         command.replyTo().tell(done);
@@ -271,12 +284,12 @@ public final class Account
       return Effect().persist(changes).thenRun(after -> command.replyTo().tell(done));
     } catch (Refusal refusal) {
       command.refuse(refusal.code(), refusal.getMessage());
-      leaveIfAbsent(state);
+      passivateIfAbsent(state);
       return Effect().none();
     }
   }
 
-  /** The session that had the maildrop has not come forward: it is gone. */
+  /** Releases the maildrop lock if its session has not reclaimed it within the grace period. */
   private void onGraceOver(AccountState state) {
     if (maildropHolder.isMissing()) {
       state
@@ -285,8 +298,11 @@ public final class Account
     }
   }
 
-  /** What was asked for and is not there leaves memory at once, so that guessing costs little. */
-  private void leaveIfAbsent(AccountState state) {
+  /**
+   * Passivates a nonexistent account at once, so that requests for guessed addresses use little
+   * memory.
+   */
+  private void passivateIfAbsent(AccountState state) {
     if (state.stage() != Stage.ACTIVE && state.chores().isEmpty()) {
       requestPassivation();
     }

@@ -24,12 +24,12 @@ import java.util.stream.Stream;
  * readable forever.
  */
 public sealed interface AccountChange extends StateChange<AccountState> {
-  /** A name with a mailbox. */
+  /** A folder to create, with the number and UIDVALIDITY of its mailbox. */
   record NewFolder(String name, long number, long uidValidity, Optional<SpecialUse> use) {}
 
   /**
-   * The account is there, with its first folders, subscribed. If its password's hash is quick to
-   * try, a key says that it is to be replaced, see {@link WeakHashUpgrader}.
+   * The account was created with its initial folders, all subscribed. If the password hash is weak,
+   * a marker key is written for {@link WeakHashUpgrader}.
    */
   record Created(String passwordHash, List<NewFolder> folders)
       implements AccountChange, KeyChangingEvent {
@@ -50,7 +50,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** It has another password. */
+  /** The password was changed. */
   record PasswordChanged(String passwordHash) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -59,10 +59,10 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * It may have so many octets of mail. Only a key says so, beside the one that says how many it
-   * has: whoever measures the one against the other need not ask the account.
+   * The storage quota was changed. It is stored only in a key next to the usage counter, so that a
+   * quota check need not ask the account entity.
    *
-   * @param octets empty: what the settings say
+   * @param octets the quota; empty for the configured default
    */
   record QuotaChanged(OptionalLong octets) implements AccountChange, KeyChangingEvent {
     @Override
@@ -80,7 +80,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
               : KeyChange.delete(key));
     }
 
-    /** Who has no room may get some. */
+    /** Allowed on a full disk, because the change may give the account more room. */
     @Override
     public boolean freesSpace() {
       return true;
@@ -88,12 +88,12 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * The account as a whole, in place of all that was written of it before: that goes, since it has
-   * a hash of the password that is quick to try.
+   * Replaces the account's earlier events with its complete state. They are deleted because they
+   * contain a weak password hash.
    *
-   * @param state what it is from now on
-   * @param first sequence number of what goes; some of it may have gone before
-   * @param last sequence number of what goes
+   * @param state the new state
+   * @param first sequence number of the first event to delete; some may be deleted already
+   * @param last sequence number of the last event to delete
    */
   record Rewritten(AccountState state, long first, long last)
       implements AccountChange, KeyChangingEvent {
@@ -112,14 +112,14 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       return keys;
     }
 
-    /** As much goes as comes. */
+    /** Deletes about as much as it writes. */
     @Override
     public boolean freesSpace() {
       return true;
     }
   }
 
-  /** A mailbox was made, and its missing parents as mere names. */
+  /** A mailbox was created. Missing parents were added as names without a mailbox. */
   record FolderCreated(NewFolder folder) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -127,7 +127,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** A mailbox was deleted, or a mere name. */
+  /** A folder was deleted, with its mailbox if it had one. */
   record FolderDeleted(String name) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -140,7 +140,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** A name and all below it are called otherwise. */
+  /** A folder and all its descendants were renamed. */
   record FolderRenamed(String from, String to) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -156,9 +156,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /**
-   * A folder is for this from now on, and no other one is; and it stands there among the others.
-   */
+  /** A folder's special use and sort order were set. Any other folder loses that special use. */
   record FolderArranged(String name, Optional<SpecialUse> use, OptionalInt sortOrder)
       implements AccountChange {
     @Override
@@ -186,7 +184,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** A mailbox did what was asked of it. */
+  /** A mailbox task was completed. */
   record TaskDone(MailboxTask chore) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -200,9 +198,9 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * It has sent to so many recipients more.
+   * The account has sent mail to this many more recipients.
    *
-   * @param slot see {@link SentRecipientCounts}
+   * @param slot the time slot, see {@link SentRecipientCounts}
    */
   record RecipientsSubmitted(long slot, int recipients) implements AccountChange {
     @Override
@@ -212,9 +210,9 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * What opens it beside its password is this from now on.
+   * The login state (credentials other than the password) was replaced.
    *
-   * @param endsPushSubscriptions deletes them in the event's own batch
+   * @param endsPushSubscriptions whether the push subscriptions are deleted in the same batch
    */
   record LoginsChanged(LoginState logins, boolean endsPushSubscriptions)
       implements AccountChange, KeyChangingEvent {
@@ -235,7 +233,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** The account is no more; its mailboxes go after it. */
+  /** The account was removed. Its mailboxes are deleted afterwards. */
   record Removed() implements AccountChange, KeyChangingEvent {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -269,7 +267,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
           .toList();
     }
 
-    /** It comes before the purge that frees the space. */
+    /** Allowed on a full disk, because it precedes the purge that frees the space. */
     @Override
     public boolean freesSpace() {
       return true;
@@ -284,21 +282,21 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** A POP3 session has the maildrop. */
+  /** A POP3 session locked the maildrop. */
   record MaildropLocked(ContentId lease) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
       return state.withLease(Optional.of(lease));
     }
 
-    /** Whoever deletes mail by POP3 needs it. */
+    /** Allowed on a full disk, because deleting mail over POP3 requires the lock. */
     @Override
     public boolean freesSpace() {
       return true;
     }
   }
 
-  /** The next session may have the maildrop. */
+  /** The maildrop lock was released. */
   record MaildropUnlocked() implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
@@ -312,9 +310,10 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * The changes written with this one are all of a command that must not be carried out twice.
+   * Records that a command was executed, so that a retry is not executed again. Written in one
+   * batch with the command's other events.
    *
-   * @param number of the mailbox that it made; 0: none
+   * @param number the number of the mailbox that the command created; 0 if none
    */
   record OperationDone(ContentId operation, long number) implements AccountChange {
     @Override
@@ -322,7 +321,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       return state.withOperation(operation, number);
     }
 
-    /** What is written with it says whether there is room. */
+    /** Leaves it to the other events of the batch whether it is allowed on a full disk. */
     @Override
     public boolean freesSpace() {
       return true;
@@ -330,11 +329,11 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /**
-   * The store was rolled back, and clients may know UIDs and mailbox ids that it has forgotten.
-   * Every mailbox gets a new UIDVALIDITY (RFC 9051 2.3.1.1).
+   * The store was rolled back, and clients may know UIDs and mailbox ids that it has lost. Every
+   * mailbox gets a new UIDVALIDITY (RFC 9051 2.3.1.1).
    *
-   * @param epoch when, in seconds since 1970
-   * @param first UIDVALIDITY to be given, and the lowest number of a new mailbox
+   * @param epoch the time of the rollback, in seconds since 1970
+   * @param first the first UIDVALIDITY to assign, and the lowest number for a new mailbox
    */
   record Renewed(long epoch, long first) implements AccountChange {
     @Override
@@ -342,7 +341,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       return state.renewed(epoch, first);
     }
 
-    /** Nothing of the account may be read before it, also on a full disk. */
+    /** Allowed on a full disk, because the account cannot be read until this event is written. */
     @Override
     public boolean freesSpace() {
       return true;

@@ -15,12 +15,15 @@ import org.apache.pekko.Done;
 
 /** Gives a recreated account its app passwords, TOTP and LDAP state back. Thread-safe. */
 public record LoginRestorer(EntitySharding shards, RollingUpgradeGate upgrade) {
-  /** Whether all nodes can do it. */
+  /** Whether all nodes support restoring credentials. */
   public boolean isAvailable() {
     return upgrade.isOpen(Feature.LOGIN_RESTORE);
   }
 
-  /** Empty for an account that is listed, but whose creation or removal was interrupted. */
+  /**
+   * The account's password hash; empty for an account that is listed, but whose creation or removal
+   * was interrupted.
+   */
   public CompletionStage<Optional<String>> passwordHash(AccountId account) {
     return shards
         .<AccountCommand, String>ask(
@@ -35,7 +38,7 @@ public record LoginRestorer(EntitySharding shards, RollingUpgradeGate upgrade) {
             });
   }
 
-  /** Adds {@link SavedAccount#credentials} to an account that has none. May be repeated. */
+  /** Adds {@link SavedAccount#credentials} to an account that has none. Idempotent. */
   public CompletionStage<Done> restore(AccountId account, ByteString saved) {
     try {
       LoginState logins = LoginStateCodec.logins(AccountProto.Logins.parseFrom(saved));

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  * The credentials of an account other than its password, such as app passwords, browser sessions
  * and TOTP. Immutable. It is a few kilobytes at most, so it is persisted whole on every change.
  *
- * @param appPasswords the oldest first
- * @param pages where its owner is logged in by a browser; the oldest first
- * @param secondFactor empty: pages ask for the password only
- * @param last empty: none is known
- * @param elsewhere empty: the account is not one of an LDAP directory
- * @param passwordChanges how often another password was set; a new hash of the same one does not
+ * @param appPasswords oldest first
+ * @param pages the browser sessions, oldest first
+ * @param secondFactor the TOTP enrollment; empty if browser logins need only the password
+ * @param last the last login; empty if unknown
+ * @param elsewhere the cached LDAP password; empty unless this is an LDAP account
+ * @param passwordChanges how often the password was changed; rehashing the same password does not
  *     count
  */
 @JsonTypeName("Logins")
@@ -46,7 +46,8 @@ public record LoginState(
   /**
    * An app password.
    *
-   * @param digest of {@link RandomSecret}
+   * @param shown the metadata shown to the user
+   * @param digest the password's digest, see {@link RandomSecret}
    */
   @JsonTypeName("Logins.KeptAppPassword")
   public record StoredAppPassword(AppPassword shown, String digest) {
@@ -56,26 +57,27 @@ public record LoginState(
   }
 
   /**
-   * A browser that is logged in.
+   * A logged-in browser session.
    *
-   * @param token its digest
+   * @param token the digest of the session token
+   * @param until when the session expires
    */
   @JsonTypeName("Logins.Page")
   public record StoredBrowserSession(String token, Instant until) {}
 
   /**
-   * A password that a directory elsewhere has taken.
+   * A password that the LDAP directory has accepted.
    *
-   * @param passwordHash as {@link dev.staffetta.account.password.PasswordHash} reads it
-   * @param taken when it was written down that it did
+   * @param passwordHash in a format that {@link dev.staffetta.account.password.PasswordHash} parses
+   * @param taken when the acceptance was recorded
    */
   @JsonTypeName("Logins.Elsewhere")
   public record LdapPassword(String passwordHash, Instant taken) {
-    /** Marks an account as the directory's, while no password of it is remembered. */
+    /** Marks an account as an LDAP account that has no cached password. */
     public static final LdapPassword NO_PASSWORD = new LdapPassword("", Instant.EPOCH);
 
     public LdapPassword {
-      taken = seconds(taken);
+      taken = truncateToSeconds(taken);
     }
   }
 
@@ -84,26 +86,26 @@ public record LoginState(
     pages = List.copyOf(pages);
   }
 
-  /** The app password that this is. */
-  public Optional<AppPassword> appPassword(String tried) {
+  /** Finds the app password that matches the entered text. */
+  public Optional<AppPassword> appPassword(String password) {
     if (appPasswords.isEmpty()) {
       return Optional.empty();
     }
-    String digest = RandomSecret.digestOfLetters(tried);
+    String digest = RandomSecret.digestOfLetters(password);
     return appPasswords.stream()
-        .filter(kept -> kept.digest().equals(digest))
+        .filter(stored -> stored.digest().equals(digest))
         .map(StoredAppPassword::shown)
         .findFirst();
   }
 
-  /** With one more, unless it is there already. */
-  LoginState plusAppPassword(String name, Set<MailProtocol> opens, String digest, Instant now) {
-    Optional<StoredAppPassword> there =
-        appPasswords.stream().filter(kept -> kept.isNamed(name)).findFirst();
-    if (there.filter(kept -> kept.digest().equals(digest)).isPresent()) {
+  /** Adds an app password; does nothing if the same one exists already. */
+  LoginState plusAppPassword(String name, Set<MailProtocol> protocols, String digest, Instant now) {
+    Optional<StoredAppPassword> existing =
+        appPasswords.stream().filter(stored -> stored.isNamed(name)).findFirst();
+    if (existing.filter(stored -> stored.digest().equals(digest)).isPresent()) {
       return this;
     }
-    if (there.isPresent()) {
+    if (existing.isPresent()) {
       throw new Refusal(
           Refusal.Code.ALREADYEXISTS, "there is an app password '" + name + "' already");
     }
@@ -111,11 +113,14 @@ public record LoginState(
       throw new Refusal(
           Refusal.Code.LIMIT, "an account has at most " + MAX_APP_PASSWORDS + " app passwords");
     }
-    AppPassword shown = new AppPassword(name, opens, seconds(now), Optional.empty());
+    AppPassword shown = new AppPassword(name, protocols, truncateToSeconds(now), Optional.empty());
     return withAppPasswords(plus(appPasswords, new StoredAppPassword(shown, digest)));
   }
 
-  /** People's text, but one line that can be read. */
+  /**
+   * Returns the stripped name of an app password; throws a {@code Refusal} unless it is one short
+   * line of visible text.
+   */
   public static String validName(String name) {
     String stripped = name.strip();
     if (stripped.isEmpty()
@@ -142,7 +147,7 @@ public record LoginState(
   }
 
   LoginState withoutAppPassword(String name) {
-    return withAppPasswords(without(appPasswords, kept -> kept.isNamed(name)));
+    return withAppPasswords(without(appPasswords, stored -> stored.isNamed(name)));
   }
 
   LoginState withoutAppPasswords() {
@@ -150,9 +155,9 @@ public record LoginState(
   }
 
   /**
-   * After a login. Of each day the first is remembered, and the first by each app password.
+   * Records a login. Only the first of each day is kept, for the account and for each app password.
    *
-   * @param appPassword its name; empty: it was the account's own password
+   * @param appPassword the name of the app password used; empty for the account password
    */
   public LoginState afterLogin(MailProtocol protocol, Optional<String> appPassword, Instant now) {
     LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
@@ -172,46 +177,50 @@ public record LoginState(
     return withAppPasswords(
         appPasswords.stream()
             .map(
-                kept ->
-                    kept.isNamed(name)
+                stored ->
+                    stored.isNamed(name)
                         ? new StoredAppPassword(
                             new AppPassword(
                                 name,
-                                kept.shown().opens(),
-                                kept.shown().made(),
+                                stored.shown().opens(),
+                                stored.shown().made(),
                                 Optional.of(today)),
-                            kept.digest())
-                        : kept)
+                            stored.digest())
+                        : stored)
             .toList());
   }
 
-  /** Whether a browser is logged in by the token of this digest. */
+  /** Whether an unexpired browser session has this token digest. */
   boolean hasBrowserSession(String token, Instant now) {
     return browserSession(token, now).isPresent();
   }
 
-  /** The browser that is logged in by the token of this digest. */
+  /** Finds the unexpired browser session with this token digest. */
   public Optional<StoredBrowserSession> browserSession(String token, Instant now) {
     return pages.stream()
-        .filter(page -> page.token().equals(token) && page.until().isAfter(now))
+        .filter(session -> session.token().equals(token) && session.until().isAfter(now))
         .findFirst();
   }
 
-  /** With one more; the oldest makes room for it, and those that count no more go. */
-  LoginState plusBrowserSession(StoredBrowserSession page, Instant now) {
-    List<StoredBrowserSession> all = plus(without(pages, old -> !old.until().isAfter(now)), page);
-    return withPages(all.subList(Math.max(0, all.size() - MAX_BROWSER_SESSIONS), all.size()));
+  /**
+   * Adds a browser session. Drops expired sessions, and the oldest one if the limit is exceeded.
+   */
+  LoginState plusBrowserSession(StoredBrowserSession session, Instant now) {
+    List<StoredBrowserSession> all =
+        plus(without(pages, old -> !old.until().isAfter(now)), session);
+    return withBrowserSessions(
+        all.subList(Math.max(0, all.size() - MAX_BROWSER_SESSIONS), all.size()));
   }
 
   LoginState withoutBrowserSession(String token) {
-    return withPages(without(pages, page -> page.token().equals(token)));
+    return withBrowserSessions(without(pages, session -> session.token().equals(token)));
   }
 
   LoginState withoutBrowserSessions() {
-    return withPages(List.of());
+    return withBrowserSessions(List.of());
   }
 
-  /** Whether the password alone does not open the account. */
+  /** Whether two-factor authentication is enabled. */
   public boolean requiresSecondFactor() {
     return secondFactor.filter(TotpEnrollment::isOn).isPresent();
   }
@@ -221,8 +230,8 @@ public record LoginState(
   }
 
   /**
-   * After the operator has set a password. An LDAP account stays one while it has app passwords,
-   * which must stop working when the user leaves the directory.
+   * The state after an operator has set a password. An LDAP account stays one while it has app
+   * passwords, which must stop working when the user leaves the directory.
    */
   LoginState afterLocalPassword() {
     return new LoginState(
@@ -231,20 +240,20 @@ public record LoginState(
             elsewhere.filter(any -> !appPasswords.isEmpty()).map(any -> LdapPassword.NO_PASSWORD));
   }
 
-  /** With another state of the LDAP directory's password. */
-  LoginState withLdapPassword(Optional<LdapPassword> taken) {
-    return new LoginState(appPasswords, pages, secondFactor, last, taken, passwordChanges);
+  /** Replaces the cached LDAP password. */
+  LoginState withLdapPassword(Optional<LdapPassword> ldapPassword) {
+    return new LoginState(appPasswords, pages, secondFactor, last, ldapPassword, passwordChanges);
   }
 
   private LoginState withAppPasswords(List<StoredAppPassword> changed) {
     return new LoginState(changed, pages, secondFactor, last, elsewhere, passwordChanges);
   }
 
-  private LoginState withPages(List<StoredBrowserSession> changed) {
+  private LoginState withBrowserSessions(List<StoredBrowserSession> changed) {
     return new LoginState(appPasswords, changed, secondFactor, last, elsewhere, passwordChanges);
   }
 
-  private static Instant seconds(Instant time) {
+  private static Instant truncateToSeconds(Instant time) {
     return Instant.ofEpochSecond(time.getEpochSecond());
   }
 

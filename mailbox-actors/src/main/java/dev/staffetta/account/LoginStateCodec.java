@@ -12,22 +12,22 @@ import java.time.LocalDate;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** {@link LoginState} to and from the messages of {@code account.proto}. */
+/** Converts {@link LoginState} to and from the messages of {@code account.proto}. */
 final class LoginStateCodec {
   private LoginStateCodec() {}
 
   static AccountProto.Logins logins(LoginState logins) {
     AccountProto.Logins.Builder result =
         AccountProto.Logins.newBuilder().setPasswordChanges(logins.passwordChanges());
-    logins.appPasswords().forEach(kept -> result.addAppPasswords(appPassword(kept)));
+    logins.appPasswords().forEach(stored -> result.addAppPasswords(appPassword(stored)));
     logins
         .pages()
         .forEach(
-            page ->
+            session ->
                 result.addPages(
                     AccountProto.Logins.Page.newBuilder()
-                        .setToken(page.token())
-                        .setUntil(page.until().getEpochSecond())));
+                        .setToken(session.token())
+                        .setUntil(session.until().getEpochSecond())));
     logins
         .secondFactor()
         .ifPresent(
@@ -49,11 +49,11 @@ final class LoginStateCodec {
     logins
         .elsewhere()
         .ifPresent(
-            elsewhere ->
+            ldapPassword ->
                 result.setElsewhere(
                     AccountProto.Logins.Elsewhere.newBuilder()
-                        .setPasswordHash(elsewhere.passwordHash())
-                        .setTaken(elsewhere.taken().getEpochSecond())));
+                        .setPasswordHash(ldapPassword.passwordHash())
+                        .setTaken(ldapPassword.taken().getEpochSecond())));
     return result.build();
   }
 
@@ -62,9 +62,9 @@ final class LoginStateCodec {
         logins.getAppPasswordsList().stream().map(LoginStateCodec::appPassword).toList(),
         logins.getPagesList().stream()
             .map(
-                page ->
+                session ->
                     new StoredBrowserSession(
-                        page.getToken(), Instant.ofEpochSecond(page.getUntil())))
+                        session.getToken(), Instant.ofEpochSecond(session.getUntil())))
             .toList(),
         logins.hasSecondFactor()
             ? Optional.of(secondFactor(logins.getSecondFactor()))
@@ -80,27 +80,28 @@ final class LoginStateCodec {
         logins.getPasswordChanges());
   }
 
-  private static AccountProto.Logins.AppPassword appPassword(StoredAppPassword kept) {
+  private static AccountProto.Logins.AppPassword appPassword(StoredAppPassword stored) {
     return AccountProto.Logins.AppPassword.newBuilder()
-        .setName(kept.shown().name())
-        .addAllOpens(kept.shown().opens().stream().sorted().map(LoginStateCodec::protocol).toList())
-        .setMade(kept.shown().made().getEpochSecond())
+        .setName(stored.shown().name())
+        .addAllOpens(
+            stored.shown().opens().stream().sorted().map(LoginStateCodec::protocol).toList())
+        .setMade(stored.shown().made().getEpochSecond())
         .setLastUsedDay(
-            kept.shown().lastUsed().map(LocalDate::toEpochDay).map(Long::intValue).orElse(0))
-        .setDigest(kept.digest())
+            stored.shown().lastUsed().map(LocalDate::toEpochDay).map(Long::intValue).orElse(0))
+        .setDigest(stored.digest())
         .build();
   }
 
-  private static StoredAppPassword appPassword(AccountProto.Logins.AppPassword kept) {
+  private static StoredAppPassword appPassword(AccountProto.Logins.AppPassword stored) {
     return new StoredAppPassword(
         new AppPassword(
-            kept.getName(),
-            kept.getOpensList().stream()
+            stored.getName(),
+            stored.getOpensList().stream()
                 .flatMap(protocol -> protocol(protocol).stream())
                 .collect(Collectors.toSet()),
-            Instant.ofEpochSecond(kept.getMade()),
-            Optional.of(kept.getLastUsedDay()).filter(day -> day > 0).map(LocalDate::ofEpochDay)),
-        kept.getDigest());
+            Instant.ofEpochSecond(stored.getMade()),
+            Optional.of(stored.getLastUsedDay()).filter(day -> day > 0).map(LocalDate::ofEpochDay)),
+        stored.getDigest());
   }
 
   private static TotpEnrollment secondFactor(AccountProto.Logins.SecondFactor factor) {
@@ -112,7 +113,7 @@ final class LoginStateCodec {
     return AccountProto.MailProtocol.valueOf(protocol.name());
   }
 
-  /** Empty: a later version knows it. */
+  /** Empty for a protocol that only a later version knows. */
   static Optional<MailProtocol> protocol(AccountProto.MailProtocol protocol) {
     return switch (protocol) {
       case IMAP -> Optional.of(MailProtocol.IMAP);

@@ -26,107 +26,110 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  */
 final class MailboxTaskRunner {
   private final AccountId id;
-  private final AccountCollaborators neighbours;
+  private final AccountCollaborators collaborators;
   private final ActorContext<AccountCommand> context;
 
-  /** Chores whose mailbox has been asked and has not answered. */
-  private final Set<MailboxTask> underWay = new HashSet<>();
+  /** Tasks that were sent to their mailbox and not answered yet. */
+  private final Set<MailboxTask> inProgress = new HashSet<>();
 
-  /** Wait for INBOX's messages to have moved to the mailbox of this number. */
-  private final Map<Long, List<ActorRef<EntityReply<Done>>>> renamers = new HashMap<>();
+  /** Callers waiting for INBOX's messages to move, by the number of the target mailbox. */
+  private final Map<Long, List<ActorRef<EntityReply<Done>>>> renameWaiters = new HashMap<>();
 
-  /** Wait for a deleted mailbox's messages to be gone. */
-  private final Map<MailboxTask, ActorRef<EntityReply<Done>>> deleters = new HashMap<>();
+  /** Callers waiting for a deleted mailbox's messages to be deleted. */
+  private final Map<MailboxTask, ActorRef<EntityReply<Done>>> deletionWaiters = new HashMap<>();
 
-  private final List<ActorRef<EntityReply<Boolean>>> removers = new ArrayList<>();
+  private final List<ActorRef<EntityReply<Boolean>>> removalWaiters = new ArrayList<>();
 
   MailboxTaskRunner(
-      AccountId id, AccountCollaborators neighbours, ActorContext<AccountCommand> context) {
+      AccountId id, AccountCollaborators collaborators, ActorContext<AccountCommand> context) {
     this.id = id;
-    this.neighbours = neighbours;
+    this.collaborators = collaborators;
     this.context = context;
   }
 
-  /** Answers a renamer of INBOX when its messages are in the mailbox of a number. */
-  void awaitRename(long target, ActorRef<EntityReply<Done>> renamer) {
-    renamers.computeIfAbsent(target, number -> new ArrayList<>()).add(renamer);
+  /** Replies to a rename of INBOX once its messages are in the target mailbox. */
+  void awaitRename(long target, ActorRef<EntityReply<Done>> waiter) {
+    renameWaiters.computeIfAbsent(target, number -> new ArrayList<>()).add(waiter);
   }
 
-  /** Answers who deletes a mailbox when its messages do not count any more. */
-  void awaitDeletion(MailboxTask deletion, ActorRef<EntityReply<Done>> deleter) {
-    deleters.put(deletion, deleter);
+  /** Replies to a folder deletion once the mailbox's messages no longer count against the quota. */
+  void awaitDeletion(MailboxTask deletion, ActorRef<EntityReply<Done>> waiter) {
+    deletionWaiters.put(deletion, waiter);
   }
 
-  /** Answers who waits for a deletion: it is written, and goes on by itself. */
+  /**
+   * Replies to the caller waiting for a deletion. The task is persisted, so it completes even if it
+   * is still running.
+   */
   void releaseWaiters(MailboxTask deletion) {
-    Optional.ofNullable(deleters.remove(deletion))
-        .ifPresent(deleter -> deleter.tell(EntityReply.done(Done.getInstance())));
+    Optional.ofNullable(deletionWaiters.remove(deletion))
+        .ifPresent(waiter -> waiter.tell(EntityReply.done(Done.getInstance())));
   }
 
-  /** Answers a remover when nothing is left to do. */
-  void awaitRemoval(ActorRef<EntityReply<Boolean>> remover) {
-    removers.add(remover);
+  /** Replies to an account removal once no task is pending. */
+  void awaitRemoval(ActorRef<EntityReply<Boolean>> waiter) {
+    removalWaiters.add(waiter);
   }
 
-  /** Starts all chores that are not under way. */
+  /** Starts all pending tasks that are not in progress. */
   void start(AccountState state) {
     state.chores().stream()
-        .filter(underWay::add)
+        .filter(inProgress::add)
         .forEach(
-            chore ->
+            task ->
                 context.pipeToSelf(
-                    ask(chore),
+                    execute(task),
                     (done, failure) ->
-                        failure == null || isRefusedForGood(failure)
-                            ? new FinishTask(chore, context.getSystem().ignoreRef())
-                            : new TaskFailed(chore)));
+                        failure == null || isPermanentFailure(failure)
+                            ? new FinishTask(task, context.getSystem().ignoreRef())
+                            : new TaskFailed(task)));
   }
 
-  private CompletionStage<Done> ask(MailboxTask chore) {
-    if (chore instanceof MailboxTask.MoveInbox move) {
-      return neighbours.moveAll(MailboxId.inboxOf(id), new MailboxId(id, move.target()));
+  private CompletionStage<Done> execute(MailboxTask task) {
+    if (task instanceof MailboxTask.MoveInbox move) {
+      return collaborators.moveAll(MailboxId.inboxOf(id), new MailboxId(id, move.target()));
     }
-    AccountState.Mailbox mailbox = ((MailboxTask.DeleteMailbox) chore).mailbox();
+    AccountState.Mailbox mailbox = ((MailboxTask.DeleteMailbox) task).mailbox();
     MailboxId deleted = new MailboxId(id, mailbox.number());
-    // INBOX goes with its account only. Until this is done nobody can get the address.
+    // INBOX is deleted only with its account. The address cannot be reused until this task is done.
     return deleted.equals(MailboxId.inboxOf(id))
-        ? neighbours
+        ? collaborators
             .forget(id)
-            .thenCompose(done -> neighbours.delete(deleted, mailbox.uidValidity()))
-        : neighbours.delete(deleted, mailbox.uidValidity());
+            .thenCompose(done -> collaborators.delete(deleted, mailbox.uidValidity()))
+        : collaborators.delete(deleted, mailbox.uidValidity());
   }
 
-  /** Such as a move to a folder that was deleted meanwhile. */
-  private static boolean isRefusedForGood(Throwable failure) {
+  /** Whether a retry is pointless, as for a move to a folder that was deleted in the meantime. */
+  private static boolean isPermanentFailure(Throwable failure) {
     return Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE;
   }
 
-  /** The mailbox has not answered: the chore may be started again. */
-  void failed(MailboxTask chore) {
-    underWay.remove(chore);
+  /** Marks a task as failed, so that it can be started again. */
+  void failed(MailboxTask task) {
+    inProgress.remove(task);
   }
 
-  /** A chore is done, and that is written: answers who waited for it. */
-  void finished(MailboxTask chore, AccountState after) {
-    underWay.remove(chore);
-    releaseWaiters(chore);
-    if (chore instanceof MailboxTask.MoveInbox move && renamers.containsKey(move.target())) {
-      renamers
+  /** Replies to the callers waiting for a task, after its completion has been persisted. */
+  void finished(MailboxTask task, AccountState after) {
+    inProgress.remove(task);
+    releaseWaiters(task);
+    if (task instanceof MailboxTask.MoveInbox move && renameWaiters.containsKey(move.target())) {
+      renameWaiters
           .remove(move.target())
-          .forEach(renamer -> renamer.tell(EntityReply.done(Done.getInstance())));
+          .forEach(waiter -> waiter.tell(EntityReply.done(Done.getInstance())));
     }
     if (after.chores().isEmpty()) {
-      removers.forEach(remover -> remover.tell(EntityReply.done(true)));
-      removers.clear();
+      removalWaiters.forEach(waiter -> waiter.tell(EntityReply.done(true)));
+      removalWaiters.clear();
     }
   }
 
-  /** The actor ends. */
+  /** Fails all waiting callers as unavailable; called when the actor stops. */
   void refuseAll() {
-    renamers
+    renameWaiters
         .values()
-        .forEach(waiting -> waiting.forEach(renamer -> renamer.tell(EntityReply.unavailable())));
-    deleters.values().forEach(deleter -> deleter.tell(EntityReply.unavailable()));
-    removers.forEach(remover -> remover.tell(EntityReply.unavailable()));
+        .forEach(waiting -> waiting.forEach(waiter -> waiter.tell(EntityReply.unavailable())));
+    deletionWaiters.values().forEach(waiter -> waiter.tell(EntityReply.unavailable()));
+    removalWaiters.forEach(waiter -> waiter.tell(EntityReply.unavailable()));
   }
 }

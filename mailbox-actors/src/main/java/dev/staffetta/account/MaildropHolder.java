@@ -16,25 +16,25 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 final class MaildropHolder {
   private final ActorContext<AccountCommand> context;
   private Optional<ActorRef<EntityReply<Locked>>> session = Optional.empty();
-  private boolean isMissing;
+  private boolean isAwaitingReclaim;
 
   MaildropHolder(ActorContext<AccountCommand> context) {
     this.context = context;
   }
 
-  /** The account is back, and somebody has the maildrop. */
+  /** Notes after recovery that the lock is held by a session that has yet to reclaim it. */
   void await() {
-    isMissing = true;
+    isAwaitingReclaim = true;
   }
 
-  /** Whether somebody has the maildrop who has not come forward yet. */
+  /** Whether the lock is held by a session that has not reclaimed it yet. */
   boolean isMissing() {
-    return isMissing;
+    return isAwaitingReclaim;
   }
 
-  /** The lock is written: whoever took it has the maildrop, and is told. */
+  /** Watches the session and replies to it, once the lock is persisted. */
   void acquire(LockMaildrop command) {
-    isMissing = false;
+    isAwaitingReclaim = false;
     if (!session.equals(Optional.of(command.replyTo()))) {
       session.ifPresent(context::unwatch);
       session = Optional.of(command.replyTo());
@@ -44,9 +44,9 @@ final class MaildropHolder {
     command.replyTo().tell(EntityReply.done(new Locked(context.getSelf())));
   }
 
-  /** Nobody has the maildrop any more. */
+  /** Stops watching the session when the lock is released. */
   void release() {
-    isMissing = false;
+    isAwaitingReclaim = false;
     session.ifPresent(context::unwatch);
     session = Optional.empty();
   }

@@ -30,17 +30,17 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * lost track of it. Runs on the session's node.
  */
 public final class MaildropLease extends AbstractBehavior<Object> {
-  /** Before the lock is taken once more, although nothing seems to have happened. */
+  /** How often the lock is renewed even though no failure was noticed. */
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
   private final ContentId lease;
   private final SessionActors.Handle handle;
   private final RecipientRef<AccountCommand> account;
-  private final CompletableFuture<MaildropLock> locked;
-  private final EntitySharding.Timeouts timeout;
+  private final CompletableFuture<MaildropLock> lockResult;
+  private final EntitySharding.Timeouts timeouts;
   private final TimerScheduler<Object> timers;
 
-  private ActorRef<AccountCommand> incarnation;
+  private ActorRef<AccountCommand> watchedAccount;
 
   private enum Signal {
     LOCK,
@@ -51,9 +51,9 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   public static CompletionStage<MaildropLock> acquire(
       SessionActors actors,
       Supplier<RecipientRef<AccountCommand>> account,
-      EntitySharding.Timeouts timeout) {
+      EntitySharding.Timeouts timeouts) {
     ContentId lease = ContentId.random();
-    CompletableFuture<MaildropLock> locked = new CompletableFuture<>();
+    CompletableFuture<MaildropLock> lockResult = new CompletableFuture<>();
     actors
         .start(
             "maildrop",
@@ -69,10 +69,10 @@ public final class MaildropLease extends AbstractBehavior<Object> {
                                     handle,
                                     lease,
                                     account.get(),
-                                    locked,
-                                    timeout))))
-        .expect(locked, timeout.deadline(), "the account does not answer, try again later");
-    return locked;
+                                    lockResult,
+                                    timeouts))))
+        .expect(lockResult, timeouts.deadline(), "the account does not answer, try again later");
+    return lockResult;
   }
 
   private MaildropLease(
@@ -81,16 +81,16 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       SessionActors.Handle handle,
       ContentId lease,
       RecipientRef<AccountCommand> account,
-      CompletableFuture<MaildropLock> locked,
-      EntitySharding.Timeouts timeout) {
+      CompletableFuture<MaildropLock> lockResult,
+      EntitySharding.Timeouts timeouts) {
     super(context);
     this.timers = timers;
     this.account = account;
-    this.locked = locked;
-    this.timeout = timeout;
+    this.lockResult = lockResult;
+    this.timeouts = timeouts;
     this.handle = handle;
     this.lease = lease;
-    this.incarnation = context.getSystem().deadLetters();
+    this.watchedAccount = context.getSystem().deadLetters();
     lock();
   }
 
@@ -108,23 +108,23 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   private Behavior<Object> lock() {
 
     account.tell(new LockMaildrop(lease, self()));
-    timers.startSingleTimer(Signal.LOCK, timeout.attempt());
+    timers.startSingleTimer(Signal.LOCK, timeouts.attempt());
     return this;
   }
 
   private Behavior<Object> lockSoon() {
-    timers.startSingleTimer(Signal.LOCK, timeout.pause());
+    timers.startSingleTimer(Signal.LOCK, timeouts.pause());
     return this;
   }
 
   private Behavior<Object> onLocked(Locked lock) {
     timers.startSingleTimer(Signal.LOCK, RENEWAL_INTERVAL);
-    if (!lock.account().equals(incarnation)) {
-      getContext().unwatch(incarnation);
-      incarnation = lock.account();
-      getContext().watch(incarnation);
+    if (!lock.account().equals(watchedAccount)) {
+      getContext().unwatch(watchedAccount);
+      watchedAccount = lock.account();
+      getContext().watch(watchedAccount);
     }
-    locked.complete(handle::close);
+    lockResult.complete(handle::close);
     return this;
   }
 
@@ -132,7 +132,7 @@ public final class MaildropLease extends AbstractBehavior<Object> {
     if (refused.isTemporary()) {
       return lockSoon();
     }
-    locked.completeExceptionally(new Refusal(refused.code(), refused.text()));
+    lockResult.completeExceptionally(new Refusal(refused.code(), refused.text()));
     return Behaviors.stopped();
   }
 

@@ -20,27 +20,28 @@ final class RecipientRateLimiter {
 
   private final AccountSettings.Submission limits;
 
-  /** Counted and not written yet, in the slot of this number. */
-  private int counted;
+  /** Recipients counted in the current slot and not yet persisted. */
+  private int unpersistedCount;
 
-  private long slot;
+  private long currentSlot;
 
   RecipientRateLimiter(AccountSettings.Submission limits) {
     this.limits = limits;
   }
 
   /**
-   * Counts recipients, against the command's limits where it has some; a negative number refunds.
+   * Counts recipients against the command's limits, or else the configured ones. A negative number
+   * is a refund.
    *
-   * @param written what the account has written so far
-   * @return what is to be written before they are answered; mostly nothing
-   * @throws Refusal with LIMIT if they are too many
+   * @param persisted the counts persisted so far
+   * @return the events to persist before replying; usually none
+   * @throws Refusal with LIMIT if a limit is exceeded
    */
   List<AccountChange> count(
-      SentRecipientCounts written, AccountCommand.CountRecipients command, Instant now) {
+      SentRecipientCounts persisted, AccountCommand.CountRecipients command, Instant now) {
     int recipients = command.recipients();
     long current = SentRecipientCounts.slot(now);
-    SentRecipientCounts all = written.plus(slot, counted);
+    SentRecipientCounts all = persisted.plus(currentSlot, unpersistedCount);
     if (all.lastHour(current) + recipients > command.perHour().orElse(limits.recipientsPerHour())) {
       throw new Refusal(
           Refusal.Code.LIMIT,
@@ -52,24 +53,25 @@ final class RecipientRateLimiter {
           "you have sent to %d recipients in a day".formatted(all.lastDay(current)));
     }
     List<AccountChange> changes = new ArrayList<>();
-    if (current != slot) {
-      takeInto(changes, 1);
-      slot = current;
+    if (current != currentSlot) {
+      flushInto(changes, 1);
+      currentSlot = current;
     }
-    counted += recipients;
-    // A low limit of the account or its domain must also hold when the account was idle meanwhile.
-    int lowest =
+    unpersistedCount += recipients;
+    // Persist more often under a low account or domain limit, so that it still holds after the
+    // entity was passivated.
+    int lowestLimit =
         Math.min(
             command.perHour().orElse(Integer.MAX_VALUE),
             command.perDay().orElse(Integer.MAX_VALUE));
-    takeInto(changes, Math.min(limits.writeEvery(), Math.max(1, lowest / WRITES_PER_LIMIT)));
+    flushInto(changes, Math.min(limits.writeEvery(), Math.max(1, lowestLimit / WRITES_PER_LIMIT)));
     return changes;
   }
 
-  private void takeInto(List<AccountChange> changes, int atLeast) {
-    if (counted >= atLeast) {
-      changes.add(new AccountChange.RecipientsSubmitted(slot, counted));
-      counted = 0;
+  private void flushInto(List<AccountChange> changes, int atLeast) {
+    if (unpersistedCount >= atLeast) {
+      changes.add(new AccountChange.RecipientsSubmitted(currentSlot, unpersistedCount));
+      unpersistedCount = 0;
     }
   }
 }

@@ -21,17 +21,18 @@ public final class ReplicaMailboxFinder {
   private static final long MAX_EVENTS = 50;
 
   private final Store store;
-  private final ReplicaStateReader<AccountState> states;
+  private final ReplicaStateReader<AccountState> stateReader;
 
   public ReplicaMailboxFinder(ActorSystem<?> system, Store store) {
     this.store = store;
-    this.states =
+    this.stateReader =
         new ReplicaStateReader<>(
             system, AccountState.class, (state, event) -> ((AccountChange) event).applyTo(state));
   }
 
   /**
-   * Never fails; empty: the account's entity must be asked, also whether the mailbox is missing.
+   * Never fails. Empty means that the account's entity must be asked; it does not mean that the
+   * mailbox is missing.
    */
   public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
     int partition = store.partitionOf(mailbox.account().key());
@@ -50,7 +51,7 @@ public final class ReplicaMailboxFinder {
       return OptionalLong.empty();
     }
     AccountState state =
-        states
+        stateReader
             .read(
                 replica,
                 persistenceId,

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An account as a backup has it.
+ * An account as it is stored in a backup.
  *
- * @param credentials for {@link LoginRestorer}; empty if it has none but its password
+ * @param credentials input for {@link LoginRestorer}; empty if the account has only its password
  */
 public record SavedAccount(
     String passwordHash, FolderTree folders, long inboxUidValidity, ByteString credentials) {
-  /** Empty if it did not exist, or had been removed. */
+  /** Reads an account; empty if it did not exist or had been removed. */
   public static Optional<SavedAccount> read(ReplicaReader records, AccountId id) {
     return Optional.of(
             new DetachedStateReader(records, new AccountSerializer())
@@ -62,7 +62,7 @@ public record SavedAccount(
     }
   }
 
-  /** Without the password hash. */
+  /** Omits the password hash. */
   @Override
   public String toString() {
     return "SavedAccount" + folders.folders().keySet();

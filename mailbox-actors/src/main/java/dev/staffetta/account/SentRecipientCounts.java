@@ -9,19 +9,19 @@ import java.util.List;
  * The number of recipients an account has recently sent to, in slots of a few minutes: enough for
  * the hourly and daily totals.
  *
- * @param slots of the last day, ascending
+ * @param slots the slots of the last day, ascending
  */
 public record SentRecipientCounts(List<Slot> slots) {
   public static final SentRecipientCounts NONE = new SentRecipientCounts(List.of());
 
-  private static final Duration SLOT = Duration.ofMinutes(10);
+  private static final Duration SLOT_DURATION = Duration.ofMinutes(10);
   private static final long SLOTS_PER_HOUR = 6;
   private static final long SLOTS_PER_DAY = 24 * SLOTS_PER_HOUR;
 
   /**
-   * Some minutes.
+   * The recipient count of one time slot.
    *
-   * @param number since 1970
+   * @param number the number of slots since 1970
    */
   public record Slot(long number, int recipients) {}
 
@@ -29,35 +29,35 @@ public record SentRecipientCounts(List<Slot> slots) {
     slots = List.copyOf(slots);
   }
 
-  /** The number of the slot of a time. */
+  /** The number of the slot that contains a time. */
   public static long slot(Instant time) {
-    return time.getEpochSecond() / SLOT.toSeconds();
+    return time.getEpochSecond() / SLOT_DURATION.toSeconds();
   }
 
   /**
-   * With more in a slot; what is a day older is forgotten, and what a clock that was ahead has left
-   * in the time to come.
+   * Adds recipients to a slot. Drops slots that are a day older, and future slots left by a clock
+   * that was ahead.
    */
   public SentRecipientCounts plus(long slot, int recipients) {
     List<Slot> result = new ArrayList<>();
-    int there = 0;
+    int existingCount = 0;
     for (Slot old : slots) {
       if (old.number == slot) {
-        there = old.recipients;
+        existingCount = old.recipients;
       } else if (old.number > slot - SLOTS_PER_DAY && old.number < slot + SLOTS_PER_HOUR) {
         result.add(old);
       }
     }
-    result.add(new Slot(slot, there + recipients));
+    result.add(new Slot(slot, existingCount + recipients));
     return new SentRecipientCounts(result);
   }
 
-  /** In the hour that ends with a slot. */
+  /** The number of recipients in the hour that ends with this slot. */
   public int lastHour(long slot) {
     return since(slot - SLOTS_PER_HOUR);
   }
 
-  /** In the day that ends with a slot. */
+  /** The number of recipients in the day that ends with this slot. */
   public int lastDay(long slot) {
     return since(slot - SLOTS_PER_DAY);
   }

@@ -24,34 +24,38 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** {@link Folders} over the {@link Account} entities. */
 public final class ShardedFolders implements Folders {
-  /** The previous release cannot read an account that has a folder with one of these. */
-  private static final Set<SpecialUse> NEW_USES =
+  /**
+   * The previous release cannot read an account that has a folder with one of these special uses.
+   */
+  private static final Set<SpecialUse> NEW_SPECIAL_USES =
       Set.of(SpecialUse.IMPORTANT, SpecialUse.MEMOS, SpecialUse.SCHEDULED, SpecialUse.SNOOZED);
 
   private final EntitySharding shards;
-  private final RollingUpgradeGate upgrade;
-  private final Function<MailboxId, CompletionStage<Boolean>> closing;
-  private final DeletionRecorder recorder;
+  private final RollingUpgradeGate upgradeGate;
+  private final Function<MailboxId, CompletionStage<Boolean>> deleteIfEmpty;
+  private final DeletionRecorder deletionRecorder;
 
   /** Records a folder that is about to be deleted, so that it can be restored. */
   @FunctionalInterface
   public interface DeletionRecorder {
     CompletionStage<Void> record(
-        AccountId account, Function<FolderTree, Optional<MailboxId>> which);
+        AccountId account, Function<FolderTree, Optional<MailboxId>> selector);
   }
 
   /**
-   * @param closing deletes a mailbox if nothing is in it, and says whether it has
+   * Creates the service.
+   *
+   * @param deleteIfEmpty deletes a mailbox if it is empty, and returns whether it did
    */
   public ShardedFolders(
       EntitySharding shards,
-      RollingUpgradeGate upgrade,
-      Function<MailboxId, CompletionStage<Boolean>> closing,
-      DeletionRecorder recorder) {
+      RollingUpgradeGate upgradeGate,
+      Function<MailboxId, CompletionStage<Boolean>> deleteIfEmpty,
+      DeletionRecorder deletionRecorder) {
     this.shards = shards;
-    this.upgrade = upgrade;
-    this.closing = closing;
-    this.recorder = recorder;
+    this.upgradeGate = upgradeGate;
+    this.deleteIfEmpty = deleteIfEmpty;
+    this.deletionRecorder = deletionRecorder;
   }
 
   @Override
@@ -74,7 +78,7 @@ public final class ShardedFolders implements Folders {
   @Override
   public CompletionStage<Void> delete(AccountId account, String name) {
     ContentId operation = ContentId.random();
-    return recorder
+    return deletionRecorder
         .record(account, tree -> tree.mailbox(name))
         .thenCompose(
             recorded ->
@@ -85,28 +89,35 @@ public final class ShardedFolders implements Folders {
   }
 
   /**
-   * The mailbox itself decides whether it is empty, and takes nothing more from then on. Only then
-   * its name goes. Who dies in between leaves a name without a mailbox, which goes as soon as
-   * somebody looks for what was there.
+   * The mailbox itself decides whether it is empty, and accepts no messages from then on. Only then
+   * is its name deleted. A crash in between leaves a name without a mailbox, which is removed when
+   * the mailbox is next looked up.
    */
   @Override
   public CompletionStage<Boolean> destroy(
       AccountId account, String name, Optional<MailboxId> mailbox, boolean withMessages) {
-    return recorder
+    return deletionRecorder
         .record(account, tree -> mailbox)
         .thenCompose(
             recorded ->
                 withMessages
                     ? CompletableFuture.completedStage(true)
-                    : mailbox.map(this::close).orElse(CompletableFuture.completedStage(true)))
+                    : mailbox
+                        .map(this::deleteEmptyMailbox)
+                        .orElse(CompletableFuture.completedStage(true)))
         .thenCompose(
-            isToGo ->
-                isToGo ? destroy(account, name, mailbox) : CompletableFuture.completedStage(false));
+            shouldDelete ->
+                shouldDelete
+                    ? destroy(account, name, mailbox)
+                    : CompletableFuture.completedStage(false));
   }
 
-  /** Whether it is gone; its account says whether it was there. */
-  private CompletionStage<Boolean> close(MailboxId mailbox) {
-    return closing
+  /**
+   * Deletes a mailbox if it is empty, and returns whether it is gone. A missing one counts as gone;
+   * the account reports whether it existed.
+   */
+  private CompletionStage<Boolean> deleteEmptyMailbox(MailboxId mailbox) {
+    return deleteIfEmpty
         .apply(mailbox)
         .exceptionally(
             failure -> {
@@ -172,8 +183,8 @@ public final class ShardedFolders implements Folders {
 
   private <T> CompletionStage<T> gated(
       Optional<SpecialUse> use, Supplier<CompletionStage<T>> change) {
-    return use.filter(NEW_USES::contains).isPresent()
-        ? upgrade.orRefuse(Feature.EXTRA_MAILBOX_ROLES, change)
+    return use.filter(NEW_SPECIAL_USES::contains).isPresent()
+        ? upgradeGate.orRefuse(Feature.EXTRA_MAILBOX_ROLES, change)
         : change.get();
   }
 

@@ -30,23 +30,23 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
       AccountDataCodec.optional(
           AccountDataTypes.DECLARED_PASSWORD, ByteString::utf8String, ByteString::fromString);
 
-  /** Of the schemes that are quick to compute, those that have a salt. */
+  /** Matches the weak hash schemes that have a salt. */
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
 
-  private final CredentialStore credentials;
+  private final CredentialStore credentialStore;
   private final AccountDataStore accountData;
-  private final PasswordVerifier passwords;
-  private final SessionRevoker sessions;
+  private final PasswordVerifier passwordVerifier;
+  private final SessionRevoker sessionRevoker;
 
   public StoredDeclaredPasswords(
-      CredentialStore credentials,
+      CredentialStore credentialStore,
       AccountDataStore accountData,
-      PasswordVerifier passwords,
-      SessionRevoker sessions) {
-    this.credentials = credentials;
+      PasswordVerifier passwordVerifier,
+      SessionRevoker sessionRevoker) {
+    this.credentialStore = credentialStore;
     this.accountData = accountData;
-    this.passwords = passwords;
-    this.sessions = sessions;
+    this.passwordVerifier = passwordVerifier;
+    this.sessionRevoker = sessionRevoker;
   }
 
   @Override
@@ -56,9 +56,9 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
 
   @Override
   public CompletionStage<Boolean> hasPassword(AccountId account, String password) {
-    return credentials
+    return credentialStore
         .of(account)
-        .thenCompose(known -> verify(account, known.passwordHash(), password));
+        .thenCompose(current -> verify(account, current.passwordHash(), password));
   }
 
   @Override
@@ -69,9 +69,10 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
             fingerprint ->
                 fingerprint.isPresent()
                     ? verify(account, fingerprint.get(), hash)
-                    : credentials
+                    : credentialStore
                         .of(account)
-                        .thenApply(known -> known.passwordHash().equals(parse(hash).toString())));
+                        .thenApply(
+                            current -> current.passwordHash().equals(parse(hash).toString())));
   }
 
   @Override
@@ -82,28 +83,31 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(
             parsed ->
                 parsed instanceof SaltedDigest weak
-                    ? passwords.wrap(weak)
+                    ? passwordVerifier.wrap(weak)
                     : CompletableFuture.completedStage(parsed))
         .thenCompose(
             strong ->
-                credentials.change(
+                credentialStore.change(
                     account,
                     replyTo ->
                         new AccountCommand.ChangePassword(
                             strong.toString(), Optional.empty(), replyTo)))
         .thenRun(
             () ->
-                sessions.revoke(
+                sessionRevoker.revoke(
                     account, CredentialTags.ofOwnPassword(), LogoutReason.PASSWORD_CHANGED))
         .thenCompose(changed -> recordHash(account, hash));
   }
 
-  /** A quick fingerprint of a quick, unsalted hash would let passwords be guessed as quickly. */
+  /**
+   * Stores a fingerprint of the declared hash. An unsalted weak hash gets a slow fingerprint,
+   * because a fast one would allow equally fast password cracking.
+   */
   @Override
   public CompletionStage<Void> recordHash(AccountId account, String hash) {
     boolean isGuessable = parse(hash) instanceof SaltedDigest && !SALTED.matcher(hash).matches();
     return (isGuessable
-            ? passwords.hash(hash)
+            ? passwordVerifier.hash(hash)
             : CompletableFuture.completedStage(PasswordHash.weak(hash)))
         .thenCompose(
             fingerprint ->
@@ -111,13 +115,14 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
                     account, FINGERPRINT, old -> Optional.of(fingerprint.toString())));
   }
 
-  /** To be called before the password is changed in any other way. */
+  /** Deletes the fingerprint. Must be called before the password is changed in any other way. */
   public CompletionStage<Void> forget(AccountId account) {
     return accountData.update(account, FINGERPRINT, old -> Optional.empty());
   }
 
   private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {
-    return passwords.verify(account, PasswordHash.parse(hash), text, HashingQueue.Requester.OWN);
+    return passwordVerifier.verify(
+        account, PasswordHash.parse(hash), text, HashingQueue.Requester.OWN);
   }
 
   private static PasswordHash parse(String hash) {

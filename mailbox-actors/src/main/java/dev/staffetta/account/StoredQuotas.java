@@ -32,26 +32,32 @@ public final class StoredQuotas implements Quotas {
 
   private final Store store;
   private final EntitySharding shards;
-  private final long usual;
+  private final long defaultQuotaOctets;
 
-  /** Accounts that had no limit a moment ago. */
-  private final Cache<AccountId, Boolean> unlimited =
+  /** Accounts recently found to have no quota. */
+  private final Cache<AccountId, Boolean> unlimitedAccounts =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(CACHE_TTL).build();
 
-  /** Accounts whose quota was just set through this node; its replica may not have that yet. */
-  private final Cache<AccountId, Boolean> changed =
+  /**
+   * Accounts whose quota was just set through this node; the local replica may not have the change
+   * yet.
+   */
+  private final Cache<AccountId, Boolean> recentlyChanged =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_CACHED)
           .expireAfterWrite(RecentRead.MAX_AGE)
           .build();
 
   /**
-   * @param usual the quota of an account that has none of its own, in octets; 0: no limit
+   * Creates the service.
+   *
+   * @param defaultQuotaOctets the quota of an account that has none of its own, in octets; 0 for no
+   *     limit
    */
-  public StoredQuotas(Store store, EntitySharding shards, long usual) {
+  public StoredQuotas(Store store, EntitySharding shards, long defaultQuotaOctets) {
     this.store = store;
     this.shards = shards;
-    this.usual = usual == 0 ? UNLIMITED : usual;
+    this.defaultQuotaOctets = defaultQuotaOctets == 0 ? UNLIMITED : defaultQuotaOctets;
   }
 
   @Override
@@ -63,7 +69,9 @@ public final class StoredQuotas implements Quotas {
             List.of(StoreKeys.used(key), StoreKeys.quota(key)))
         .thenApply(
             values ->
-                new Quota(number(values.get(0)).orElse(0L), number(values.get(1)).orElse(usual)));
+                new Quota(
+                    number(values.get(0)).orElse(0L),
+                    number(values.get(1)).orElse(defaultQuotaOctets)));
   }
 
   private static Optional<Long> number(Optional<byte[]> value) {
@@ -102,7 +110,7 @@ public final class StoredQuotas implements Quotas {
                       ids.get(i),
                       new Quota(
                           number(values.get(2 * i)).orElse(0L),
-                          number(values.get(2 * i + 1)).orElse(usual)));
+                          number(values.get(2 * i + 1)).orElse(defaultQuotaOctets)));
                 }
                 return found;
               });
@@ -112,7 +120,7 @@ public final class StoredQuotas implements Quotas {
 
   /** The account's quota; empty if it had no limit a moment ago, which costs no round trip. */
   public CompletionStage<Optional<Quota>> quotaIfLimited(AccountId account) {
-    if (unlimited.getIfPresent(account) != null) {
+    if (unlimitedAccounts.getIfPresent(account) != null) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return isUnlimitedInReplica(account)
@@ -124,25 +132,25 @@ public final class StoredQuotas implements Quotas {
         .thenApply(
             quota -> {
               if (!quota.isLimited()) {
-                unlimited.put(account, true);
+                unlimitedAccounts.put(account, true);
               }
               return Optional.of(quota).filter(Quota::isLimited);
             });
   }
 
   private CompletionStage<Boolean> isUnlimitedInReplica(AccountId account) {
-    if (usual != UNLIMITED) {
+    if (defaultQuotaOctets != UNLIMITED) {
       return CompletableFuture.completedStage(false);
     }
     String key = account.key();
     return store
         .readRecent(
             EntityPartitioner.ofEntity(store, key),
-            replica -> number(replica.get(StoreKeys.quota(key))).orElse(usual))
+            replica -> number(replica.get(StoreKeys.quota(key))).orElse(defaultQuotaOctets))
         .thenApply(
             limit ->
                 limit.filter(read -> read.value() == UNLIMITED).isPresent()
-                    && changed.getIfPresent(account) == null);
+                    && recentlyChanged.getIfPresent(account) == null);
   }
 
   @Override
@@ -153,8 +161,8 @@ public final class StoredQuotas implements Quotas {
             replyTo -> new AccountCommand.SetQuota(octets, replyTo))
         .thenAccept(
             done -> {
-              changed.put(account, true);
-              unlimited.invalidate(account);
+              recentlyChanged.put(account, true);
+              unlimitedAccounts.invalidate(account);
             });
   }
 }

@@ -15,25 +15,25 @@ final class TotpAttemptLimiter {
   private static final int MAX_FAILURES = 10;
   private static final Duration FAILURE_WINDOW = Duration.ofHours(1);
 
-  private final Deque<Instant> times = new ArrayDeque<>();
+  private final Deque<Instant> failureTimes = new ArrayDeque<>();
 
   void add(Instant now) {
-    times.add(now);
+    failureTimes.add(now);
   }
 
   boolean isLimitReached(Instant now) {
-    forget(now);
-    return times.size() >= MAX_FAILURES;
+    dropExpired(now);
+    return failureTimes.size() >= MAX_FAILURES;
   }
 
-  /** Whether there is nothing to remember. */
+  /** Whether no failure lies within the window. */
   boolean isEmpty(Instant now) {
-    forget(now);
-    return times.isEmpty();
+    dropExpired(now);
+    return failureTimes.isEmpty();
   }
 
-  private void forget(Instant now) {
-    // Also what a clock that was ahead has left in the future.
-    times.removeIf(time -> Duration.between(time, now).abs().compareTo(FAILURE_WINDOW) > 0);
+  private void dropExpired(Instant now) {
+    // Also drops future times left by a clock that was ahead.
+    failureTimes.removeIf(time -> Duration.between(time, now).abs().compareTo(FAILURE_WINDOW) > 0);
   }
 }

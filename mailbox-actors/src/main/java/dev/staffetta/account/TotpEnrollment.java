@@ -11,9 +11,9 @@ import java.util.Optional;
  * The TOTP device enrolled for an account's two-factor authentication, as the account stores it.
  *
  * @param secret shared with the device, in Base32 as it was shown
- * @param isOn whether its owner has confirmed that the device has it; before, it asks for nothing
- * @param lastStep whose code was used last, see {@link Totp#step}
- * @param recovery digests of the codes that do without the device, each once
+ * @param isOn whether the user has confirmed the enrollment; until then, logins need no code
+ * @param lastStep the time step of the last code used, see {@link Totp#step}
+ * @param recovery the digests of the unused single-use recovery codes
  */
 @JsonTypeName("SecondFactor")
 record TotpEnrollment(String secret, boolean isOn, long lastStep, List<String> recovery) {
@@ -21,12 +21,15 @@ record TotpEnrollment(String secret, boolean isOn, long lastStep, List<String> r
     recovery = List.copyOf(recovery);
   }
 
-  /** Not confirmed yet. */
+  /** A new enrollment that is not confirmed yet. */
   static TotpEnrollment enrolled(String secret) {
     return new TotpEnrollment(secret, false, 0, List.of());
   }
 
-  /** After its owner has shown a code; empty: it is wrong, or was used before. */
+  /**
+   * The state after a TOTP or recovery code was used; empty if the code is wrong or was used
+   * before.
+   */
   Optional<TotpEnrollment> used(String code, Instant now) {
     long step = Totp.step(Totp.bytes(secret), code, now, lastStep).orElse(0);
     if (step > 0) {
@@ -36,11 +39,11 @@ record TotpEnrollment(String secret, boolean isOn, long lastStep, List<String> r
     if (!recovery.contains(digest)) {
       return Optional.empty();
     }
-    List<String> left = recovery.stream().filter(other -> !other.equals(digest)).toList();
-    return Optional.of(new TotpEnrollment(secret, isOn, lastStep, left));
+    List<String> remainingCodes = recovery.stream().filter(other -> !other.equals(digest)).toList();
+    return Optional.of(new TotpEnrollment(secret, isOn, lastStep, remainingCodes));
   }
 
-  /** On from now. */
+  /** Enables the enrollment with these recovery code digests. */
   TotpEnrollment confirmed(List<String> codes) {
     return new TotpEnrollment(secret, true, lastStep, codes);
   }

@@ -5,7 +5,7 @@ import dev.staffetta.model.MailAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a login which account it is for. Answers may be two seconds old. */
+/** Resolves the account that a login is for. Results may be up to two seconds old. */
 public interface AccountLocator {
 
   /** The account that has exactly this address. */
@@ -17,7 +17,7 @@ public interface AccountLocator {
   /**
    * An account that a domain lists.
    *
-   * @param isSuspended whether it, or its domain, is
+   * @param isSuspended whether the account or its domain is suspended
    */
   record LocatedAccount(AccountId account, boolean isSuspended) {}
 }

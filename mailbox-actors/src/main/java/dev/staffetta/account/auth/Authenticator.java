@@ -46,59 +46,62 @@ public final class Authenticator {
   /** RFC 5321 4.5.3.1: 64 for the local part, 255 for the domain. */
   private static final int MAX_ADDRESS_LENGTH = 320;
 
-  /** Longer ones nobody has, and hashing them would cost. */
+  /** No real password is longer, and hashing a longer one would waste CPU time. */
   private static final int MAX_PASSWORD_LENGTH = 1024;
 
-  /** Of a session; Pekko's timers know little more. */
+  /** The maximum session duration; Pekko's scheduler does not support much longer delays. */
   private static final Duration MAX_SESSION_DURATION = Duration.ofDays(100);
 
-  private static final AccountId NOBODY = new AccountId("nobody@invalid");
+  private static final AccountId DUMMY_ACCOUNT = new AccountId("nobody@invalid");
 
-  private final CredentialStore stored;
+  private final CredentialStore credentialStore;
   private final AccountLocator locator;
-  private final PasswordVerifier passwords;
-  private final SessionRevoker revocations;
-  private final BruteForceGuard gate;
+  private final PasswordVerifier passwordVerifier;
+  private final SessionRevoker sessionRevoker;
+  private final BruteForceGuard bruteForceGuard;
   private final String defaultDomain;
-  private final Optional<LdapPasswordVerifier> elsewhere;
-  private final Optional<AccountProvisioner> newcomers;
+  private final Optional<LdapPasswordVerifier> ldapVerifier;
+  private final Optional<AccountProvisioner> ldapProvisioner;
   private final AccountProvisioner provisioner;
   private final ProviderAccessGuard providerGuard;
-  private final Duration loginLasts;
+  private final Duration ldapLoginLifetime;
   private final ActorSystem<?> system;
 
-  /** Makes accounts for people whom a directory elsewhere knows. */
+  /** Creates accounts for users known to an LDAP directory or an OpenID provider. */
   public interface AccountProvisioner {
     /**
-     * Makes one.
+     * Creates an account.
      *
-     * @param password of its own, which nobody knows
+     * @param password a random local password that nobody knows
      */
     CompletionStage<Void> create(AccountId account, String password);
   }
 
   public Authenticator(
       ActorSystem<?> system,
-      CredentialStore stored,
+      CredentialStore credentialStore,
       AccountLocator locator,
-      PasswordVerifier passwords,
-      SessionRevoker revocations,
+      PasswordVerifier passwordVerifier,
+      SessionRevoker sessionRevoker,
       AccountSettings settings,
-      AccountProvisioner newcomers,
+      AccountProvisioner ldapProvisioner,
       ProviderAccessGuard providerGuard,
       MeterRegistry meters) {
-    this.provisioner = newcomers;
+    this.provisioner = ldapProvisioner;
     this.providerGuard = providerGuard;
-    this.stored = stored;
+    this.credentialStore = credentialStore;
     this.locator = locator;
-    this.passwords = passwords;
-    this.revocations = revocations;
-    this.gate = new BruteForceGuard(system, settings.throttle(), meters);
+    this.passwordVerifier = passwordVerifier;
+    this.sessionRevoker = sessionRevoker;
+    this.bruteForceGuard = new BruteForceGuard(system, settings.throttle(), meters);
     PasswordCacheReplicator.start(
-        system, passwords.cache(), settings.passwords().cacheFor(), revocations::loggedIn);
+        system,
+        passwordVerifier.cache(),
+        settings.passwords().cacheFor(),
+        sessionRevoker::loggedIn);
     this.defaultDomain = settings.defaultDomain();
     LdapSettings ldap = settings.ldap();
-    this.elsewhere =
+    this.ldapVerifier =
         ldap.servers().isEmpty()
             ? Optional.empty()
             : Optional.of(
@@ -106,19 +109,20 @@ public final class Authenticator {
                     ldap,
                     settings.passwords(),
                     new LdapPasswordStore(
-                        stored, passwords, ldap.remember(), InstantSource.system()),
+                        credentialStore, passwordVerifier, ldap.remember(), InstantSource.system()),
                     system.dispatchers().lookup(DispatcherSelector.blocking()),
                     System::nanoTime));
-    this.newcomers = Optional.of(newcomers).filter(makes -> ldap.createAccounts());
-    this.loginLasts = ldap.loginLasts();
+    this.ldapProvisioner = Optional.of(ldapProvisioner).filter(creator -> ldap.createAccounts());
+    this.ldapLoginLifetime = ldap.loginLasts();
     this.system = system;
   }
 
   /**
-   * Who wants in.
+   * A login attempt.
    *
-   * @param user as the client sent it
-   * @param account that it means, with its key once it has been located; empty: none could
+   * @param user the user name as the client sent it
+   * @param account the account that it names, with its key once located; empty if the name is not a
+   *     valid address
    */
   record LoginAttempt(String user, Optional<AccountId> account, InetAddress client) {
 
@@ -129,11 +133,11 @@ public final class Authenticator {
   }
 
   /**
-   * A visitor who has given a password that is right.
+   * A login whose password was correct.
    *
-   * @param appPassword empty: it was the account's own
-   * @param lasts how long it counts; empty: until it is changed
-   * @param began when it was looked at, by {@link System#nanoTime}
+   * @param appPassword empty if the account password was used
+   * @param lasts how long the login is valid; empty for until the password changes
+   * @param began when verification started, by {@link System#nanoTime}
    */
   record VerifiedLogin(
       AccountId account,
@@ -143,13 +147,14 @@ public final class Authenticator {
       long began) {}
 
   /**
-   * What a right password opens.
+   * The account that a correct password belongs to.
    *
-   * @param isElsewhere whether a directory elsewhere has a say, which may change its mind unheard
+   * @param isLdap whether the login depends on the LDAP directory, which may revoke access without
+   *     notice
    */
-  private record PasswordMatch(AccountId account, Credentials credentials, boolean isElsewhere) {}
+  private record PasswordMatch(AccountId account, Credentials credentials, boolean isLdap) {}
 
-  /** Who says that this is his name. */
+  /** Creates the login attempt for a user name. */
   LoginAttempt loginAttempt(String user, InetAddress client) {
     return new LoginAttempt(user, addressOf(user), client);
   }
@@ -163,16 +168,20 @@ public final class Authenticator {
         : Optional.empty();
   }
 
-  /** Lets a visitor try when he may. Logged if he is refused: so can be seen who guesses. */
-  <T> CompletionStage<T> attempt(LoginAttempt visitor, Supplier<CompletionStage<T>> attempt) {
-    return gate.attempt(visitor.typed(), visitor.client(), attempt)
+  /**
+   * Runs a login attempt when the brute-force guard allows it. Refusals are logged, so that
+   * brute-force attempts are visible.
+   */
+  <T> CompletionStage<T> attempt(LoginAttempt loginAttempt, Supplier<CompletionStage<T>> attempt) {
+    return bruteForceGuard
+        .attempt(loginAttempt.typed(), loginAttempt.client(), attempt)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
                 log.info(
                     "login as {} from {} refused: {}",
-                    printable(visitor.user()),
-                    visitor.client().getHostAddress(),
+                    printable(loginAttempt.user()),
+                    loginAttempt.client().getHostAddress(),
                     Refusal.of(failure).getMessage());
               }
             });
@@ -185,32 +194,34 @@ public final class Authenticator {
   }
 
   /**
-   * Finds out whose password this is; refused with {@link Refusal.Code#NOPERM} where it is not the
-   * visitor's. Takes as long for an unknown user as for a wrong password.
+   * Verifies the password of a login attempt; fails with {@link Refusal.Code#NOPERM} if it is
+   * wrong. Takes as long for an unknown user as for a wrong password.
    */
-  CompletionStage<VerifiedLogin> identify(LoginAttempt visitor, String password) {
-    long began = System.nanoTime();
-    boolean isPossible = password.length() <= MAX_PASSWORD_LENGTH;
-    if (visitor.account().isEmpty() || !isPossible) {
-      return identify(visitor, Optional.empty(), isPossible ? password : "", began);
+  CompletionStage<VerifiedLogin> identify(LoginAttempt loginAttempt, String password) {
+    long startNanos = System.nanoTime();
+    boolean isLengthValid = password.length() <= MAX_PASSWORD_LENGTH;
+    if (loginAttempt.account().isEmpty() || !isLengthValid) {
+      return identify(loginAttempt, Optional.empty(), isLengthValid ? password : "", startNanos);
     }
-    AccountId typed = visitor.account().get();
+    AccountId typed = loginAttempt.account().get();
     // Nearly every account's key is its address, so both lookups run at once.
-    CompletionStage<Optional<Credentials>> guess = stored.find(typed);
+    CompletionStage<Optional<Credentials>> speculativeLookup = credentialStore.find(typed);
     return locator
         .byAddress(typed.mailAddress())
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                return guess
-                    .thenCompose(unused -> identify(visitor, Optional.empty(), password, began))
+                return speculativeLookup
+                    .thenCompose(
+                        unused -> identify(loginAttempt, Optional.empty(), password, startNanos))
                     .thenCompose(this::requireAccepted);
               }
               AccountId account = found.get().account();
               LoginAttempt located =
-                  new LoginAttempt(visitor.user(), Optional.of(account), visitor.client());
-              return (account.equals(typed) ? guess : stored.find(account))
-                  .thenCompose(known -> identify(located, known, password, began))
+                  new LoginAttempt(
+                      loginAttempt.user(), Optional.of(account), loginAttempt.client());
+              return (account.equals(typed) ? speculativeLookup : credentialStore.find(account))
+                  .thenCompose(credentials -> identify(located, credentials, password, startNanos))
                   .thenCompose(
                       login -> {
                         requireNotSuspended(found.get());
@@ -220,19 +231,23 @@ public final class Authenticator {
   }
 
   private CompletionStage<VerifiedLogin> identify(
-      LoginAttempt visitor, Optional<Credentials> known, String tried, long began) {
-    Optional<AppPassword> app = known.flatMap(all -> all.logins().appPassword(tried));
+      LoginAttempt loginAttempt,
+      Optional<Credentials> credentials,
+      String enteredPassword,
+      long startNanos) {
+    Optional<AppPassword> app =
+        credentials.flatMap(all -> all.logins().appPassword(enteredPassword));
     return (app.isPresent()
-            ? verifyPerson(visitor, known.orElseThrow())
-            : verify(visitor, known, tried))
+            ? verifyLdapUserExists(loginAttempt, credentials.orElseThrow())
+            : verify(loginAttempt, credentials, enteredPassword))
         .thenApply(
-            right ->
+            match ->
                 new VerifiedLogin(
-                    right.account(),
-                    right.credentials(),
+                    match.account(),
+                    match.credentials(),
                     app,
-                    right.isElsewhere() ? Optional.of(loginLasts) : Optional.empty(),
-                    began));
+                    match.isLdap() ? Optional.of(ldapLoginLifetime) : Optional.empty(),
+                    startNanos));
   }
 
   private CompletionStage<VerifiedLogin> requireAccepted(VerifiedLogin login) {
@@ -252,9 +267,9 @@ public final class Authenticator {
   }
 
   /**
-   * The account at an address that an OpenID provider has vouched for.
+   * Locates the account at an address that an OpenID provider has vouched for.
    *
-   * @param creates whether a missing one is created
+   * @param creates whether a missing account is created
    */
   CompletionStage<Optional<AccountId>> locateVouched(AccountId address, boolean creates) {
     return locator
@@ -280,106 +295,132 @@ public final class Authenticator {
     return new AccountId(account.address());
   }
 
-  /** Whether the account's user has logged in by the LDAP directory, which so has the say. */
-  boolean isDirectoryAccount(Credentials known) {
-    return elsewhere.isPresent() && known.logins().elsewhere().isPresent();
+  /**
+   * Whether the account's user has logged in through LDAP, so that the directory decides about
+   * access.
+   */
+  boolean isDirectoryAccount(Credentials credentials) {
+    return ldapVerifier.isPresent() && credentials.logins().elsewhere().isPresent();
   }
 
-  /** An app password opens nothing any more when its owner has left the directory. */
-  private CompletionStage<PasswordMatch> verifyPerson(LoginAttempt visitor, Credentials known) {
-    if (!isDirectoryAccount(known)) {
+  /**
+   * Checks that an LDAP user still exists: app passwords stop working when the user has left the
+   * directory.
+   */
+  private CompletionStage<PasswordMatch> verifyLdapUserExists(
+      LoginAttempt loginAttempt, Credentials credentials) {
+    if (!isDirectoryAccount(credentials)) {
       return CompletableFuture.completedStage(
-          new PasswordMatch(visitor.account().orElseThrow(), known, false));
+          new PasswordMatch(loginAttempt.account().orElseThrow(), credentials, false));
     }
-    return elsewhere
+    return ldapVerifier
         .get()
         .hasUser(
-            visitor.account().orElseThrow(),
-            gate.hashingPriority(visitor.typed(), visitor.client()))
+            loginAttempt.account().orElseThrow(),
+            bruteForceGuard.hashingPriority(loginAttempt.typed(), loginAttempt.client()))
         .thenApply(
-            isThere -> {
-              if (!isThere) {
-                throw recordFailure(visitor);
+            exists -> {
+              if (!exists) {
+                throw recordFailure(loginAttempt);
               }
-              return new PasswordMatch(visitor.account().orElseThrow(), known, true);
+              return new PasswordMatch(loginAttempt.account().orElseThrow(), credentials, true);
             });
   }
 
-  /** Fails unless this is the account's own password, or one that a directory elsewhere takes. */
+  /** Fails unless this is the account's local password, or one that the LDAP directory accepts. */
   private CompletionStage<PasswordMatch> verify(
-      LoginAttempt visitor, Optional<Credentials> known, String tried) {
-    Optional<PasswordHash> hash = known.flatMap(all -> PasswordHash.parse(all.passwordHash()));
-    AccountId account = visitor.account().orElse(NOBODY);
-    if (elsewhere.filter(ldap -> ldap.isFresh(account, hash, tried)).isPresent()) {
+      LoginAttempt loginAttempt, Optional<Credentials> credentials, String enteredPassword) {
+    Optional<PasswordHash> hash =
+        credentials.flatMap(all -> PasswordHash.parse(all.passwordHash()));
+    AccountId account = loginAttempt.account().orElse(DUMMY_ACCOUNT);
+    if (ldapVerifier.filter(ldap -> ldap.isFresh(account, hash, enteredPassword)).isPresent()) {
       return CompletableFuture.completedStage(
-          new PasswordMatch(account, known.orElseThrow(), true));
+          new PasswordMatch(account, credentials.orElseThrow(), true));
     }
-    Requester standing = gate.hashingPriority(visitor.typed(), visitor.client());
-    return passwords
-        .verify(account, hash, tried, standing)
+    Requester requester =
+        bruteForceGuard.hashingPriority(loginAttempt.typed(), loginAttempt.client());
+    return passwordVerifier
+        .verify(account, hash, enteredPassword, requester)
         .whenComplete(
-            (isRight, overload) -> {
+            (matches, overload) -> {
               // The cache would have accepted the right password, so this guess has been tested.
               if (overload != null
-                  && hash.filter(own -> passwords.cache().containsAny(account, own)).isPresent()
-                  && !passwords.cache().contains(account, tried, hash.get())) {
-                gate.recordFailure(visitor.typed(), visitor.client());
+                  && hash.filter(own -> passwordVerifier.cache().containsAny(account, own))
+                      .isPresent()
+                  && !passwordVerifier.cache().contains(account, enteredPassword, hash.get())) {
+                bruteForceGuard.recordFailure(loginAttempt.typed(), loginAttempt.client());
               }
             })
         .thenCompose(
-            isRight -> {
-              if (!isRight) {
-                return verifyElsewhere(visitor, known, tried, standing);
+            matches -> {
+              if (!matches) {
+                return verifyWithLdap(loginAttempt, credentials, enteredPassword, requester);
               }
-              hash.filter(passwords::isOutdated)
+              hash.filter(passwordVerifier::isOutdated)
                   .ifPresent(
-                      old -> stored.upgradeHash(account, old, passwords.rehash(account, tried)));
+                      old ->
+                          credentialStore.upgradeHash(
+                              account, old, passwordVerifier.rehash(account, enteredPassword)));
               return CompletableFuture.completedStage(
-                  new PasswordMatch(account, known.orElseThrow(), false));
+                  new PasswordMatch(account, credentials.orElseThrow(), false));
             });
   }
 
-  private CompletionStage<PasswordMatch> verifyElsewhere(
-      LoginAttempt visitor, Optional<Credentials> known, String tried, Requester standing) {
-    if (elsewhere.isEmpty() || visitor.account().isEmpty()) {
-      throw recordFailure(visitor);
+  private CompletionStage<PasswordMatch> verifyWithLdap(
+      LoginAttempt loginAttempt,
+      Optional<Credentials> credentials,
+      String enteredPassword,
+      Requester requester) {
+    if (ldapVerifier.isEmpty() || loginAttempt.account().isEmpty()) {
+      throw recordFailure(loginAttempt);
     }
-    return elsewhere
+    return ldapVerifier
         .get()
-        .verify(visitor.account().get(), known, tried, standing)
+        .verify(loginAttempt.account().get(), credentials, enteredPassword, requester)
         .thenCompose(
             answer -> {
               if (answer == LdapPasswordVerifier.LdapResult.WRONG_NOW) {
-                revocations.revoke(
-                    visitor.account().get(),
+                sessionRevoker.revoke(
+                    loginAttempt.account().get(),
                     CredentialTags.ofOwnPassword(),
                     LogoutReason.PASSWORD_CHANGED);
               }
               if (answer != LdapPasswordVerifier.LdapResult.RIGHT
-                  || (known.isEmpty() && newcomers.isEmpty())) {
-                throw recordFailure(visitor);
+                  || (credentials.isEmpty() && ldapProvisioner.isEmpty())) {
+                throw recordFailure(loginAttempt);
               }
-              return known
+              return credentials
                   .map(
-                      right ->
+                      match ->
                           CompletableFuture.completedStage(
-                              new PasswordMatch(visitor.account().get(), right, true)))
-                  .orElseGet(() -> welcome(visitor, tried, standing, newcomers.get()));
+                              new PasswordMatch(loginAttempt.account().get(), match, true)))
+                  .orElseGet(
+                      () ->
+                          provisionLdapUser(
+                              loginAttempt, enteredPassword, requester, ldapProvisioner.get()));
             });
   }
 
-  /** Of two first logins at once one makes the account. */
-  private CompletionStage<PasswordMatch> welcome(
-      LoginAttempt visitor, String tried, Requester standing, AccountProvisioner makes) {
-    return createOnce(visitor.account().orElseThrow(), makes)
+  /**
+   * Creates the account at an LDAP user's first login. Of two concurrent first logins, only one
+   * creates it.
+   */
+  private CompletionStage<PasswordMatch> provisionLdapUser(
+      LoginAttempt loginAttempt,
+      String enteredPassword,
+      Requester requester,
+      AccountProvisioner creator) {
+    return createOnce(loginAttempt.account().orElseThrow(), creator)
         .thenCompose(typed -> locator.byAddress(typed.mailAddress()))
-        .thenApply(found -> requireNotSuspended(found.orElseThrow(() -> recordFailure(visitor))))
-        .thenCompose(created -> rememberFirstLogin(visitor, created, tried, standing));
+        .thenApply(
+            found -> requireNotSuspended(found.orElseThrow(() -> recordFailure(loginAttempt))))
+        .thenCompose(
+            created -> rememberFirstLogin(loginAttempt, created, enteredPassword, requester));
   }
 
   private static CompletionStage<AccountId> createOnce(
-      AccountId account, AccountProvisioner makes) {
-    return makes
+      AccountId account, AccountProvisioner creator) {
+    return creator
         .create(account, RandomSecret.token())
         .handle(
             (made, failure) -> {
@@ -393,83 +434,88 @@ public final class Authenticator {
   }
 
   private CompletionStage<PasswordMatch> rememberFirstLogin(
-      LoginAttempt visitor, AccountId account, String tried, Requester standing) {
-    return stored
+      LoginAttempt loginAttempt, AccountId account, String enteredPassword, Requester requester) {
+    return credentialStore
         .find(account)
         .thenCompose(
             found -> {
-              Credentials made = found.orElseThrow(() -> recordFailure(visitor));
-              return elsewhere
+              Credentials made = found.orElseThrow(() -> recordFailure(loginAttempt));
+              return ldapVerifier
                   .orElseThrow()
-                  .remember(account, made, tried, standing)
+                  .remember(account, made, enteredPassword, requester)
                   .thenApply(done -> new PasswordMatch(account, made, true));
             });
   }
 
-  /** Counts a wrong password, or code; how it is refused. */
-  Refusal recordFailure(LoginAttempt visitor) {
-    gate.recordFailure(visitor.typed(), visitor.client());
+  /** Counts a wrong password or code, and returns the refusal to send. */
+  Refusal recordFailure(LoginAttempt loginAttempt) {
+    bruteForceGuard.recordFailure(loginAttempt.typed(), loginAttempt.client());
     return new Refusal(Refusal.Code.NOPERM, LOGIN_FAILED);
   }
 
   /**
-   * How a token is refused that counts no more. It is no guess: nobody finds 256 bits, but a
-   * browser goes on sending what its owner's new password has ended.
+   * The refusal for a token that is no longer valid. It is not counted as a brute-force attempt:
+   * 256 bits cannot be guessed, and browsers keep sending tokens that a password change has
+   * revoked.
    */
   static Refusal loggedOutRefusal() {
     return new Refusal(Refusal.Code.NOPERM, "the browser session is logged out");
   }
 
   /**
-   * Lets a session in.
+   * Registers an authenticated session.
    *
-   * @param means what it came by, see {@link CredentialTags}
-   * @param isValid whether the account, with these credentials, would still admit it
-   * @param lasts how long that counts; the session ends then, and may come again
-   * @param began when that was looked at, by {@link System#nanoTime}
-   * @return empty: that was revoked meanwhile
+   * @param credentialTags the credentials that it logged in with, see {@link CredentialTags}
+   * @param isValid whether the account, with these credentials, would still admit the session
+   * @param lifetime how long the login is valid; the session then ends and must log in again
+   * @param startNanos when verification started, by {@link System#nanoTime}
+   * @return empty if the credential was revoked in the meantime
    */
   Optional<AuthenticatedSession> admit(
       AccountId account,
       InetAddress client,
-      Set<String> means,
+      Set<String> credentialTags,
       Predicate<Credentials> isValid,
-      Optional<Duration> lasts,
-      long began,
-      Consumer<LogoutReason> end) {
-    Optional<Runnable> watched = revocations.watch(account, means, isValid, began, end);
+      Optional<Duration> lifetime,
+      long startNanos,
+      Consumer<LogoutReason> endSession) {
+    Optional<Runnable> watched =
+        sessionRevoker.watch(account, credentialTags, isValid, startNanos, endSession);
     if (watched.isEmpty()) {
       return Optional.empty();
     }
-    gate.recordSuccess(asTyped(account), client);
-    // A token is the provider's own word, whatever has become of a refresh token.
+    bruteForceGuard.recordSuccess(asTyped(account), client);
+    // An access token comes from the provider itself, so it stays valid whatever happens to a
+    // refresh token.
     Runnable unwatch =
-        means.equals(CredentialTags.accessToken()) ? () -> {} : providerGuard.watch(account, end);
-    Runnable left =
+        credentialTags.equals(CredentialTags.accessToken())
+            ? () -> {}
+            : providerGuard.watch(account, endSession);
+    Runnable onClose =
         () -> {
           unwatch.run();
           watched.get().run();
         };
-    if (lasts.isEmpty()) {
-      return Optional.of(new AuthenticatedSession(account, left));
+    if (lifetime.isEmpty()) {
+      return Optional.of(new AuthenticatedSession(account, onClose));
     }
-    Duration soonest =
-        lasts.get().compareTo(MAX_SESSION_DURATION) < 0 ? lasts.get() : MAX_SESSION_DURATION;
+    Duration timeout =
+        lifetime.get().compareTo(MAX_SESSION_DURATION) < 0 ? lifetime.get() : MAX_SESSION_DURATION;
     Cancellable timer =
         system
             .scheduler()
             .scheduleOnce(
-                soonest, () -> end.accept(LogoutReason.EXPIRED), system.executionContext());
+                timeout, () -> endSession.accept(LogoutReason.EXPIRED), system.executionContext());
     return Optional.of(
         new AuthenticatedSession(
             account,
             () -> {
               timer.cancel();
-              left.run();
+              onClose.run();
             }));
   }
 
-  /** So can be seen where a stolen password is used. */
+  /** Logs a successful login, so that operators can see where a stolen password is used. */
   static void logLogin(AccountId account, InetAddress client) {
     log.info("{} logged in from {}", account, client.getHostAddress());
   }

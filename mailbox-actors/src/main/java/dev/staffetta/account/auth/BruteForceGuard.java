@@ -33,22 +33,23 @@ final class BruteForceGuard {
   }
 
   /**
-   * Makes an attempt when it may be made.
+   * Runs a login attempt, after a delay if the client is throttled.
    *
-   * @param account that it is for; empty: no account could have such a name
-   * @return fails with {@link Refusal.Code#UNAVAILABLE} where too many wait
+   * @param account the target account; empty if the user name is not a valid address
+   * @return fails with {@link Refusal.Code#UNAVAILABLE} if too many attempts are waiting
    */
   <T> CompletionStage<T> attempt(
       Optional<AccountId> account, InetAddress client, Supplier<CompletionStage<T>> attempt) {
-    String from = LoginThrottle.range(client);
-    if (account.filter(named -> history.current().isKnown(named, from)).isPresent()) {
-      // Whoever else fails, at this address or at this account, does not keep its owner out.
+    String clientRange = LoginThrottle.range(client);
+    if (account.filter(id -> history.current().isKnown(id, clientRange)).isPresent()) {
+      // A known client is never delayed, so failures of others at this address or account do not
+      // lock the owner out.
       return attempt.get();
     }
     Optional<Duration> delay =
         throttle.admit(client, account.filter(history.current()::isUnderAttack).isPresent());
     if (delay.isEmpty()
-        && account.filter(named -> history.current().hasLoggedIn(named, from)).isEmpty()) {
+        && account.filter(id -> history.current().hasLoggedIn(id, clientRange)).isEmpty()) {
       return CompletableFuture.failedStage(
           new Refusal(
               Refusal.Code.UNAVAILABLE, "too many failed logins from your address, wait a while"));
@@ -70,37 +71,38 @@ final class BruteForceGuard {
         .thenCompose(made -> made);
   }
 
-  /** Somebody did not know what opens the account. */
+  /** Records a login with wrong credentials. */
   void recordFailure(Optional<AccountId> account, InetAddress client) {
     throttle.recordFailure(client);
-    account.ifPresent(named -> history.recordFailure(named, LoginThrottle.range(client)));
+    account.ifPresent(id -> history.recordFailure(id, LoginThrottle.range(client)));
   }
 
-  /** The account's owner has logged in. */
+  /** Records a successful login. */
   void recordSuccess(AccountId account, InetAddress client) {
     history.recordSuccess(account, LoginThrottle.range(client));
   }
 
   /**
-   * Those an account is known from go first; then those who have not failed, at an account where
-   * nobody has; then the others, by how often they failed.
+   * The priority of an attempt in the hashing queue. Clients known to the account come first; then
+   * clients without failures, at an account without failures; then the others, by their number of
+   * failures.
    */
   Requester hashingPriority(Optional<AccountId> account, InetAddress client) {
-    LoginHistory now = history.current();
-    String from = LoginThrottle.range(client);
-    if (account.filter(named -> now.isKnown(named, from)).isPresent()) {
-      return new Requester(0, from);
+    LoginHistory snapshot = history.current();
+    String clientRange = LoginThrottle.range(client);
+    if (account.filter(id -> snapshot.isKnown(id, clientRange)).isPresent()) {
+      return new Requester(0, clientRange);
     }
-    // Many come from the machine's own address: there each counts for himself.
+    // Many clients share the machine's own address, so their failures are counted per account.
     boolean isShared = LoginThrottle.isShared(client);
     int failures =
         isShared
-            ? account.map(named -> now.failures(named, from)).orElse(1)
+            ? account.map(id -> snapshot.failures(id, clientRange)).orElse(1)
             : throttle.failures(client);
-    boolean isUntouched =
-        account.filter(named -> now.unknownClientFailures(named) == 0).isPresent();
+    boolean hasNoFailures =
+        account.filter(id -> snapshot.unknownClientFailures(id) == 0).isPresent();
     return new Requester(
-        failures == 0 && isUntouched ? 1 : 2 + failures,
-        isShared ? from + account.map(AccountId::address).orElse("") : from);
+        failures == 0 && hasNoFailures ? 1 : 2 + failures,
+        isShared ? clientRange + account.map(AccountId::address).orElse("") : clientRange);
   }
 }

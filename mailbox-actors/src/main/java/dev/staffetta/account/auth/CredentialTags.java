@@ -13,17 +13,17 @@ public final class CredentialTags {
 
   private CredentialTags() {}
 
-  /** A new password ends what came by the old one, and all pages. */
+  /** The tags that a password change revokes: password logins and all browser sessions. */
   public static Set<String> ofOwnPassword() {
     return Set.of(PASSWORD, BROWSER_SESSION);
   }
 
-  /** The account's own password, in a mail program. */
+  /** The tags of a mail client that logged in with the account password. */
   static Set<String> password() {
     return Set.of(PASSWORD);
   }
 
-  /** An access token of an OpenID provider. */
+  /** The tags of a login with an OpenID provider's access token. */
   static Set<String> accessToken() {
     return Set.of("token");
   }
@@ -41,9 +41,9 @@ public final class CredentialTags {
   }
 
   /**
-   * A browser.
+   * The tags of a browser session.
    *
-   * @param token its digest
+   * @param token the digest of the session token
    */
   static Set<String> browserSession(String token) {
     return Set.of(BROWSER_SESSION, oneBrowserSession(token));

@@ -24,7 +24,7 @@ final class LdapAccountStatus {
   /** Active Directory's flag ACCOUNTDISABLE. */
   private static final long DISABLED = 2;
 
-  /** Active Directory counts time from here, in units of 100 ns. */
+  /** The start of Active Directory's time scale, which counts in units of 100 ns. */
   private static final Instant WINDOWS_EPOCH = Instant.parse("1601-01-01T00:00:00Z");
 
   private static final long WINDOWS_TICKS_PER_SECOND = 10_000_000;

@@ -43,8 +43,8 @@ final class LdapClient {
   private static final Logger log = LoggerFactory.getLogger(LdapClient.class);
 
   /**
-   * Compares the certificate with the name that the settings have (RFC 4513 3.1.3). The library's
-   * own takes any from an address of this machine.
+   * Checks the certificate against the configured host name (RFC 4513 3.1.3). The library's own
+   * verifier accepts any certificate from a local address.
    */
   private static final class HostNameCheck extends SSLSocketVerifier {
     @Override
@@ -58,7 +58,7 @@ final class LdapClient {
     }
   }
 
-  /** What is asked on a connection. */
+  /** An operation on an LDAP connection. */
   private interface Query {
     boolean ask(LDAPConnection connection) throws LDAPException;
   }
@@ -66,55 +66,57 @@ final class LdapClient {
   private final LdapSettings settings;
 
   /** The index of the server that is tried first: the one after the last that failed. */
-  private final AtomicInteger preferred = new AtomicInteger();
+  private final AtomicInteger preferredServerIndex = new AtomicInteger();
 
   LdapClient(LdapSettings settings) {
     this.settings = settings;
   }
 
   /**
-   * Whether this opens the account. Who is not there costs as much as a wrong password.
+   * Whether the directory accepts the password. An unknown user takes as long as a wrong password.
    *
-   * @throws LDAPException nobody can say now
+   * @throws LDAPException if no server can answer
    */
   boolean verifyPassword(AccountId account, String password) throws LDAPException {
     if (password.isEmpty()) {
-      return false; // RFC 4513 5.1.2: a bind without one succeeds, and says nothing.
+      return false; // RFC 4513 5.1.2: a bind with an empty password succeeds without
+                    // authenticating.
     }
     return ask(
         connection -> {
-          Optional<String> person = person(connection, account);
-          return binds(connection, person.orElse("cn=nobody," + settings.base()), password)
-              && person.isPresent();
+          Optional<String> userDn = findUserDn(connection, account);
+          return binds(connection, userDn.orElse("cn=nobody," + settings.base()), password)
+              && userDn.isPresent();
         });
   }
 
   /**
-   * Whether this person is there, and not disabled.
+   * Whether the user exists in the directory and is not disabled.
    *
-   * @throws LDAPException nobody can say now
+   * @throws LDAPException if no server can answer
    */
   boolean hasUser(AccountId account) throws LDAPException {
-    return ask(connection -> person(connection, account).isPresent());
+    return ask(connection -> findUserDn(connection, account).isPresent());
   }
 
-  /** Asks one server after the other, until one answers; each step has the timeout. */
+  /** Tries the servers in turn until one answers. The timeout applies to each step. */
   private boolean ask(Query query) throws LDAPException {
     List<URI> servers = settings.servers();
-    int first = preferred.get();
-    for (int tried = 1; ; tried++) {
-      int index = (first + tried - 1) % servers.size();
+    int first = preferredServerIndex.get();
+    for (int attempt = 1; ; attempt++) {
+      int index = (first + attempt - 1) % servers.size();
       try (LDAPConnection connection = server(servers.get(index)).getConnection()) {
         if (!settings.bindDn().isEmpty()) {
           connection.bind(settings.bindDn(), settings.bindPassword());
         }
         return query.ask(connection);
       } catch (LDAPException e) {
-        boolean isNews = preferred.compareAndSet(index, (index + 1) % servers.size());
-        if (tried == servers.size()) {
+        boolean isFirstToFailOver =
+            preferredServerIndex.compareAndSet(index, (index + 1) % servers.size());
+        if (attempt == servers.size()) {
           throw e;
         }
-        if (isNews) {
+        if (isFirstToFailOver) {
           log.info(
               "LDAP server {} failed, trying the next: {}", servers.get(index), e.getMessage());
         }
@@ -122,7 +124,7 @@ final class LdapClient {
     }
   }
 
-  private Optional<String> person(LDAPConnection connection, AccountId account)
+  private Optional<String> findUserDn(LDAPConnection connection, AccountId account)
       throws LDAPException {
     Filter filter =
         Filter.create(
@@ -153,21 +155,21 @@ final class LdapClient {
         .findFirst();
   }
 
-  /** RFC 4511 4.2.2: whatever else the server says of this person's bind, he is not let in. */
-  private static boolean binds(LDAPConnection connection, String who, String password)
+  /** RFC 4511 4.2.2: any bind result other than success refuses the login. */
+  private static boolean binds(LDAPConnection connection, String dn, String password)
       throws LDAPException {
     try {
-      return connection.bind(who, password).getResultCode().equals(ResultCode.SUCCESS);
+      return connection.bind(dn, password).getResultCode().equals(ResultCode.SUCCESS);
     } catch (LDAPException e) {
       if (e.getResultCode().isConnectionUsable()) {
-        log.debug("{} cannot bind", who, e);
+        log.debug("{} cannot bind", dn, e);
         return false;
       }
       throw e;
     }
   }
 
-  /** Made anew each time, so that a renewed file of authorities counts. */
+  /** Builds the connection settings anew each time, so that a renewed CA file takes effect. */
   private ServerSet server(URI server) throws LDAPException {
     LDAPConnectionOptions options = new LDAPConnectionOptions();
     int millis = Math.toIntExact(settings.timeout().toMillis());
@@ -175,11 +177,11 @@ final class LdapClient {
     options.setResponseTimeoutMillis(millis);
     options.setSSLSocketVerifier(new HostNameCheck());
     SSLContext tls = tls();
-    boolean isTlsAtOnce = server.getScheme().equals("ldaps");
-    int wellKnown = isTlsAtOnce ? LDAPURL.DEFAULT_LDAPS_PORT : LDAPURL.DEFAULT_LDAP_PORT;
+    boolean isImplicitTls = server.getScheme().equals("ldaps");
+    int defaultPort = isImplicitTls ? LDAPURL.DEFAULT_LDAPS_PORT : LDAPURL.DEFAULT_LDAP_PORT;
     String host = server.getHost().replaceAll("[\\[\\]]", "");
-    int port = server.getPort() < 0 ? wellKnown : server.getPort();
-    return isTlsAtOnce
+    int port = server.getPort() < 0 ? defaultPort : server.getPort();
+    return isImplicitTls
         ? new SingleServerSet(host, port, new LdapsSocketFactory(tls, host, millis), options)
         : new SingleServerSet(
             host, port, null, options, null, new StartTLSPostConnectProcessor(tls));

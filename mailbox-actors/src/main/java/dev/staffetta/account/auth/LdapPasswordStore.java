@@ -27,81 +27,97 @@ import org.slf4j.LoggerFactory;
 final class LdapPasswordStore {
   private static final Logger log = LoggerFactory.getLogger(LdapPasswordStore.class);
 
-  /** So often it is written down that one was taken again; oftener where it counts for less. */
+  /**
+   * How often the acceptance of a password is recorded again; more often if the retention is short.
+   */
   private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
 
-  private final CredentialStore stored;
-  private final PasswordVerifier passwords;
-  private final Duration remember;
+  private final CredentialStore credentialStore;
+  private final PasswordVerifier passwordVerifier;
+  private final Duration retention;
   private final InstantSource clock;
 
   /**
-   * @param remember how long one counts after it was taken
+   * Creates the store.
+   *
+   * @param retention how long a password stays valid after the directory accepted it
    */
   LdapPasswordStore(
-      CredentialStore stored, PasswordVerifier passwords, Duration remember, InstantSource clock) {
-    this.stored = stored;
-    this.passwords = passwords;
-    this.remember = remember;
+      CredentialStore credentialStore,
+      PasswordVerifier passwordVerifier,
+      Duration retention,
+      InstantSource clock) {
+    this.credentialStore = credentialStore;
+    this.passwordVerifier = passwordVerifier;
+    this.retention = retention;
     this.clock = clock;
   }
 
-  /** Whether this one was taken of late. Takes as long where nothing is known. */
+  /**
+   * Whether the directory recently accepted this password. Takes equally long if no password is
+   * stored.
+   */
   CompletionStage<Boolean> has(
-      AccountId account, Optional<LoginState> logins, String password, Requester standing) {
-    Instant since = clock.instant().minus(remember);
-    return is(
+      AccountId account, Optional<LoginState> logins, String password, Requester requester) {
+    Instant since = clock.instant().minus(retention);
+    return matches(
         account,
-        logins.flatMap(LoginState::elsewhere).filter(known -> isAfter(known, since)),
+        logins.flatMap(LoginState::elsewhere).filter(cached -> isAfter(cached, since)),
         password,
-        standing);
+        requester);
   }
 
-  /** A time in the future comes from a wrong clock, and says nothing. */
-  private boolean isAfter(LdapPassword known, Instant since) {
-    return known.taken().isAfter(since)
-        && known.taken().isBefore(clock.instant().plus(ClockGuard.TOLERANCE));
+  /** A time in the future comes from a wrong clock and is ignored. */
+  private boolean isAfter(LdapPassword cached, Instant since) {
+    return cached.taken().isAfter(since)
+        && cached.taken().isBefore(clock.instant().plus(ClockGuard.TOLERANCE));
   }
 
-  private CompletionStage<Boolean> is(
-      AccountId account, Optional<LdapPassword> known, String password, Requester standing) {
-    return passwords.verify(
-        account, known.flatMap(all -> PasswordHash.parse(all.passwordHash())), password, standing);
+  private CompletionStage<Boolean> matches(
+      AccountId account, Optional<LdapPassword> cached, String password, Requester requester) {
+    return passwordVerifier.verify(
+        account,
+        cached.flatMap(all -> PasswordHash.parse(all.passwordHash())),
+        password,
+        requester);
   }
 
-  /** Whether it is time to write down that one was taken. */
+  /** Whether the acceptance of the password should be recorded again. */
   boolean isOutdated(LoginState logins) {
-    Duration half = remember.dividedBy(2);
+    Duration half = retention.dividedBy(2);
     Instant since =
         clock.instant().minus(half.compareTo(RENEWAL_INTERVAL) < 0 ? half : RENEWAL_INTERVAL);
-    return logins.elsewhere().filter(known -> remember.isZero() || isAfter(known, since)).isEmpty();
+    return logins
+        .elsewhere()
+        .filter(cached -> retention.isZero() || isAfter(cached, since))
+        .isEmpty();
   }
 
   /**
-   * The directory has taken it. Fails only if the account cannot be marked as the directory's:
-   * without the mark, its app passwords would outlive the user's entry.
+   * Records that the directory accepted a password. Fails only if the account cannot be marked as
+   * an LDAP account: without the mark, its app passwords would outlive the user's entry.
    */
   CompletionStage<Void> save(
-      AccountId account, LoginState logins, String password, Requester standing) {
+      AccountId account, LoginState logins, String password, Requester requester) {
     Optional<LdapPassword> before = logins.elsewhere();
-    if (remember.isZero()) {
+    if (retention.isZero()) {
       return before.isPresent()
           ? CompletableFuture.completedStage(null)
-          : stored
+          : credentialStore
               .change(account, replyTo -> new RecordLdapPassword(LdapPassword.NO_PASSWORD, replyTo))
               .thenAccept(done -> {});
     }
     return (before.isPresent()
-            ? is(account, before, password, standing)
+            ? matches(account, before, password, requester)
             : CompletableFuture.completedStage(false))
         .thenCompose(
             isSame ->
                 isSame
                     ? CompletableFuture.completedStage(before.orElseThrow().passwordHash())
-                    : passwords.hash(password).thenApply(PasswordHash::toString))
+                    : passwordVerifier.hash(password).thenApply(PasswordHash::toString))
         .thenCompose(
             hash ->
-                stored.change(
+                credentialStore.change(
                     account,
                     replyTo ->
                         new RecordLdapPassword(new LdapPassword(hash, clock.instant()), replyTo)))
@@ -116,15 +132,17 @@ final class LdapPasswordStore {
             });
   }
 
-  /** The directory takes it no more; whether it did before. */
+  /**
+   * Forgets a password that the directory now rejects, and returns whether it was the stored one.
+   */
   CompletionStage<Boolean> drop(
-      AccountId account, Optional<LoginState> logins, String password, Requester standing) {
+      AccountId account, Optional<LoginState> logins, String password, Requester requester) {
     Optional<LdapPassword> before = logins.flatMap(LoginState::elsewhere);
-    return is(account, before, password, standing)
+    return matches(account, before, password, requester)
         .thenCompose(
-            wasTaken ->
-                wasTaken
-                    ? stored
+            wasStored ->
+                wasStored
+                    ? credentialStore
                         .change(
                             account,
                             replyTo ->

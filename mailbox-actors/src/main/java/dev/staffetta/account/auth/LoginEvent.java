@@ -7,17 +7,17 @@ import dev.staffetta.sharding.EntityMessage;
 /**
  * Notifies the other nodes of a login attempt and its outcome.
  *
- * @param node that saw it
- * @param client where it came from, as {@link LoginThrottle} counts it
+ * @param node the node that handled the attempt
+ * @param client the client's address range, as {@link LoginThrottle} counts it
  */
 @JsonTypeName("LoginSeen")
 public record LoginEvent(String node, AccountId account, String client, Outcome outcome)
     implements EntityMessage {
-  /** What came of it. */
+  /** The outcome of a login attempt. */
   public enum Outcome {
     RIGHT,
     WRONG,
-    /** Wrong, and the node has told its operator that somebody guesses. */
+    /** The attempt failed, and the node has logged a brute-force warning. */
     TOLD
   }
 }

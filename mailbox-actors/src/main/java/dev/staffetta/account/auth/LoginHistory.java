@@ -12,96 +12,101 @@ import java.util.function.LongSupplier;
  * accounts exist. The least recently used entries are evicted first. Thread-safe.
  */
 final class LoginHistory {
-  /** From where somebody has not logged in for so long he is not known any more. */
+  /** A client is no longer known for an account after this long without a login. */
   private static final Duration KNOWN_CLIENT_TTL = Duration.ofDays(30);
 
-  /** Many people with several devices each. */
-  private static final int MAX_KNOWN = 50_000;
+  /** Enough for many users with several devices each. */
+  private static final int MAX_KNOWN_CLIENTS = 50_000;
 
-  private static final int MAX_FAILED = 10_000;
+  private static final int MAX_FAILURE_ENTRIES = 10_000;
 
-  private final int mostFailures;
-  private final long forgetNanos;
+  private final int maxFailures;
+  private final long decayIntervalNanos;
   private final LongSupplier nanoTime;
 
   /**
-   * From where owners come. Only who logs in gets in here: made-up names make nobody forgotten.
-   * Guarded by this, as the next two.
+   * The clients that users have logged in from. Only successful logins are added, so made-up names
+   * cannot evict them. This map and the next two are guarded by this.
    */
-  private final Map<AccountAndClient, KnownClient> known = lruMap(MAX_KNOWN);
+  private final Map<AccountAndClient, KnownClient> knownClients = lruMap(MAX_KNOWN_CLIENTS);
 
-  private final Map<AccountAndClient, DecayingCounter> unknownClients = lruMap(MAX_FAILED);
-  private final Map<AccountId, UnknownClientFailures> byAccount = lruMap(MAX_FAILED);
+  private final Map<AccountAndClient, DecayingCounter> failuresByUnknownClient =
+      lruMap(MAX_FAILURE_ENTRIES);
+  private final Map<AccountId, UnknownClientFailures> failuresByAccount =
+      lruMap(MAX_FAILURE_ENTRIES);
 
   private record AccountAndClient(AccountId account, String client) {}
 
-  /** What is known of an account at a client from which its owner has logged in. */
+  /** The history of an account at a client from which its owner has logged in. */
   private final class KnownClient {
-    private long lastRight = nanoTime.getAsLong();
+    private long lastSuccessNanos = nanoTime.getAsLong();
     private final DecayingCounter failures = new DecayingCounter();
   }
 
-  /** Failures at an account that come from where its owner is not known. */
+  /** An account's failed logins from clients that its owner is not known to use. */
   private final class UnknownClientFailures {
     private final DecayingCounter failures = new DecayingCounter();
-    private boolean isTold;
+    private boolean isReported;
   }
 
-  /** A number of which one is forgotten in each such time. */
+  /** A counter that decays by one per decay interval. */
   private final class DecayingCounter {
     private double count;
-    private long since = nanoTime.getAsLong();
+    private long updatedNanos = nanoTime.getAsLong();
 
-    private double now() {
+    private double current() {
       long now = nanoTime.getAsLong();
-      count = Math.max(0, count - (now - since) / (double) forgetNanos);
-      since = now;
+      count = Math.max(0, count - (now - updatedNanos) / (double) decayIntervalNanos);
+      updatedNanos = now;
       return count;
     }
 
     private void add() {
-      count = now() + 1;
+      count = current() + 1;
     }
   }
 
   /**
-   * @param mostFailures of late that cost nothing
-   * @param forget one failure in this time
+   * Creates an empty history.
+   *
+   * @param maxFailures how many recent failures are tolerated
+   * @param decayInterval the time after which one failure is forgotten
    */
-  LoginHistory(int mostFailures, Duration forget, LongSupplier nanoTime) {
-    this.mostFailures = mostFailures;
-    this.forgetNanos = forget.toNanos();
+  LoginHistory(int maxFailures, Duration decayInterval, LongSupplier nanoTime) {
+    this.maxFailures = maxFailures;
+    this.decayIntervalNanos = decayInterval.toNanos();
     this.nanoTime = nanoTime;
   }
 
-  /** Somebody logged in; whether that is news for other nodes. */
+  /** Records a successful login, and returns whether other nodes should be told. */
   synchronized boolean recordSuccess(AccountId account, String client) {
     AccountAndClient pair = new AccountAndClient(account, client);
-    KnownClient before = known.get(pair);
+    KnownClient before = knownClients.get(pair);
     long now = nanoTime.getAsLong();
-    if (before != null && now - before.lastRight < KNOWN_CLIENT_TTL.toNanos() / 30) {
+    if (before != null && now - before.lastSuccessNanos < KNOWN_CLIENT_TTL.toNanos() / 30) {
       return false;
     }
-    known.computeIfAbsent(pair, key -> new KnownClient()).lastRight = now;
+    knownClients.computeIfAbsent(pair, key -> new KnownClient()).lastSuccessNanos = now;
     return true;
   }
 
-  /** A password was wrong. */
+  /** Records a failed login. */
   synchronized void recordFailure(AccountId account, String client) {
     boolean isKnown = isKnown(account, client);
     AccountAndClient pair = new AccountAndClient(account, client);
-    KnownClient visits = known.get(pair);
-    if (visits == null) {
-      unknownClients.computeIfAbsent(pair, key -> new DecayingCounter()).add();
+    KnownClient knownClient = knownClients.get(pair);
+    if (knownClient == null) {
+      failuresByUnknownClient.computeIfAbsent(pair, key -> new DecayingCounter()).add();
     } else {
-      visits.failures.add();
+      knownClient.failures.add();
     }
     if (!isKnown) {
-      UnknownClientFailures guesses =
-          byAccount.computeIfAbsent(account, key -> new UnknownClientFailures());
-      // By half as many, so that a line is not told again and again where guessing goes on slowly.
-      guesses.isTold &= guesses.failures.now() > mostFailures;
-      guesses.failures.add();
+      UnknownClientFailures accountFailures =
+          failuresByAccount.computeIfAbsent(account, key -> new UnknownClientFailures());
+      // Reset only at half the attack threshold, so that a slow attack is not reported again and
+      // again.
+      accountFailures.isReported &= accountFailures.failures.current() > maxFailures;
+      accountFailures.failures.add();
     }
   }
 
@@ -113,59 +118,63 @@ final class LoginHistory {
         .asMap();
   }
 
-  /** Whether the account's owner has logged in from there, and nobody guesses from there. */
+  /**
+   * Whether the account's owner has recently logged in from this client, and it has not failed too
+   * often.
+   */
   synchronized boolean isKnown(AccountId account, String client) {
-    KnownClient visits = known.get(new AccountAndClient(account, client));
-    return visits != null
-        && nanoTime.getAsLong() - visits.lastRight < KNOWN_CLIENT_TTL.toNanos()
-        && visits.failures.now() <= mostFailures;
+    KnownClient knownClient = knownClients.get(new AccountAndClient(account, client));
+    return knownClient != null
+        && nanoTime.getAsLong() - knownClient.lastSuccessNanos < KNOWN_CLIENT_TTL.toNanos()
+        && knownClient.failures.current() <= maxFailures;
   }
 
-  /** Whether the account's owner has logged in from there, whoever else tries to. */
+  /** Whether the account's owner has logged in from this client, regardless of its failures. */
   synchronized boolean hasLoggedIn(AccountId account, String client) {
-    return known.containsKey(new AccountAndClient(account, client));
+    return knownClients.containsKey(new AccountAndClient(account, client));
   }
 
-  /** Failures of late at this account from there. */
+  /** The number of recent failures at this account from this client. */
   synchronized int failures(AccountId account, String client) {
     AccountAndClient pair = new AccountAndClient(account, client);
-    KnownClient visits = known.get(pair);
-    DecayingCounter failures = visits == null ? unknownClients.get(pair) : visits.failures;
-    return failures == null ? 0 : (int) Math.ceil(failures.now());
+    KnownClient knownClient = knownClients.get(pair);
+    DecayingCounter failures =
+        knownClient == null ? failuresByUnknownClient.get(pair) : knownClient.failures;
+    return failures == null ? 0 : (int) Math.ceil(failures.current());
   }
 
-  /** Failures of late at this account from where its owner is not known. */
+  /** The number of recent failures at this account from unknown clients. */
   synchronized int unknownClientFailures(AccountId account) {
-    UnknownClientFailures guesses = byAccount.get(account);
-    return guesses == null ? 0 : (int) Math.ceil(guesses.failures.now());
+    UnknownClientFailures accountFailures = failuresByAccount.get(account);
+    return accountFailures == null ? 0 : (int) Math.ceil(accountFailures.failures.current());
   }
 
-  /** Whether those are so many that somebody must be guessing. */
+  /** Whether the failures from unknown clients indicate a brute-force attack. */
   synchronized boolean isUnderAttack(AccountId account) {
-    return unknownClientFailures(account) > 2 * mostFailures;
+    return unknownClientFailures(account) > 2 * maxFailures;
   }
 
-  /** Whether it is to be told that somebody guesses: once, until that has stopped. */
+  /** Whether to report a brute-force attack: true only once per attack. */
   synchronized boolean shouldReportAttack(AccountId account) {
-    if (!isUnderAttack(account) || byAccount.get(account).isTold) {
+    if (!isUnderAttack(account) || failuresByAccount.get(account).isReported) {
       return false;
     }
     markAttackReported(account);
     return true;
   }
 
-  /** Another node has told it. */
+  /** Notes that the attack has been reported, by this node or another. */
   synchronized void markAttackReported(AccountId account) {
-    UnknownClientFailures guesses = byAccount.get(account);
-    if (guesses != null) {
-      guesses.isTold = true;
+    UnknownClientFailures accountFailures = failuresByAccount.get(account);
+    if (accountFailures != null) {
+      accountFailures.isReported = true;
     }
   }
 
-  /** At how many accounts somebody guesses. */
+  /** The number of accounts under a brute-force attack. */
   synchronized long accountsUnderAttack() {
-    return byAccount.values().stream()
-        .filter(guesses -> guesses.failures.now() > 2 * mostFailures)
+    return failuresByAccount.values().stream()
+        .filter(accountFailures -> accountFailures.failures.current() > 2 * maxFailures)
         .count();
   }
 }

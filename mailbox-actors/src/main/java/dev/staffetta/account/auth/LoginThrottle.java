@@ -21,41 +21,44 @@ import java.util.function.LongSupplier;
 final class LoginThrottle {
   private static final byte[] LOCALHOST = {127, 0, 0, 1};
 
-  /** Who has failed goes behind others for so long. */
+  /** How long a failure lowers an address's priority in the hashing queue. */
   private static final Duration FAILURE_TTL = Duration.ofHours(1);
 
-  /** A customer of IPv6 has many networks (RFC 6177): all of them together may fail so often. */
+  /**
+   * An IPv6 site has many networks (RFC 6177); together they may fail this many times as often as
+   * one client.
+   */
   private static final int IPV6_SITE_FACTOR = 4;
 
   private final Throttle settings;
   private final LongSupplier nanoTime;
 
   /** Evicts the least recently seen address first; guarded by this. */
-  private final Map<String, Failures> byClient;
+  private final Map<String, Failures> failuresByRange;
 
-  /** What is known of an address; guarded by the throttle. */
+  /** The recent failures and waiting attempts of an address range. Guarded by the throttle. */
   private static final class Failures {
     private double count;
-    private long since;
-    private long last;
-    private int waiting;
+    private long decayedAtNanos;
+    private long lastFailureNanos;
+    private int waitingAttempts;
   }
 
   /**
-   * Addresses that count together.
+   * A range of addresses that are counted together.
    *
-   * @param share how many times what one client may
+   * @param limitFactor the range's limits as a multiple of one client's
    */
-  private record Range(String prefix, int share) {
-    private static Range of(InetAddress client, int bytes, int share) {
-      return new Range(HexFormat.of().formatHex(client.getAddress(), 0, bytes), share);
+  private record Range(String prefix, int limitFactor) {
+    private static Range of(InetAddress client, int bytes, int limitFactor) {
+      return new Range(HexFormat.of().formatHex(client.getAddress(), 0, bytes), limitFactor);
     }
   }
 
   LoginThrottle(Throttle settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.byClient =
+    this.failuresByRange =
         CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(settings.addresses())
@@ -64,94 +67,102 @@ final class LoginThrottle {
   }
 
   /**
-   * How long an attempt from this address has to wait; call {@link #finishWait} when it has.
+   * Returns how long an attempt from this address must wait; call {@link #finishWait} afterwards.
    *
-   * @return empty: too many wait already
+   * @return empty if too many attempts are waiting already
    */
   Optional<Duration> admit(InetAddress client) {
     return admit(client, false);
   }
 
   /**
-   * The same.
+   * Returns how long an attempt must wait; empty if too many are waiting already.
    *
-   * @param isSlowed whether it has to wait though its address has not failed
+   * @param forcesDelay whether it must wait even if its address has no failures
    */
-  synchronized Optional<Duration> admit(InetAddress client, boolean isSlowed) {
+  synchronized Optional<Duration> admit(InetAddress client, boolean forcesDelay) {
     if (isShared(client)) {
-      return Optional.of(isSlowed ? settings.delay() : Duration.ZERO);
+      return Optional.of(forcesDelay ? settings.delay() : Duration.ZERO);
     }
-    boolean hasToWait = isSlowed;
+    boolean hasToWait = forcesDelay;
     for (Range range : ranges(client)) {
-      Failures failures = isSlowed ? remembered(range) : byClient.get(range.prefix());
-      boolean isOver = failures != null && forget(failures) > range.share() * settings.failures();
-      hasToWait |= isOver;
-      if ((isOver || isSlowed) && failures.waiting >= range.share() * settings.waiting()) {
+      Failures failures = forcesDelay ? failuresOf(range) : failuresByRange.get(range.prefix());
+      boolean isOverLimit =
+          failures != null && decay(failures) > range.limitFactor() * settings.failures();
+      hasToWait |= isOverLimit;
+      if ((isOverLimit || forcesDelay)
+          && failures.waitingAttempts >= range.limitFactor() * settings.waiting()) {
         return Optional.empty();
       }
     }
     if (hasToWait) {
-      known(client).forEach(failures -> failures.waiting++);
+      trackedFailures(client).forEach(failures -> failures.waitingAttempts++);
     }
     return Optional.of(hasToWait ? settings.delay() : Duration.ZERO);
   }
 
-  /** Whether it is this machine's own address, from which many people may come. */
+  /** Whether this is the machine's own address, which many users may share. */
   static boolean isShared(InetAddress client) {
     return client.isLoopbackAddress()
         && (client instanceof Inet6Address || Arrays.equals(client.getAddress(), LOCALHOST));
   }
 
-  /** The addresses that count as one with this. */
+  /** The prefix of the address range that this address is counted in. */
   static String range(InetAddress client) {
     return ranges(client).get(0).prefix();
   }
 
-  /** How often the address has failed of late; at least once, if it has within the hour. */
+  /** The number of recent failures of this address; at least 1 if it has failed within the hour. */
   synchronized int failures(InetAddress client) {
     long now = nanoTime.getAsLong();
-    return known(client).stream()
-        .filter(failures -> failures.count > 0 && now - failures.last < FAILURE_TTL.toNanos())
-        .mapToInt(failures -> (int) Math.max(1, forget(failures)))
+    return trackedFailures(client).stream()
+        .filter(
+            failures ->
+                failures.count > 0 && now - failures.lastFailureNanos < FAILURE_TTL.toNanos())
+        .mapToInt(failures -> (int) Math.max(1, decay(failures)))
         .max()
         .orElse(0);
   }
 
-  /** An attempt that had to wait has waited. */
+  /** Notes that a delayed attempt has finished waiting. */
   synchronized void finishWait(InetAddress client) {
-    known(client).forEach(failures -> failures.waiting = Math.max(0, failures.waiting - 1));
+    trackedFailures(client)
+        .forEach(failures -> failures.waitingAttempts = Math.max(0, failures.waitingAttempts - 1));
   }
 
-  /** An attempt failed. */
+  /** Records a failed attempt. */
   synchronized void recordFailure(InetAddress client) {
     for (Range range : ranges(client)) {
-      Failures failures = remembered(range);
-      forget(failures);
+      Failures failures = failuresOf(range);
+      decay(failures);
       failures.count++;
-      failures.last = failures.since;
+      failures.lastFailureNanos = failures.decayedAtNanos;
     }
   }
 
-  private Failures remembered(Range range) {
-    return byClient.computeIfAbsent(range.prefix(), k -> new Failures());
+  private Failures failuresOf(Range range) {
+    return failuresByRange.computeIfAbsent(range.prefix(), k -> new Failures());
   }
 
-  private double forget(Failures failures) {
+  private double decay(Failures failures) {
     long now = nanoTime.getAsLong();
-    double forgotten = (now - failures.since) / (double) settings.forget().toNanos();
+    double forgotten = (now - failures.decayedAtNanos) / (double) settings.forget().toNanos();
     failures.count = Math.max(0, failures.count - forgotten);
-    failures.since = now;
+    failures.decayedAtNanos = now;
     return failures.count;
   }
 
-  private List<Failures> known(InetAddress client) {
+  private List<Failures> trackedFailures(InetAddress client) {
     return ranges(client).stream()
-        .map(range -> byClient.get(range.prefix()))
+        .map(range -> failuresByRange.get(range.prefix()))
         .filter(Objects::nonNull)
         .toList();
   }
 
-  /** Who has one address of IPv6 has 2^64 of them, and some have 2^80. */
+  /**
+   * The ranges that an address is counted in. An IPv6 client controls a /64, and some control a
+   * /48.
+   */
   private static List<Range> ranges(InetAddress client) {
     return client instanceof Inet6Address
         ? List.of(Range.of(client, 8, 1), Range.of(client, 6, IPV6_SITE_FACTOR))

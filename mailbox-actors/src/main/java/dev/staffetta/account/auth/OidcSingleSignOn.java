@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class OidcSingleSignOn implements SingleSignOn {
   private static final Logger log = LoggerFactory.getLogger(OidcSingleSignOn.class);
 
-  /** Stands for the user name in the log until the provider has said who it is. */
+  /** Stands for the user name in the log until the provider has identified the user. */
   private static final String NO_USER = "(single-sign-on)";
 
   private final ProviderRegistry providers;
@@ -145,7 +145,9 @@ public final class OidcSingleSignOn implements SingleSignOn {
     return links.requireRecentLogin(account, credential);
   }
 
-  /** The link goes last: without it, what it has disabled would work again. */
+  /**
+   * The link is removed last, because credentials that it has disabled would work again without it.
+   */
   @Override
   public CompletionStage<Void> unlink(AccountId account) {
     return links
@@ -169,7 +171,7 @@ public final class OidcSingleSignOn implements SingleSignOn {
         .thenCompose(found -> new ProviderCheck(client, required(found)).run());
   }
 
-  /** RFC 6749 4.1.2, RFC 9207 2.4. */
+  /** Validates an authorization response and returns its code (RFC 6749 4.1.2, RFC 9207 2.4). */
   private static String codeOf(OidcSettings provider, Map<String, String> response) {
     if (!response.getOrDefault("iss", provider.issuer()).equals(provider.issuer())) {
       throw new Refusal(Refusal.Code.NOPERM, "the response is from another identity provider");

@@ -36,10 +36,10 @@ public final class PasswordCacheReplicator {
   private PasswordCacheReplicator() {}
 
   /**
-   * Runs until the system ends.
+   * Starts replicating until the actor system terminates.
    *
-   * @param lifetime of an entry; zero: nothing is cached
-   * @param loggedIn the accounts that have sessions on this node
+   * @param lifetime the lifetime of a cache entry; zero disables caching
+   * @param loggedIn supplies the accounts that have sessions on this node
    */
   static void start(
       ActorSystem<?> system,

@@ -32,15 +32,20 @@ public final class ProviderAccessGuard {
     this.links = links;
   }
 
-  /** Ends an account's sessions on all nodes, and its browser sessions for good. */
+  /** Ends an account's sessions on all nodes, and invalidates its browser sessions permanently. */
   public static CompletionStage<Void> endSessions(
-      CredentialStore stored, SessionRevoker revocations, AccountId account, LogoutReason reason) {
-    revocations.revoke(account, reason);
-    return stored.change(account, LoginCommand.CloseBrowserSessions::new).thenAccept(closed -> {});
+      CredentialStore credentialStore,
+      SessionRevoker sessionRevoker,
+      AccountId account,
+      LogoutReason reason) {
+    sessionRevoker.revoke(account, reason);
+    return credentialStore
+        .change(account, LoginCommand.CloseBrowserSessions::new)
+        .thenAccept(closed -> {});
   }
 
   /**
-   * Refuses a right password that the domain or its provider no longer accepts. This is not a
+   * Refuses a correct password that the domain or its provider no longer accepts. This is not a
    * failed attempt: neither the throttle nor the fail2ban filter counts it.
    */
   CompletionStage<Void> requireAccepted(AccountId account, boolean isOwnPassword) {
@@ -70,18 +75,18 @@ public final class ProviderAccessGuard {
   }
 
   /**
-   * Asks the provider again for as long as a session is open.
+   * Rechecks the user at the provider periodically while a session is open.
    *
-   * @param end ends the session
+   * @param endSession ends the session
    * @return to be run when the session has ended
    */
-  Runnable watch(AccountId account, Consumer<LogoutReason> end) {
-    Watch watch = new Watch(account, end);
+  Runnable watch(AccountId account, Consumer<LogoutReason> endSession) {
+    Watch watch = new Watch(account, endSession);
     watch.run();
     return watch::cancel;
   }
 
-  /** Empty if the domain has no provider. */
+  /** The verdict on the account's user; empty if the domain has no provider. */
   private CompletionStage<Optional<AccountLinks.Verdict>> check(
       Optional<OidcSettings> provider, AccountId account) {
     return provider.isEmpty()
@@ -97,22 +102,22 @@ public final class ProviderAccessGuard {
     };
   }
 
-  /** The timer of one session. */
+  /** The periodic recheck of one session. */
   private final class Watch implements Runnable {
     private static final Duration MIN_DELAY = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
     private final AccountId account;
-    private final Consumer<LogoutReason> end;
+    private final Consumer<LogoutReason> endSession;
 
-    /** Both guarded by this. */
+    /** This field and the next are guarded by this. */
     private Optional<Cancellable> timer = Optional.empty();
 
     private boolean isCancelled;
 
-    Watch(AccountId account, Consumer<LogoutReason> end) {
+    Watch(AccountId account, Consumer<LogoutReason> endSession) {
       this.account = account;
-      this.end = end;
+      this.endSession = endSession;
     }
 
     @Override
@@ -125,7 +130,8 @@ public final class ProviderAccessGuard {
                 if (failure == null) {
                   verdict.ifPresent(
                       known ->
-                          denial(known).ifPresentOrElse(end, () -> schedule(known.validFor())));
+                          denial(known)
+                              .ifPresentOrElse(endSession, () -> schedule(known.validFor())));
                 } else {
                   schedule(RETRY_DELAY);
                 }

@@ -36,31 +36,39 @@ public final class SessionRechecker {
   private static final int MAX_ATTEMPTS = 30;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-  /** Until the nodes know of each other again, and exchange their revocations. */
-  private static final Duration AFTER_RETURN = Duration.ofSeconds(3);
+  /**
+   * The delay after a node returns, so that the nodes see each other again and exchange their
+   * revocations.
+   */
+  private static final Duration DELAY_AFTER_RETURN = Duration.ofSeconds(3);
 
-  /** The clients of a node that is gone come first. */
-  private static final Duration AFTER_REMOVAL = Duration.ofSeconds(30);
+  /**
+   * The delay after a node is removed, so that the reconnecting clients of that node are served
+   * first.
+   */
+  private static final Duration DELAY_AFTER_REMOVAL = Duration.ofSeconds(30);
 
   private final ActorSystem<?> system;
-  private final SessionRevoker sessions;
+  private final SessionRevoker sessionRevoker;
   private final AccountLocator locator;
-  private final Function<AccountId, CompletionStage<Optional<Credentials>>> credentials;
+  private final Function<AccountId, CompletionStage<Optional<Credentials>>> credentialLookup;
 
-  /** One check at a time runs, and one more waits for it. Guarded by this. */
-  private CompletionStage<?> running = CompletableFuture.completedStage(Done.getInstance());
+  /**
+   * The last queued check. One check runs at a time, and at most one more waits. Guarded by this.
+   */
+  private CompletionStage<?> lastCheck = CompletableFuture.completedStage(Done.getInstance());
 
   private final AtomicBoolean isQueued = new AtomicBoolean();
 
   SessionRechecker(
       ActorSystem<?> system,
-      SessionRevoker sessions,
+      SessionRevoker sessionRevoker,
       AccountLocator locator,
-      Function<AccountId, CompletionStage<Optional<Credentials>>> credentials) {
+      Function<AccountId, CompletionStage<Optional<Credentials>>> credentialLookup) {
     this.system = system;
-    this.sessions = sessions;
+    this.sessionRevoker = sessionRevoker;
     this.locator = locator;
-    this.credentials = credentials;
+    this.credentialLookup = credentialLookup;
   }
 
   /**
@@ -68,13 +76,14 @@ public final class SessionRechecker {
    */
   public static void start(
       ActorSystem<?> system,
-      SessionRevoker sessions,
+      SessionRevoker sessionRevoker,
       AccountLocator locator,
-      CredentialStore stored) {
-    SessionRechecker rechecker = new SessionRechecker(system, sessions, locator, stored::find);
+      CredentialStore credentialStore) {
+    SessionRechecker rechecker =
+        new SessionRechecker(system, sessionRevoker, locator, credentialStore::find);
     ClusterMembership membership = ClusterMembership.of(system);
     membership.runInEach(rechecker::listen);
-    membership.onRejoin(() -> rechecker.recheckAfter(AFTER_RETURN));
+    membership.onRejoin(() -> rechecker.recheckAfter(DELAY_AFTER_RETURN));
   }
 
   private void listen(ActorSystem<?> member) {
@@ -83,10 +92,10 @@ public final class SessionRechecker {
             Behaviors.<ClusterDomainEvent>receiveMessage(
                 event -> {
                   if (event instanceof ReachableMember || event instanceof MemberUp) {
-                    recheckAfter(AFTER_RETURN);
+                    recheckAfter(DELAY_AFTER_RETURN);
                   } else if (event instanceof MemberRemoved removed
                       && removed.previousStatus().equals(MemberStatus.down())) {
-                    recheckAfter(AFTER_REMOVAL);
+                    recheckAfter(DELAY_AFTER_REMOVAL);
                   }
                   return Behaviors.same();
                 }),
@@ -101,16 +110,16 @@ public final class SessionRechecker {
 
   private synchronized void enqueue() {
     if (isQueued.compareAndSet(false, true)) {
-      running =
-          running
+      lastCheck =
+          lastCheck
               .handle((done, failure) -> isQueued.getAndSet(false))
               .thenCompose(started -> recheck());
     }
   }
 
-  /** A session whose account cannot be looked up stays. */
+  /** Checks all open sessions. A session whose account cannot be looked up stays open. */
   CompletionStage<Done> recheck() {
-    return Source.from(sessions.loggedIn())
+    return Source.from(sessionRevoker.loggedIn())
         .mapAsyncUnordered(
             PARALLEL_LOOKUPS,
             account ->
@@ -134,7 +143,9 @@ public final class SessionRechecker {
                     .orElseGet(() -> renamedOrRemoved(account)))
         .thenCompose(
             reason -> {
-              reason.ifPresent(why -> sessions.end(new SessionRevocation(account, Set.of(), why)));
+              reason.ifPresent(
+                  logoutReason ->
+                      sessionRevoker.end(new SessionRevocation(account, Set.of(), logoutReason)));
               return reason.isPresent()
                   ? CompletableFuture.completedStage(account)
                   : recheckCredentials(account);
@@ -143,11 +154,11 @@ public final class SessionRechecker {
 
   private CompletionStage<AccountId> recheckCredentials(AccountId account) {
     long readAt = System.nanoTime();
-    return credentials
+    return credentialLookup
         .apply(account)
         .thenApply(
             found -> {
-              found.ifPresent(current -> sessions.endInvalid(account, current, readAt));
+              found.ifPresent(current -> sessionRevoker.endInvalid(account, current, readAt));
               return account;
             });
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 /**
  * Tells nodes to end the sessions that logged in to an account with one of these credentials.
  *
- * @param means as {@link CredentialTags} names them; empty: whatever it was
- * @param reason empty from a node of release 0.2.0
+ * @param means the revoked {@link CredentialTags}; empty for all credentials
+ * @param reason empty if sent by a node of release 0.2.0
  */
 @JsonTypeName("Revoked")
 public record SessionRevocation(AccountId account, Set<String> means, Optional<LogoutReason> reason)
@@ -21,8 +21,8 @@ public record SessionRevocation(AccountId account, Set<String> means, Optional<L
     this(account, means, Optional.of(reason));
   }
 
-  /** Whether it ends a session that came by these. */
-  boolean ends(Set<String> sessionsMeans) {
-    return means.isEmpty() || !Collections.disjoint(means, sessionsMeans);
+  /** Whether this ends a session that logged in with these credential tags. */
+  boolean ends(Set<String> sessionTags) {
+    return means.isEmpty() || !Collections.disjoint(means, sessionTags);
   }
 }

@@ -29,46 +29,46 @@ public final class SessionRevoker {
 
   private final Map<AccountId, Set<WatchedSession>> sessions = new ConcurrentHashMap<>();
 
-  /** When something was revoked, for as long as a login may take. */
+  /** When each credential was revoked; kept for as long as a login may take. */
   private final Map<Credential, Long> revokedNanos = new ConcurrentHashMap<>();
 
   private final Map<String, Long> revokedDomainNanos = new ConcurrentHashMap<>();
 
-  private final ClusterTopic<SessionRevocation> everywhere;
-  private final ClusterTopic<DomainSessionRevocation> domainsEverywhere;
+  private final ClusterTopic<SessionRevocation> revocationTopic;
+  private final ClusterTopic<DomainSessionRevocation> domainRevocationTopic;
 
   /**
-   * What opens an account.
+   * A credential of an account.
    *
-   * @param means empty: anything
+   * @param tag its tag; empty for any credential
    */
-  private record Credential(AccountId account, String means) {
+  private record Credential(AccountId account, String tag) {
     private static final String ANY = "";
   }
 
-  /** One that came; no two are equal, though the same object may end both. */
+  /** An open session. Compared by identity, because two sessions may share one callback. */
   private static final class WatchedSession {
-    private final Set<String> means;
+    private final Set<String> credentialTags;
     private final AccountId account;
     private final Predicate<Credentials> isValid;
-    private final long admittedAt = System.nanoTime();
-    private final Consumer<LogoutReason> end;
+    private final long admittedAtNanos = System.nanoTime();
+    private final Consumer<LogoutReason> endSession;
 
     WatchedSession(
-        Set<String> means,
+        Set<String> credentialTags,
         Predicate<Credentials> isValid,
         AccountId account,
-        Consumer<LogoutReason> end) {
+        Consumer<LogoutReason> endSession) {
       this.isValid = isValid;
       this.account = account;
-      this.means = means;
-      this.end = end;
+      this.credentialTags = credentialTags;
+      this.endSession = endSession;
     }
   }
 
   public SessionRevoker(ActorSystem<?> system) {
-    everywhere = new ClusterTopic<>(system, SessionRevocation.class, "revocations", this::end);
-    domainsEverywhere =
+    revocationTopic = new ClusterTopic<>(system, SessionRevocation.class, "revocations", this::end);
+    domainRevocationTopic =
         new ClusterTopic<>(
             system, DomainSessionRevocation.class, "domain-revocations", this::endDomain);
   }
@@ -78,40 +78,40 @@ public final class SessionRevoker {
    * only.
    */
   public void revokeDomain(String domain) {
-    domainsEverywhere.publish(new DomainSessionRevocation(domain));
+    domainRevocationTopic.publish(new DomainSessionRevocation(domain));
   }
 
-  /** Has the account's sessions end. */
+  /** Ends all sessions of an account. */
   public void revoke(AccountId account, LogoutReason reason) {
     revoke(account, Set.of(), reason);
   }
 
   /**
-   * Has those of the account's sessions end that are logged in by one of these.
+   * Ends the account's sessions that logged in with one of these credentials.
    *
-   * @param means of {@link CredentialTags}
+   * @param credentialTags see {@link CredentialTags}
    */
-  public void revoke(AccountId account, Set<String> means, LogoutReason reason) {
-    everywhere.publish(new SessionRevocation(account, means, reason));
+  public void revoke(AccountId account, Set<String> credentialTags, LogoutReason reason) {
+    revocationTopic.publish(new SessionRevocation(account, credentialTags, reason));
   }
 
   /**
-   * Notes a session of this node, unless what it came by was revoked since: what its login read
-   * before counts no more.
+   * Registers a session of this node, unless its credential was revoked while the login was being
+   * verified.
    *
-   * @param means what it came by, of {@link CredentialTags}
-   * @param isValid whether the account, with these credentials, would still admit it
-   * @param since by {@link System#nanoTime}, not long ago
-   * @param end ends it; from any thread, must not block
-   * @return to be run when the session has ended; empty: it was revoked
+   * @param credentialTags the session's {@link CredentialTags}
+   * @param isValid whether the account, with these credentials, would still admit the session
+   * @param sinceNanos when verification started, by {@link System#nanoTime}; must be recent
+   * @param endSession ends the session; called from any thread, must not block
+   * @return to be run when the session has ended; empty if the credential was revoked
    */
   Optional<Runnable> watch(
       AccountId account,
-      Set<String> means,
+      Set<String> credentialTags,
       Predicate<Credentials> isValid,
-      long since,
-      Consumer<LogoutReason> end) {
-    WatchedSession session = new WatchedSession(means, isValid, account, end);
+      long sinceNanos,
+      Consumer<LogoutReason> endSession) {
+    WatchedSession session = new WatchedSession(credentialTags, isValid, account, endSession);
     sessions.compute(
         account,
         (key, before) -> {
@@ -119,7 +119,7 @@ public final class SessionRevoker {
           all.add(session);
           return all;
         });
-    Runnable left =
+    Runnable unregister =
         () ->
             sessions.computeIfPresent(
                 account,
@@ -127,16 +127,17 @@ public final class SessionRevoker {
                   all.remove(session);
                   return all.isEmpty() ? null : all;
                 });
-    // Noted first and looked then, as end does the other way round: one of both sees the other.
+    // Register first and check afterwards; end does the reverse, so at least one of the two sees
+    // the other.
     if (Stream.concat(
-            Stream.concat(Stream.of(Credential.ANY), means.stream())
-                .map(one -> revokedNanos.get(new Credential(account, one))),
+            Stream.concat(Stream.of(Credential.ANY), credentialTags.stream())
+                .map(credentialTag -> revokedNanos.get(new Credential(account, credentialTag))),
             Stream.ofNullable(revokedDomainNanos.get(account.domain())))
-        .anyMatch(last -> last != null && last - since > 0)) {
-      left.run();
+        .anyMatch(last -> last != null && last - sinceNanos > 0)) {
+      unregister.run();
       return Optional.empty();
     }
-    return Optional.of(left);
+    return Optional.of(unregister);
   }
 
   /** The accounts of this node's sessions, by the addresses with which they logged in. */
@@ -154,55 +155,61 @@ public final class SessionRevoker {
         .toList();
   }
 
-  /** Ends those of this node. */
-  void end(SessionRevocation revoked) {
+  /** Ends the sessions on this node that a revocation applies to. */
+  void end(SessionRevocation revocation) {
     long now = System.nanoTime();
-    revokedNanos.values().removeIf(then -> now - then > MAX_LOGIN_DURATION.toNanos());
-    (revoked.means().isEmpty() ? Set.of(Credential.ANY) : revoked.means())
-        .forEach(one -> revokedNanos.put(new Credential(revoked.account(), one), now));
+    revokedNanos.values().removeIf(revokedAt -> now - revokedAt > MAX_LOGIN_DURATION.toNanos());
+    (revocation.means().isEmpty() ? Set.of(Credential.ANY) : revocation.means())
+        .forEach(
+            credentialTag ->
+                revokedNanos.put(new Credential(revocation.account(), credentialTag), now));
     List<WatchedSession> ended =
-        sessions.getOrDefault(revoked.account(), Set.of()).stream()
-            .filter(session -> revoked.ends(session.means))
+        sessions.getOrDefault(revocation.account(), Set.of()).stream()
+            .filter(session -> revocation.ends(session.credentialTags))
             .toList();
     if (!ended.isEmpty()) {
-      LogoutReason reason = revoked.reason().orElse(LogoutReason.REVOKED);
+      LogoutReason reason = revocation.reason().orElse(LogoutReason.REVOKED);
       log.info(
           "{}: credential revoked, closing {} sessions: {}",
-          revoked.account(),
+          revocation.account(),
           ended.size(),
           reason);
-      ended.forEach(session -> session.end.accept(reason));
+      ended.forEach(session -> session.endSession.accept(reason));
     }
   }
 
   /**
    * Ends this node's sessions whose credential the account no longer has.
    *
-   * @param readAt by {@link System#nanoTime}, before the credentials were read
+   * @param readAtNanos by {@link System#nanoTime}, before the credentials were read
    */
-  void endInvalid(AccountId account, Credentials current, long readAt) {
+  void endInvalid(AccountId account, Credentials current, long readAtNanos) {
     // A session that logged in later may have a newer credential.
     List<WatchedSession> ended =
         sessions.getOrDefault(account, Set.of()).stream()
-            .filter(session -> readAt - session.admittedAt > 0 && !session.isValid.test(current))
+            .filter(
+                session ->
+                    readAtNanos - session.admittedAtNanos > 0 && !session.isValid.test(current))
             .toList();
     if (!ended.isEmpty()) {
       log.info(
           "{}: credential was revoked while this node was cut off, closing {} sessions",
           account,
           ended.size());
-      ended.forEach(session -> session.end.accept(LogoutReason.REVOKED));
+      ended.forEach(session -> session.endSession.accept(LogoutReason.REVOKED));
     }
   }
 
-  private void endDomain(DomainSessionRevocation revoked) {
+  private void endDomain(DomainSessionRevocation revocation) {
     long now = System.nanoTime();
-    revokedDomainNanos.values().removeIf(then -> now - then > MAX_LOGIN_DURATION.toNanos());
-    revokedDomainNanos.put(revoked.domain(), now);
+    revokedDomainNanos
+        .values()
+        .removeIf(revokedAt -> now - revokedAt > MAX_LOGIN_DURATION.toNanos());
+    revokedDomainNanos.put(revocation.domain(), now);
     sessions.values().stream()
         .flatMap(Set::stream)
-        .filter(session -> session.account.domain().equals(revoked.domain()))
+        .filter(session -> session.account.domain().equals(revocation.domain()))
         .toList()
-        .forEach(session -> session.end.accept(LogoutReason.SUSPENDED));
+        .forEach(session -> session.endSession.accept(LogoutReason.SUSPENDED));
   }
 }

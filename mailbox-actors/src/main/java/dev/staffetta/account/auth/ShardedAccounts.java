@@ -36,39 +36,39 @@ public final class ShardedAccounts implements Accounts {
   private final MailProtocol protocol;
 
   private final EntitySharding shards;
-  private final EntitySharding.Timeouts timeout;
-  private final Authenticator entrance;
-  private final TokenAuthenticator tokens;
-  private final CredentialStore stored;
+  private final EntitySharding.Timeouts timeouts;
+  private final Authenticator authenticator;
+  private final TokenAuthenticator tokenAuthenticator;
+  private final CredentialStore credentialStore;
   private final Clock clock;
   private final Function<AccountId, CompletionStage<Void>> recipientCounter;
 
   public ShardedAccounts(
       MailProtocol protocol,
       EntitySharding shards,
-      EntitySharding.Timeouts timeout,
-      Authenticator entrance,
-      TokenAuthenticator tokens,
-      CredentialStore stored,
+      EntitySharding.Timeouts timeouts,
+      Authenticator authenticator,
+      TokenAuthenticator tokenAuthenticator,
+      CredentialStore credentialStore,
       Function<AccountId, CompletionStage<Void>> recipientCounter,
       Clock clock) {
     this.recipientCounter = recipientCounter;
     this.protocol = protocol;
 
     this.shards = shards;
-    this.timeout = timeout;
-    this.entrance = entrance;
-    this.tokens = tokens;
-    this.stored = stored;
+    this.timeouts = timeouts;
+    this.authenticator = authenticator;
+    this.tokenAuthenticator = tokenAuthenticator;
+    this.credentialStore = credentialStore;
     this.clock = clock;
   }
 
   @Override
   public CompletionStage<AuthenticatedSession> authenticate(
-      String user, String password, InetAddress client, Consumer<LogoutReason> end) {
-    LoginAttempt visitor = entrance.loginAttempt(user, client);
-    return entrance
-        .attempt(visitor, () -> admitted(visitor, password, end))
+      String user, String password, InetAddress client, Consumer<LogoutReason> endSession) {
+    LoginAttempt attempt = authenticator.loginAttempt(user, client);
+    return authenticator
+        .attempt(attempt, () -> verifyAndAdmit(attempt, password, endSession))
         .thenApply(
             admission -> {
               Authenticator.logLogin(admission.account(), client);
@@ -78,80 +78,86 @@ public final class ShardedAccounts implements Accounts {
 
   @Override
   public CompletionStage<AuthenticatedSession> authenticateByToken(
-      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> end) {
-    return tokens
-        .authenticate(protocol, credentials, client, end)
+      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> endSession) {
+    return tokenAuthenticator
+        .authenticate(protocol, credentials, client, endSession)
         .thenApply(
             session -> {
               Authenticator.logLogin(session.account(), client);
-              stored
+              credentialStore
                   .find(session.account())
                   .thenAccept(
                       found ->
                           found.ifPresent(
-                              known -> note(session.account(), known.logins(), Optional.empty())));
+                              current ->
+                                  recordLogin(
+                                      session.account(), current.logins(), Optional.empty())));
               return session;
             });
   }
 
-  private CompletionStage<AuthenticatedSession> admitted(
-      LoginAttempt visitor, String password, Consumer<LogoutReason> end) {
-    return entrance
-        .identify(visitor, password)
+  private CompletionStage<AuthenticatedSession> verifyAndAdmit(
+      LoginAttempt attempt, String password, Consumer<LogoutReason> endSession) {
+    return authenticator
+        .identify(attempt, password)
         .thenCompose(
-            who ->
-                entrance
+            login ->
+                authenticator
                     .admit(
-                        who.account(),
-                        visitor.client(),
-                        means(who),
-                        validity(who, password),
-                        who.lasts(),
-                        who.began(),
-                        end)
+                        login.account(),
+                        attempt.client(),
+                        credentialTags(login),
+                        validity(login, password),
+                        login.lasts(),
+                        login.began(),
+                        endSession)
                     .<CompletionStage<AuthenticatedSession>>map(
                         admission -> {
-                          note(
-                              who.account(),
-                              who.credentials().logins(),
-                              who.appPassword().map(AppPassword::name));
+                          recordLogin(
+                              login.account(),
+                              login.credentials().logins(),
+                              login.appPassword().map(AppPassword::name));
                           return CompletableFuture.completedStage(
-                              who.appPassword()
+                              login
+                                  .appPassword()
                                   .map(app -> admission.limitedTo(app.opens()))
                                   .orElse(admission)
-                                  .withCredential(credentialId(who, password)));
+                                  .withCredential(credentialId(login, password)));
                         })
-                    .orElseGet(() -> admitted(visitor, password, end)));
+                    .orElseGet(() -> verifyAndAdmit(attempt, password, endSession)));
   }
 
   /** Whether a later state of the account still admits this login. Does not keep the password. */
-  private static Predicate<Credentials> validity(VerifiedLogin who, String password) {
-    if (who.appPassword().isPresent()) {
+  private static Predicate<Credentials> validity(VerifiedLogin login, String password) {
+    if (login.appPassword().isPresent()) {
       String digest = RandomSecret.digestOfLetters(password);
       return current ->
           current.logins().appPasswords().stream().anyMatch(app -> app.digest().equals(digest));
     }
-    long changes = who.credentials().logins().passwordChanges();
+    long changes = login.credentials().logins().passwordChanges();
     return current ->
         current.logins().passwordChanges() <= changes && !current.logins().requiresSecondFactor();
   }
 
-  private static String credentialId(VerifiedLogin who, String password) {
-    return who.appPassword().isPresent()
+  private static String credentialId(VerifiedLogin login, String password) {
+    return login.appPassword().isPresent()
         ? CredentialIds.ofAppPassword(RandomSecret.digestOfLetters(password))
         : AuthenticatedSession.OWN_PASSWORD;
   }
 
-  /** By what somebody comes; refused where that does not open this protocol. */
-  private Set<String> means(VerifiedLogin who) {
-    Optional<AppPassword> used = who.appPassword();
+  /**
+   * The credential tags of a login; throws a {@code Refusal} if the credential is not valid for
+   * this protocol.
+   */
+  private Set<String> credentialTags(VerifiedLogin login) {
+    Optional<AppPassword> used = login.appPassword();
     if (used.isPresent()) {
       if (!used.get().opens().contains(protocol)) {
         throw new Refusal(Refusal.Code.NOPERM, "this app password is not valid for " + protocol);
       }
       return CredentialTags.appPassword(used.get().name());
     }
-    if (who.credentials().logins().requiresSecondFactor()) {
+    if (login.credentials().logins().requiresSecondFactor()) {
       throw new Refusal(
           Refusal.Code.NOPERM,
           "the account uses two-factor authentication: " + protocol + " requires an app password");
@@ -159,21 +165,24 @@ public final class ShardedAccounts implements Accounts {
     return CredentialTags.password();
   }
 
-  /** Remembers that the account was used; nobody waits for it. */
-  private void note(AccountId account, LoginState before, Optional<String> appPassword) {
+  /** Records the login in the background, if it changes the login state. */
+  private void recordLogin(AccountId account, LoginState before, Optional<String> appPassword) {
     if (!before.afterLogin(protocol, appPassword, clock.instant()).equals(before)) {
-      stored.changeLater(account, replyTo -> new RecordLogin(protocol, appPassword, replyTo));
+      credentialStore.changeLater(
+          account, replyTo -> new RecordLogin(protocol, appPassword, replyTo));
     }
   }
 
   @Override
   public CompletionStage<Set<String>> validCredentials(AccountId account) {
-    return stored.of(account).thenApply(known -> CredentialIds.of(known.logins(), clock.instant()));
+    return credentialStore
+        .of(account)
+        .thenApply(current -> CredentialIds.of(current.logins(), clock.instant()));
   }
 
   @Override
   public CompletionStage<MaildropLock> lockMaildrop(AccountId account) {
-    return MaildropLease.acquire(shards.sessionActors(), () -> entity(account), timeout);
+    return MaildropLease.acquire(shards.sessionActors(), () -> entity(account), timeouts);
   }
 
   @Override

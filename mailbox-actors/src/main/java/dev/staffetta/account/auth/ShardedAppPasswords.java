@@ -19,28 +19,28 @@ import java.util.concurrent.CompletionStage;
 
 /** {@link AppPasswords} over the {@link dev.staffetta.account.Account} entities. */
 public final class ShardedAppPasswords implements AppPasswords {
-  /** 110 bits. */
-  private static final int GROUPS = 6;
+  /** The number of letter groups in a password, giving 110 bits of entropy. */
+  private static final int LETTER_GROUPS = 6;
 
-  private final CredentialStore stored;
-  private final SessionRevoker revocations;
+  private final CredentialStore credentialStore;
+  private final SessionRevoker sessionRevoker;
 
-  public ShardedAppPasswords(CredentialStore stored, SessionRevoker revocations) {
-    this.stored = stored;
-    this.revocations = revocations;
+  public ShardedAppPasswords(CredentialStore credentialStore, SessionRevoker sessionRevoker) {
+    this.credentialStore = credentialStore;
+    this.sessionRevoker = sessionRevoker;
   }
 
   @Override
-  public CompletionStage<String> add(AccountId account, String name, Set<MailProtocol> opens) {
-    String password = RandomSecret.letters(GROUPS);
+  public CompletionStage<String> add(AccountId account, String name, Set<MailProtocol> protocols) {
+    String password = RandomSecret.letters(LETTER_GROUPS);
     String digest = RandomSecret.digestOfLetters(password);
     try {
-      String valid = LoginState.validName(name);
-      if (opens.isEmpty()) {
+      String validName = LoginState.validName(name);
+      if (protocols.isEmpty()) {
         throw new Refusal(Refusal.Code.CANNOT, "an app password must allow at least one protocol");
       }
-      return stored
-          .change(account, replyTo -> new AddAppPassword(valid, opens, digest, replyTo))
+      return credentialStore
+          .change(account, replyTo -> new AddAppPassword(validName, protocols, digest, replyTo))
           .thenApply(done -> password);
     } catch (Refusal refusal) {
       return CompletableFuture.failedStage(refusal);
@@ -49,23 +49,33 @@ public final class ShardedAppPasswords implements AppPasswords {
 
   @Override
   public CompletionStage<List<AppPassword>> list(AccountId account) {
-    return stored
+    return credentialStore
         .of(account)
         .thenApply(
-            known -> known.logins().appPasswords().stream().map(StoredAppPassword::shown).toList());
+            credentials ->
+                credentials.logins().appPasswords().stream()
+                    .map(StoredAppPassword::shown)
+                    .toList());
   }
 
-  /** One that is gone may have been removed by who could not end its sessions any more. */
+  /**
+   * Revokes sessions even if the password is already gone: an earlier removal may have failed
+   * before it ended them.
+   */
   @Override
   public CompletionStage<Void> remove(AccountId account, String name) {
-    String wanted = name.strip();
+    String strippedName = name.strip();
     return list(account)
         .thenCompose(
             all ->
-                remove(account, Optional.of(wanted), CredentialTags.oneAppPassword(wanted))
+                remove(
+                        account,
+                        Optional.of(strippedName),
+                        CredentialTags.oneAppPassword(strippedName))
                     .thenAccept(
                         done -> {
-                          if (all.stream().noneMatch(there -> there.name().equals(wanted))) {
+                          if (all.stream()
+                              .noneMatch(existing -> existing.name().equals(strippedName))) {
                             throw new Refusal(
                                 Refusal.Code.NONEXISTENT,
                                 account + " has no app password of this name");
@@ -78,10 +88,13 @@ public final class ShardedAppPasswords implements AppPasswords {
     return remove(account, Optional.empty(), CredentialTags.anyAppPassword());
   }
 
-  private CompletionStage<Void> remove(AccountId account, Optional<String> name, String means) {
-    return stored
+  private CompletionStage<Void> remove(
+      AccountId account, Optional<String> name, String credentialTag) {
+    return credentialStore
         .change(account, replyTo -> new RemoveAppPassword(name, replyTo))
         .thenAccept(
-            done -> revocations.revoke(account, Set.of(means), LogoutReason.APP_PASSWORD_REMOVED));
+            done ->
+                sessionRevoker.revoke(
+                    account, Set.of(credentialTag), LogoutReason.APP_PASSWORD_REMOVED));
   }
 }

@@ -36,52 +36,54 @@ import java.util.concurrent.CompletionStage;
 public final class ShardedBrowserSessions implements BrowserSessions {
   private static final int MAX_TOKEN_LENGTH = 600;
 
-  private final CredentialStore stored;
-  private final Authenticator entrance;
-  private final SessionRevoker revocations;
-  private final Duration lasting;
+  private final CredentialStore credentialStore;
+  private final Authenticator authenticator;
+  private final SessionRevoker sessionRevoker;
+  private final Duration sessionLifetime;
   private final Clock clock;
 
   /**
-   * @param lasting how long a token counts
+   * Creates the service.
+   *
+   * @param sessionLifetime how long a session token is valid
    */
   public ShardedBrowserSessions(
-      CredentialStore stored,
-      Authenticator entrance,
-      SessionRevoker revocations,
-      Duration lasting,
+      CredentialStore credentialStore,
+      Authenticator authenticator,
+      SessionRevoker sessionRevoker,
+      Duration sessionLifetime,
       Clock clock) {
-    this.stored = stored;
-    this.entrance = entrance;
-    this.revocations = revocations;
-    this.lasting = lasting;
+    this.credentialStore = credentialStore;
+    this.authenticator = authenticator;
+    this.sessionRevoker = sessionRevoker;
+    this.sessionLifetime = sessionLifetime;
     this.clock = clock;
   }
 
   @Override
   public CompletionStage<Outcome> logIn(
       String user, String password, String code, InetAddress client) {
-    LoginAttempt visitor = entrance.loginAttempt(user, client);
+    LoginAttempt attempt = authenticator.loginAttempt(user, client);
     String secret = RandomSecret.token();
-    return entrance.attempt(visitor, () -> open(visitor, password, code, secret));
+    return authenticator.attempt(attempt, () -> open(attempt, password, code, secret));
   }
 
   private CompletionStage<Outcome> open(
-      LoginAttempt visitor, String password, String code, String secret) {
-    return entrance
-        .identify(visitor, password)
-        .thenCompose(who -> open(visitor, who, password, code, secret));
+      LoginAttempt attempt, String password, String code, String secret) {
+    return authenticator
+        .identify(attempt, password)
+        .thenCompose(login -> open(attempt, login, password, code, secret));
   }
 
   private CompletionStage<Outcome> open(
-      LoginAttempt visitor, VerifiedLogin who, String password, String code, String secret) {
-    Instant until = until(who.lasts());
-    return stored
+      LoginAttempt attempt, VerifiedLogin login, String password, String code, String secret) {
+    Instant until = expiryTime(login.lasts());
+    return credentialStore
         .openBrowserSession(
-            requireOwnPassword(who).account(),
+            requireOwnPassword(login).account(),
             replyTo ->
                 new OpenBrowserSession(
-                    who.credentials().passwordHash(),
+                    login.credentials().passwordHash(),
                     code.strip(),
                     RandomSecret.digest(secret),
                     until,
@@ -89,20 +91,20 @@ public final class ShardedBrowserSessions implements BrowserSessions {
         .thenCompose(
             answer ->
                 answer == BrowserLoginResult.OTHER_PASSWORD
-                    ? open(visitor, password, code, secret)
+                    ? open(attempt, password, code, secret)
                     : CompletableFuture.completedStage(
-                        outcome(answer, visitor, who.account(), secret, until)));
+                        outcome(answer, attempt, login.account(), secret, until)));
   }
 
   /**
    * Opens a session for a user whom an OpenID provider has vouched for.
    *
-   * @param limit empty: it lasts as long as any other
+   * @param limit a shorter lifetime; empty for the default
    */
   CompletionStage<Outcome.LoggedIn> openVouched(
       AccountId account, String secret, Optional<Duration> limit, InetAddress client) {
-    Instant until = until(limit);
-    return stored
+    Instant until = expiryTime(limit);
+    return credentialStore
         .change(
             account,
             replyTo ->
@@ -114,85 +116,96 @@ public final class ShardedBrowserSessions implements BrowserSessions {
             });
   }
 
-  private Instant until(Optional<Duration> limit) {
-    Duration lasts = limit.filter(shorter -> shorter.compareTo(lasting) < 0).orElse(lasting);
-    return clock.instant().plus(lasts).truncatedTo(ChronoUnit.SECONDS);
+  private Instant expiryTime(Optional<Duration> limit) {
+    Duration lifetime =
+        limit.filter(shorter -> shorter.compareTo(sessionLifetime) < 0).orElse(sessionLifetime);
+    return clock.instant().plus(lifetime).truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private static VerifiedLogin requireOwnPassword(VerifiedLogin who) {
-    if (who.appPassword().isPresent()) {
+  private static VerifiedLogin requireOwnPassword(VerifiedLogin login) {
+    if (login.appPassword().isPresent()) {
       throw new Refusal(Refusal.Code.NOPERM, "app passwords cannot be used for browser login");
     }
-    return who;
+    return login;
   }
 
   private Outcome outcome(
       BrowserLoginResult answer,
-      LoginAttempt visitor,
+      LoginAttempt attempt,
       AccountId account,
       String secret,
       Instant until) {
     return switch (answer) {
       case OPEN -> {
-        Authenticator.logLogin(account, visitor.client());
+        Authenticator.logLogin(account, attempt.client());
         yield new Outcome.LoggedIn(account, new Token(account, secret).toString(), until);
       }
       case CODE_WANTED -> new Outcome.CodeRequired();
-      case WRONG_CODE -> throw entrance.recordFailure(visitor);
+      case WRONG_CODE -> throw authenticator.recordFailure(attempt);
       case OTHER_PASSWORD -> throw new IllegalStateException("is to be verified again");
     };
   }
 
   @Override
   public CompletionStage<AuthenticatedSession> resume(
-      String token, InetAddress client, Runnable end) {
-    Optional<Token> read = Token.parse(token);
-    LoginAttempt visitor =
-        entrance.loginAttempt(read.map(t -> t.account().address()).orElse(""), client);
-    return entrance.attempt(
-        visitor,
+      String token, InetAddress client, Runnable endSession) {
+    Optional<Token> parsed = Token.parse(token);
+    LoginAttempt attempt =
+        authenticator.loginAttempt(parsed.map(t -> t.account().address()).orElse(""), client);
+    return authenticator.attempt(
+        attempt,
         () ->
-            read.map(known -> resume(known, client, end))
+            parsed
+                .map(known -> resume(known, client, endSession))
                 .orElseGet(() -> CompletableFuture.failedStage(Authenticator.loggedOutRefusal())));
   }
 
   /** Reads again after a concurrent revocation: it may have been meant for other sessions. */
   private CompletionStage<AuthenticatedSession> resume(
-      Token token, InetAddress client, Runnable end) {
-    long began = System.nanoTime();
-    return stored
+      Token token, InetAddress client, Runnable endSession) {
+    long startNanos = System.nanoTime();
+    return credentialStore
         .find(token.account())
         .thenCompose(
             credentials -> {
-              StoredBrowserSession page =
+              StoredBrowserSession session =
                   credentials
                       .flatMap(all -> all.logins().browserSession(token.digest(), clock.instant()))
                       .orElseThrow(Authenticator::loggedOutRefusal);
-              return entrance
+              return authenticator
                   .locate(token.account())
                   .thenCompose(
                       account ->
-                          admit(new Token(account, token.secret()), page, client, began, end)
+                          admit(
+                                  new Token(account, token.secret()),
+                                  session,
+                                  client,
+                                  startNanos,
+                                  endSession)
                               .map(
                                   admitted ->
                                       admitted.withCredential(
-                                          CredentialIds.ofBrowserSession(page.token())))
+                                          CredentialIds.ofBrowserSession(session.token())))
                               .map(CompletableFuture::completedStage)
-                              .orElseGet(() -> resume(token, client, end)));
+                              .orElseGet(() -> resume(token, client, endSession)));
             });
   }
 
   private Optional<AuthenticatedSession> admit(
-      Token token, StoredBrowserSession page, InetAddress client, long began, Runnable end) {
+      Token token,
+      StoredBrowserSession session,
+      InetAddress client,
+      long startNanos,
+      Runnable endSession) {
     String digest = token.digest();
-    return entrance.admit(
+    return authenticator.admit(
         token.account(),
         client,
         CredentialTags.browserSession(digest),
         current -> current.logins().browserSession(digest, clock.instant()).isPresent(),
-        Optional.of(Duration.between(clock.instant(), page.until())),
-        began,
-        reason -> end.run());
+        Optional.of(Duration.between(clock.instant(), session.until())),
+        startNanos,
+        reason -> endSession.run());
   }
 
   @Override
@@ -200,13 +213,13 @@ public final class ShardedBrowserSessions implements BrowserSessions {
     return Token.parse(token)
         .map(
             known ->
-                stored
+                credentialStore
                     .change(
                         known.account(),
                         replyTo -> new CloseBrowserSession(known.digest(), replyTo))
                     .thenAccept(
                         done ->
-                            revocations.revoke(
+                            sessionRevoker.revoke(
                                 known.account(),
                                 Set.of(CredentialTags.oneBrowserSession(known.digest())),
                                 LogoutReason.REVOKED)))
@@ -215,10 +228,10 @@ public final class ShardedBrowserSessions implements BrowserSessions {
 
   @Override
   public CompletionStage<Boolean> mayChangePassword(AccountId account) {
-    return stored.of(account).thenApply(known -> !entrance.isDirectoryAccount(known));
+    return credentialStore.of(account).thenApply(known -> !authenticator.isDirectoryAccount(known));
   }
 
-  /** What a browser keeps. */
+  /** The session token that a browser stores. */
   private record Token(AccountId account, String secret) {
     static Optional<Token> parse(String text) {
       int dot = text.indexOf('.');

@@ -16,28 +16,30 @@ import java.util.stream.Stream;
 
 /** {@link TwoFactorAuth} over the {@link dev.staffetta.account.Account} entities. */
 public final class ShardedTwoFactorAuth implements TwoFactorAuth {
-  private static final int RECOVERY_CODES = 10;
+  private static final int RECOVERY_CODE_COUNT = 10;
 
-  /** 73 bits. */
-  private static final int GROUPS = 4;
+  /** The number of letter groups in a recovery code, giving 73 bits of entropy. */
+  private static final int LETTER_GROUPS = 4;
 
-  private final CredentialStore stored;
-  private final SessionRevoker revocations;
+  private final CredentialStore credentialStore;
+  private final SessionRevoker sessionRevoker;
 
-  public ShardedTwoFactorAuth(CredentialStore stored, SessionRevoker revocations) {
-    this.stored = stored;
-    this.revocations = revocations;
+  public ShardedTwoFactorAuth(CredentialStore credentialStore, SessionRevoker sessionRevoker) {
+    this.credentialStore = credentialStore;
+    this.sessionRevoker = sessionRevoker;
   }
 
   @Override
   public CompletionStage<Boolean> isEnabled(AccountId account) {
-    return stored.of(account).thenApply(known -> known.logins().requiresSecondFactor());
+    return credentialStore
+        .of(account)
+        .thenApply(credentials -> credentials.logins().requiresSecondFactor());
   }
 
   @Override
   public CompletionStage<Enrolment> enrol(AccountId account) {
     String secret = Totp.secret();
-    return stored
+    return credentialStore
         .change(account, replyTo -> new EnrolSecondFactor(secret, replyTo))
         .thenApply(done -> new Enrolment(secret, Totp.uri(account, secret)));
   }
@@ -45,24 +47,26 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
   @Override
   public CompletionStage<List<String>> confirm(
       AccountId account, String code, Optional<String> keptSession) {
-    List<String> recovery =
-        Stream.generate(() -> RandomSecret.letters(GROUPS)).limit(RECOVERY_CODES).toList();
-    List<String> digests = recovery.stream().map(RandomSecret::digestOfLetters).toList();
-    return stored
+    List<String> recoveryCodes =
+        Stream.generate(() -> RandomSecret.letters(LETTER_GROUPS))
+            .limit(RECOVERY_CODE_COUNT)
+            .toList();
+    List<String> digests = recoveryCodes.stream().map(RandomSecret::digestOfLetters).toList();
+    return credentialStore
         .change(
             account,
             replyTo -> new ConfirmSecondFactor(code.strip(), digests, keptSession, replyTo))
         .thenApply(
             done -> {
               // The session that is kept resumes by its token.
-              revocations.revoke(
+              sessionRevoker.revoke(
                   account, CredentialTags.ofOwnPassword(), LogoutReason.TWO_FACTOR_ENABLED);
-              return recovery;
+              return recoveryCodes;
             });
   }
 
   @Override
   public CompletionStage<Void> disable(AccountId account) {
-    return stored.change(account, ForgetSecondFactor::new).thenAccept(done -> {});
+    return credentialStore.change(account, ForgetSecondFactor::new).thenAccept(done -> {});
   }
 }

@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 final class SharedLoginHistory {
   private static final Logger log = LoggerFactory.getLogger(SharedLoginHistory.class);
 
-  private final String node = UUID.randomUUID().toString();
+  private final String nodeId = UUID.randomUUID().toString();
   private final LoginHistory history;
-  private final ClusterTopic<LoginEvent> everywhere;
+  private final ClusterTopic<LoginEvent> loginTopic;
 
   SharedLoginHistory(ActorSystem<?> system, Throttle settings, MeterRegistry meters) {
     history = new LoginHistory(settings.failures(), settings.forget(), System::nanoTime);
-    everywhere = new ClusterTopic<>(system, LoginEvent.class, "logins", this::hear);
+    loginTopic = new ClusterTopic<>(system, LoginEvent.class, "logins", this::onLoginEvent);
     Gauge.builder("staffetta.accounts.under.attack", history, LoginHistory::accountsUnderAttack)
         .description("Accounts currently targeted by brute-force attempts, on any node")
         .register(meters);
@@ -34,41 +34,41 @@ final class SharedLoginHistory {
         .register(meters);
   }
 
-  private void hear(LoginEvent seen) {
-    if (seen.node().equals(node)) {
+  private void onLoginEvent(LoginEvent event) {
+    if (event.node().equals(nodeId)) {
       return;
     }
-    if (seen.outcome() == Outcome.RIGHT) {
-      var unused = history.recordSuccess(seen.account(), seen.client());
+    if (event.outcome() == Outcome.RIGHT) {
+      var unused = history.recordSuccess(event.account(), event.client());
       return;
     }
-    history.recordFailure(seen.account(), seen.client());
-    if (seen.outcome() == Outcome.TOLD) {
-      history.markAttackReported(seen.account());
+    history.recordFailure(event.account(), event.client());
+    if (event.outcome() == Outcome.TOLD) {
+      history.markAttackReported(event.account());
     }
   }
 
   void recordSuccess(AccountId account, String client) {
     if (history.recordSuccess(account, client)) {
-      tell(account, client, Outcome.RIGHT);
+      publish(account, client, Outcome.RIGHT);
     }
   }
 
   void recordFailure(AccountId account, String client) {
     history.recordFailure(account, client);
-    boolean isTold = history.shouldReportAttack(account);
-    if (isTold) {
+    boolean shouldReport = history.shouldReportAttack(account);
+    if (shouldReport) {
       log.warn(
           "possible brute-force attack on {}: logins from unknown addresses are delayed", account);
     }
-    tell(account, client, isTold ? Outcome.TOLD : Outcome.WRONG);
+    publish(account, client, shouldReport ? Outcome.TOLD : Outcome.WRONG);
   }
 
-  private void tell(AccountId account, String client, Outcome outcome) {
-    everywhere.publish(new LoginEvent(node, account, client, outcome));
+  private void publish(AccountId account, String client, Outcome outcome) {
+    loginTopic.publish(new LoginEvent(nodeId, account, client, outcome));
   }
 
-  /** What is known by now. */
+  /** The login history as known to this node. */
   LoginHistory current() {
     return history;
   }

@@ -57,7 +57,7 @@ public final class TokenAuthenticator {
       MailProtocol protocol,
       BearerCredentials credentials,
       InetAddress from,
-      Consumer<LogoutReason> end) {
+      Consumer<LogoutReason> endSession) {
     if (credentials.token().isEmpty()) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.NOPERM, "no access token was sent"));
@@ -67,13 +67,14 @@ public final class TokenAuthenticator {
         attempt,
         () ->
             verify(attempt, credentials)
-                .thenCompose(verified -> admit(protocol, attempt, verified, end))
+                .thenCompose(verified -> admit(protocol, attempt, verified, endSession))
                 .exceptionally(
                     failure -> {
                       InvalidTokenException invalid =
                           InvalidTokenException.in(failure).orElseThrow(() -> Refusal.of(failure));
                       if (!providers.isOffered()) {
-                        // Some HTTP clients try a token first; here there is none to guess.
+                        // Some HTTP clients try a token first. Without a provider there is no token
+                        // to guess, so this is not counted.
                         throw new Refusal(
                             Refusal.Code.NOPERM, "log in with your address and password");
                       }
@@ -110,14 +111,17 @@ public final class TokenAuthenticator {
                           }
                           return selector
                               .requireAuthority(verifier, bearer.account())
-                              .thenApply(own -> new Verified(own, bearer));
+                              .thenApply(domainProvider -> new Verified(domainProvider, bearer));
                         }));
   }
 
   /** Looks the account up again after a concurrent revocation. */
   private CompletionStage<AuthenticatedSession> admit(
-      MailProtocol protocol, LoginAttempt attempt, Verified verified, Consumer<LogoutReason> end) {
-    long began = System.nanoTime();
+      MailProtocol protocol,
+      LoginAttempt attempt,
+      Verified verified,
+      Consumer<LogoutReason> endSession) {
+    long startNanos = System.nanoTime();
     AccountId named = verified.bearer().account();
     return authenticator
         .locateVouched(named, verified.provider().createsAccounts())
@@ -133,29 +137,29 @@ public final class TokenAuthenticator {
                         CredentialTags.accessToken(),
                         any -> true,
                         Optional.of(lifetime(protocol, verified)),
-                        began,
-                        end)
+                        startNanos,
+                        endSession)
                     .map(
                         session ->
                             CompletableFuture.completedStage(
                                 session.withCredential(AuthenticatedSession.ACCESS_TOKEN)))
-                    .orElseGet(() -> admit(protocol, attempt, verified, end)));
+                    .orElseGet(() -> admit(protocol, attempt, verified, endSession)));
   }
 
   /** HTTP sends the token with each request, so there a login must not outlive it. */
   private Duration lifetime(MailProtocol protocol, Verified verified) {
     Duration recheck = verified.provider().recheckInterval();
-    Duration left =
+    Duration remaining =
         verified
             .bearer()
             .expires()
             .map(time -> Duration.between(clock.instant(), time))
             .orElse(recheck);
-    Duration most =
+    Duration maxLifetime =
         protocol == MailProtocol.JMAP && verified.bearer().isOpaque()
             ? recheck
             : AccountLinks.UNCHECKED_LIFETIME;
-    Duration least = protocol == MailProtocol.JMAP ? Duration.ZERO : MIN_CONNECTION_LIFETIME;
-    return Collections.min(List.of(most, Collections.max(List.of(least, left))));
+    Duration minLifetime = protocol == MailProtocol.JMAP ? Duration.ZERO : MIN_CONNECTION_LIFETIME;
+    return Collections.min(List.of(maxLifetime, Collections.max(List.of(minLifetime, remaining))));
   }
 }

@@ -34,7 +34,7 @@ record AccountLink(
       AccountDataCodec.of(
           AccountDataTypes.OIDC_LINK, AccountLink::decode, link -> link.map(AccountLink::encode));
 
-  /** How long a login counts if the provider issued no refresh token. */
+  /** How long a login is valid if the provider issued no refresh token. */
   static final Duration UNCHECKED_LIFETIME = Duration.ofHours(8);
 
   /** How long after the last confirmation logins still work while the provider is unreachable. */
@@ -152,7 +152,10 @@ record AccountLink(
         inconclusiveSince.or(() -> Optional.of(now)));
   }
 
-  /** A time that far in the future counts as old too: a wrong clock must not extend access. */
+  /**
+   * Whether a time is at least this old. A time that far in the future counts too: a wrong clock
+   * must not extend access.
+   */
   static boolean isOlderThan(Instant time, Duration age, Instant now) {
     return Duration.between(time, now).abs().compareTo(age) >= 0;
   }

@@ -30,17 +30,17 @@ import org.slf4j.LoggerFactory;
  * one, and the user must log in again. Thread-safe.
  */
 public final class AccountLinks {
-  /** How long a login counts if the provider issued no refresh token. */
+  /** How long a login is valid if the provider issued no refresh token. */
   public static final Duration UNCHECKED_LIFETIME = AccountLink.UNCHECKED_LIFETIME;
 
   private static final Logger log = LoggerFactory.getLogger(AccountLinks.class);
 
   /** An unused refresh token is used this often, so that it does not expire from idleness. */
-  private static final Duration KEEP_ALIVE = Duration.ofHours(12);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofHours(12);
 
-  private static final Duration LEASE = Duration.ofSeconds(90);
+  private static final Duration LEASE_DURATION = Duration.ofSeconds(90);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
-  private static final Duration RECENT_LOGIN = Duration.ofMinutes(15);
+  private static final Duration RECENT_LOGIN_WINDOW = Duration.ofMinutes(15);
 
   /** What is known of an account's user. */
   public enum Status {
@@ -74,7 +74,7 @@ public final class AccountLinks {
   private final Clock clock;
 
   /** Concurrent logins on this node share one check. */
-  private final Map<AccountId, CompletableFuture<Optional<AccountLink>>> running =
+  private final Map<AccountId, CompletableFuture<Optional<AccountLink>>> refreshesInFlight =
       new ConcurrentHashMap<>();
 
   /**
@@ -197,7 +197,8 @@ public final class AccountLinks {
                   found.orElseThrow(
                       () -> new Refusal(Refusal.Code.NOPERM, "this needs your password"));
               if (!link.session().equals(session)
-                  || AccountLink.isOlderThan(link.loggedIn(), RECENT_LOGIN, clock.instant())) {
+                  || AccountLink.isOlderThan(
+                      link.loggedIn(), RECENT_LOGIN_WINDOW, clock.instant())) {
                 throw new Refusal(
                     Refusal.Code.NOPERM, "this needs a recent login with single sign-on");
               }
@@ -248,8 +249,8 @@ public final class AccountLinks {
 
   /** Each account has fixed times, so that its logins do not add up to more timers. */
   private Instant nextKeepAlive(AccountId account) {
-    long period = KEEP_ALIVE.toSeconds();
-    long soonest = clock.instant().plus(LEASE).getEpochSecond();
+    long period = KEEP_ALIVE_INTERVAL.toSeconds();
+    long soonest = clock.instant().plus(LEASE_DURATION).getEpochSecond();
     return Instant.ofEpochSecond(
         soonest + Math.floorMod(account.key().hashCode() - soonest, period));
   }
@@ -262,14 +263,16 @@ public final class AccountLinks {
     if (link.isUnconfirmed(now)) {
       return new Verdict(Status.UNCONFIRMED, retryDelay(provider));
     }
-    Duration left = provider.recheckInterval().minus(Duration.between(link.confirmed(), now).abs());
-    return new Verdict(Status.ENABLED, left.isNegative() ? retryDelay(provider) : left);
+    Duration remaining =
+        provider.recheckInterval().minus(Duration.between(link.confirmed(), now).abs());
+    return new Verdict(Status.ENABLED, remaining.isNegative() ? retryDelay(provider) : remaining);
   }
 
   private CompletionStage<Optional<AccountLink>> refreshOnce(
       OidcSettings provider, AccountId account) {
-    CompletableFuture<Optional<AccountLink>> mine = new CompletableFuture<>();
-    CompletableFuture<Optional<AccountLink>> earlier = running.putIfAbsent(account, mine);
+    CompletableFuture<Optional<AccountLink>> result = new CompletableFuture<>();
+    CompletableFuture<Optional<AccountLink>> earlier =
+        refreshesInFlight.putIfAbsent(account, result);
     if (earlier != null) {
       return earlier;
     }
@@ -279,17 +282,20 @@ public final class AccountLinks {
             leased -> leased.isPresent() ? refresh(provider, account, leased.get()) : read(account))
         .whenComplete(
             (link, failure) -> {
-              running.remove(account, mine);
+              refreshesInFlight.remove(account, result);
               if (failure == null) {
-                mine.complete(link);
+                result.complete(link);
               } else {
-                mine.completeExceptionally(failure);
+                result.completeExceptionally(failure);
               }
             });
-    return mine;
+    return result;
   }
 
-  /** Empty if there is nothing to do, or another node is doing it. */
+  /**
+   * Takes the lease on the refresh token; empty if no refresh is due or another node holds the
+   * lease.
+   */
   private CompletionStage<Optional<AccountLink>> takeLease(
       OidcSettings provider, AccountId account) {
     return accountData.change(
@@ -300,7 +306,7 @@ public final class AccountLinks {
           Optional<AccountLink> leased =
               stored
                   .filter(link -> link.isDue(provider, now))
-                  .map(link -> link.withNextAttempt(now.plus(LEASE)));
+                  .map(link -> link.withNextAttempt(now.plus(LEASE_DURATION)));
           return leased.isPresent() ? Change.to(leased, leased) : Change.none(leased);
         });
   }
@@ -361,7 +367,7 @@ public final class AccountLinks {
     return link -> link.inconclusiveAt(now).withNextAttempt(now.plus(retryDelay(provider)));
   }
 
-  /** Changes nothing if a login has replaced the refresh token meanwhile. */
+  /** Updates the link, unless a login has replaced the refresh token in the meantime. */
   private CompletionStage<Optional<AccountLink>> update(
       AccountId account, AccountLink leased, UnaryOperator<AccountLink> change) {
     return accountData.change(

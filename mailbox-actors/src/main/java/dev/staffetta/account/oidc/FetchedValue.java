@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 final class FetchedValue<T> {
   static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a value serves while it cannot be fetched again. */
+  /** How long a stale value is used while it cannot be fetched again. */
   private static final Duration MAX_STALE = Duration.ofDays(1);
 
   private record Fetch<V>(long beganNanos, CompletableFuture<V> result) {}
@@ -22,10 +22,10 @@ final class FetchedValue<T> {
   private final Supplier<CompletionStage<T>> source;
   private final LongSupplier nanoTime;
 
-  /** Both guarded by this. */
-  private Optional<Fetch<T>> latest = Optional.empty();
+  /** This field and the next are guarded by this. */
+  private Optional<Fetch<T>> latestFetch = Optional.empty();
 
-  private Optional<Fetch<T>> lastGood = Optional.empty();
+  private Optional<Fetch<T>> lastSuccessfulFetch = Optional.empty();
 
   /**
    * @param source must not block
@@ -37,15 +37,15 @@ final class FetchedValue<T> {
 
   /** A value of at most this age; fails if the provider does not give one. */
   synchronized CompletionStage<T> fresh(Duration maxAge) {
-    if (latest.filter(fetch -> succeeded(fetch)).isPresent()) {
-      lastGood = latest;
+    if (latestFetch.filter(fetch -> succeeded(fetch)).isPresent()) {
+      lastSuccessfulFetch = latestFetch;
     }
     Optional<Fetch<T>> usable =
-        lastGood
+        lastSuccessfulFetch
             .filter(fetch -> isYounger(fetch, maxAge))
             .or(
                 () ->
-                    latest.filter(
+                    latestFetch.filter(
                         fetch -> !fetch.result().isDone() || isYounger(fetch, MIN_INTERVAL)));
     if (usable.isPresent()) {
       return usable.get().result();
@@ -54,25 +54,25 @@ final class FetchedValue<T> {
         new Fetch<>(
             nanoTime.getAsLong(),
             CompletableFuture.completedFuture(source).thenCompose(Supplier::get));
-    latest = Optional.of(fetch);
+    latestFetch = Optional.of(fetch);
     return fetch.result();
   }
 
-  /** The same, but an older value serves during an outage. */
+  /** Like {@link #fresh}, but falls back to an older value during an outage. */
   CompletionStage<T> freshOrStale(Duration maxAge) {
     return fresh(maxAge).exceptionallyCompose(this::stale);
   }
 
   /** How long it takes until the last fetch is this old. */
   synchronized Duration timeUntilAge(Duration age) {
-    return latest
+    return latestFetch
         .map(fetch -> age.minusNanos(nanoTime.getAsLong() - fetch.beganNanos()))
         .filter(left -> !left.isNegative())
         .orElse(Duration.ZERO);
   }
 
   private synchronized CompletionStage<T> stale(Throwable failure) {
-    return lastGood
+    return lastSuccessfulFetch
         .filter(fetch -> isYounger(fetch, MAX_STALE))
         .map(Fetch::result)
         .orElseGet(() -> CompletableFuture.failedFuture(failure));

@@ -11,7 +11,7 @@ public final class InvalidTokenException extends RuntimeException {
     super(reason, null, false, false);
   }
 
-  /** The one that failed a stage, if any did. */
+  /** Finds this exception in a failure's chain of causes. */
   public static Optional<InvalidTokenException> in(Throwable failure) {
     return Throwables.getCausalChain(failure).stream()
         .filter(InvalidTokenException.class::isInstance)

@@ -45,10 +45,10 @@ public final class OidcClient {
 
   private static final String REFRESH_TOKEN = "refresh_token";
 
-  /** Whom an access token is for, and until when. */
+  /** The account and expiry of a verified access token. */
   public record Bearer(AccountId account, Optional<Instant> expires, boolean isOpaque) {}
 
-  /** Who has logged in at the provider. */
+  /** A user who has logged in at the provider. */
   public record Login(AccountId account, String subject, Optional<String> refreshToken) {
     @Override
     public String toString() {
@@ -62,22 +62,25 @@ public final class OidcClient {
       FetchedValue<ProviderMetadata> metadata, FetchedValue<List<JsonWebKey>> keys) {}
 
   private final ProviderHttp http;
-  private final Executor blocking;
+  private final Executor blockingExecutor;
   private final Clock clock;
-  private final Cache<CacheKey, Documents> documents =
+  private final Cache<CacheKey, Documents> documentCache =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_PROVIDERS).build();
 
   /**
+   * Creates a client.
+   *
    * @param isPublic which addresses a provider may name, besides its own
    */
   public OidcClient(
       ActorSystem<?> system,
-      Executor blocking,
+      Executor blockingExecutor,
       Predicate<InetAddress> isPublic,
       Clock clock,
       MeterRegistry meters) {
-    this.http = new ProviderHttp(system, blocking, InetAddress::getAllByName, isPublic, meters);
-    this.blocking = blocking;
+    this.http =
+        new ProviderHttp(system, blockingExecutor, InetAddress::getAllByName, isPublic, meters);
+    this.blockingExecutor = blockingExecutor;
     this.clock = clock;
   }
 
@@ -103,8 +106,8 @@ public final class OidcClient {
               if (metadata.needsAccessType()) {
                 query.put("access_type", "offline");
               }
-              // Without it, a provider may ignore offline_access (Core 11), and Google issues a
-              // refresh token only at a user's first login.
+              // Without prompt=consent, a provider may ignore offline_access (Core 11), and Google
+              // issues a refresh token only at a user's first login.
               if (provider.promptsForConsent()
                   && (scopes.contains(ProviderMetadata.OFFLINE_ACCESS)
                       || metadata.needsAccessType())) {
@@ -230,7 +233,10 @@ public final class OidcClient {
             });
   }
 
-  /** Only {@code invalid_grant} is about the code; any other error is about us or the provider. */
+  /**
+   * Requests tokens from the token endpoint. Only {@code invalid_grant} is about the code; any
+   * other error is about this client or the provider.
+   */
   private CompletionStage<JsonNode> grant(OidcSettings provider, Map<String, String> form) {
     return post(
         provider,
@@ -286,16 +292,16 @@ public final class OidcClient {
     FetchedValue<List<JsonWebKey>> keys = documents(provider).keys();
     return keys.freshOrStale(KEYS_LIFETIME)
         .thenCompose(
-            known -> {
-              boolean isSigned = token.isSignedByOneOf(known);
-              if (isSigned || token.namesKeyOf(known)) {
+            knownKeys -> {
+              boolean isSigned = token.isSignedByOneOf(knownKeys);
+              if (isSigned || token.namesKeyOf(knownKeys)) {
                 return CompletableFuture.completedStage(isSigned);
               }
               Executor later =
                   CompletableFuture.delayedExecutor(
                       keys.timeUntilAge(KEYS_MIN_INTERVAL).toNanos(),
                       TimeUnit.NANOSECONDS,
-                      blocking);
+                      blockingExecutor);
               return CompletableFuture.completedStage(keys)
                   .thenComposeAsync(again -> again.fresh(KEYS_MIN_INTERVAL), later)
                   .thenApply(token::isSignedByOneOf);
@@ -344,7 +350,7 @@ public final class OidcClient {
   }
 
   private Documents documents(OidcSettings provider) {
-    return documents
+    return documentCache
         .asMap()
         .computeIfAbsent(
             new CacheKey(provider.issuer(), provider.caFile()),

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** JSON from providers, in tokens, and in our own sealed values. */
+/** Helpers for the JSON of providers, tokens and our own encrypted values. */
 final class OidcJson {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int MAX_QUOTED_LENGTH = 120;
@@ -20,7 +20,7 @@ final class OidcJson {
     return MAPPER.createObjectNode();
   }
 
-  /** Empty if the bytes are not a JSON object. */
+  /** Parses a JSON object; empty if the bytes are anything else. */
   static Optional<JsonNode> parse(byte[] bytes) {
     try {
       return Optional.ofNullable(MAPPER.readTree(bytes)).filter(JsonNode::isObject);
@@ -29,12 +29,12 @@ final class OidcJson {
     }
   }
 
-  /** A member that is a string and not empty. */
+  /** The value of a member, if it is a non-empty string. */
   static Optional<String> text(JsonNode object, String name) {
     return Optional.ofNullable(object.path(name).textValue()).filter(text -> !text.isEmpty());
   }
 
-  /** A member that is a string or an array of strings. */
+  /** The values of a member that is a string or an array of strings. */
   static List<String> texts(JsonNode object, String name) {
     JsonNode value = object.path(name);
     return (value.isArray() ? StreamSupport.stream(value.spliterator(), false) : Stream.of(value))
@@ -43,7 +43,7 @@ final class OidcJson {
         .toList();
   }
 
-  /** Somebody else's text for a log line or an error message: short, and on one line. */
+  /** Quotes untrusted text for a log line or an error message: truncated, and on one line. */
   static String quoted(String text) {
     return "'"
         + text.substring(0, Math.min(text.length(), MAX_QUOTED_LENGTH)).replaceAll("[^ -~]", "?")

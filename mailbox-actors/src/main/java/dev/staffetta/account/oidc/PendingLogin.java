@@ -21,7 +21,7 @@ public record PendingLogin(
     Instant expires) {
   private static final Duration LIFETIME = Duration.ofMinutes(15);
 
-  /** With new random values. */
+  /** Starts a login with a random state, nonce and code verifier. */
   public static PendingLogin begin(String redirectUri, boolean isForConsole, Instant now) {
     return new PendingLogin(
         RandomSecret.token(),
@@ -33,7 +33,8 @@ public record PendingLogin(
   }
 
   /**
-   * Empty unless the text is of a login at this provider that has this state and has not expired.
+   * Decrypts a pending login; empty unless it is for this provider, has this state and has not
+   * expired.
    */
   public static Optional<PendingLogin> resume(
       String encrypted, String state, OidcSettings provider, DomainCipher cipher, Instant now) {
@@ -52,7 +53,7 @@ public record PendingLogin(
         .filter(login -> login.state.equals(state) && now.isBefore(login.expires));
   }
 
-  /** For the cookie. */
+  /** Encrypts this login for the cookie. */
   public String encrypt(OidcSettings provider, DomainCipher cipher) {
     ObjectNode json =
         OidcJson.object()

@@ -26,7 +26,7 @@ public record ProviderCheck(OidcClient client, OidcSettings provider) {
     }
   }
 
-  /** Does not fail: each problem is a finding. */
+  /** Runs all checks. Never fails: each problem is returned as a finding. */
   public CompletionStage<List<Finding>> run() {
     return client
         .currentMetadata(provider)
@@ -57,7 +57,9 @@ public record ProviderCheck(OidcClient client, OidcSettings provider) {
             "the provider lacks the authorization code flow with PKCE (S256)"),
         finding(
             SignedToken.ALGORITHMS.stream()
-                .anyMatch(one -> metadata.maySupport("id_token_signing_alg_values_supported", one)),
+                .anyMatch(
+                    algorithm ->
+                        metadata.maySupport("id_token_signing_alg_values_supported", algorithm)),
             Severity.ERROR,
             "algorithms",
             "the provider signs with a public-key algorithm",
@@ -154,7 +156,7 @@ public record ProviderCheck(OidcClient client, OidcSettings provider) {
   }
 
   private static Finding finding(
-      boolean isOk, Severity otherwise, String subject, String ok, String problem) {
-    return new Finding(isOk ? Severity.OK : otherwise, subject, isOk ? ok : problem);
+      boolean isOk, Severity failureSeverity, String subject, String ok, String problem) {
+    return new Finding(isOk ? Severity.OK : failureSeverity, subject, isOk ? ok : problem);
   }
 }

@@ -89,13 +89,13 @@ final class ProviderHttp {
     }
   }
 
-  /** A response. The body is an empty object if it is not JSON. */
+  /** A provider's response. The body is an empty object if it is not JSON. */
   record Response(int status, JsonNode body) {
     boolean isOk() {
       return status == 200 && !body.isEmpty();
     }
 
-    /** RFC 6749 5.2. */
+    /** The OAuth error code (RFC 6749 5.2). */
     String error() {
       return body.path("error").asText();
     }
@@ -127,38 +127,39 @@ final class ProviderHttp {
   }
 
   private final ActorSystem<?> system;
-  private final Executor blocking;
+  private final Executor blockingExecutor;
   private final Resolver resolver;
   private final Predicate<InetAddress> isPublic;
-  private final Counter answered;
-  private final Counter failed;
+  private final Counter answeredRequests;
+  private final Counter failedRequests;
 
-  /** By CA file. They expire so that a changed file is read. */
-  private final Cache<Optional<String>, SSLContext> trustedCas =
+  /** TLS contexts by CA file. They expire so that a changed file is read again. */
+  private final Cache<Optional<String>, SSLContext> tlsContexts =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_CA_FILES)
           .expireAfterWrite(Duration.ofMinutes(10))
           .build();
 
-  /** By issuer; each lives as long as a request holds it. */
-  private final Cache<String, Semaphore> permits = CacheBuilder.newBuilder().weakValues().build();
+  /** Limits concurrent requests per issuer. Each semaphore lives as long as a request holds it. */
+  private final Cache<String, Semaphore> permitsByIssuer =
+      CacheBuilder.newBuilder().weakValues().build();
 
   /** The domains whose problem was logged in the last minute. */
-  private final Cache<String, Boolean> warned =
+  private final Cache<String, Boolean> recentlyWarnedDomains =
       CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(Duration.ofMinutes(1)).build();
 
   ProviderHttp(
       ActorSystem<?> system,
-      Executor blocking,
+      Executor blockingExecutor,
       Resolver resolver,
       Predicate<InetAddress> isPublic,
       MeterRegistry meters) {
     this.system = system;
     this.resolver = resolver;
-    this.blocking = blocking;
+    this.blockingExecutor = blockingExecutor;
     this.isPublic = isPublic;
-    this.answered = counter(meters, "answered");
-    this.failed = counter(meters, "failed");
+    this.answeredRequests = counter(meters, "answered");
+    this.failedRequests = counter(meters, "failed");
   }
 
   /** Sends a request and interprets its response. A {@link ProviderException} is logged. */
@@ -168,8 +169,9 @@ final class ProviderHttp {
         .whenComplete(
             (value, failure) -> {
               boolean isAnswered = failure == null || InvalidTokenException.in(failure).isPresent();
-              (isAnswered ? answered : failed).increment();
-              if (!isAnswered && warned.asMap().putIfAbsent(provider.domain(), true) == null) {
+              (isAnswered ? answeredRequests : failedRequests).increment();
+              if (!isAnswered
+                  && recentlyWarnedDomains.asMap().putIfAbsent(provider.domain(), true) == null) {
                 log.warn(
                     "OpenID provider of {} is unavailable: {}",
                     provider.domain(),
@@ -180,35 +182,35 @@ final class ProviderHttp {
 
   private CompletionStage<Response> exchange(OidcSettings provider, Request request) {
     Optional<InetSocketAddress> proxy = proxy(request.url());
-    Semaphore running =
-        permits
+    Semaphore issuerPermits =
+        permitsByIssuer
             .asMap()
             .computeIfAbsent(provider.issuer(), issuer -> new Semaphore(MAX_REQUESTS_PER_ISSUER));
-    if (!running.tryAcquire()) {
+    if (!issuerPermits.tryAcquire()) {
       return CompletableFuture.failedStage(
           new ProviderException("too many requests are waiting for it"));
     }
     return CompletableFuture.supplyAsync(
-            () -> address(provider, request.url(), proxy.isPresent()), blocking)
+            () -> address(provider, request.url(), proxy.isPresent()), blockingExecutor)
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .thenComposeAsync(
             address ->
                 new PinnedHttpClient(system, tls(provider, request.url()), TIMEOUT, proxy)
                     .send(host(request.url()), address, toHttp(request), this::read),
-            blocking)
+            blockingExecutor)
         .handleAsync(
             (response, failure) -> {
-              running.release();
+              issuerPermits.release();
               if (failure != null) {
                 throw new ProviderException(
                     "cannot fetch " + request.url() + ": " + explain(failure));
               }
               return response;
             },
-            blocking);
+            blockingExecutor);
   }
 
-  /** The one that Java's {@code https.proxyHost} and {@code http.nonProxyHosts} select. */
+  /** The proxy that Java's {@code https.proxyHost} and {@code http.nonProxyHosts} select. */
   private static Optional<InetSocketAddress> proxy(URI url) {
     return Optional.ofNullable(ProxySelector.getDefault())
         .filter(any -> url.getScheme().equals("https"))
@@ -290,7 +292,7 @@ final class ProviderHttp {
       return Optional.empty();
     }
     return Optional.of(
-        trustedCas
+        tlsContexts
             .asMap()
             .computeIfAbsent(
                 provider.caFile(),

@@ -26,7 +26,7 @@ record ProviderMetadata(URI issuer, JsonNode document) {
         issuer + (issuer.endsWith("/") ? "" : "/") + ".well-known/openid-configuration");
   }
 
-  /** Fails unless the document is of this issuer (Discovery 4.3). */
+  /** Wraps a discovery document; fails unless it names this issuer (Discovery 4.3). */
   static ProviderMetadata of(String issuer, JsonNode document) {
     String named = document.path("issuer").asText();
     if (!named.equals(issuer)) {
@@ -38,7 +38,10 @@ record ProviderMetadata(URI issuer, JsonNode document) {
     return new ProviderMetadata(URI.create(issuer), document);
   }
 
-  /** Empty if the provider has none. Plain HTTP is allowed only at a loopback issuer's own port. */
+  /**
+   * The URL of an endpoint; empty if the provider has none. Plain HTTP is allowed only at a
+   * loopback issuer's own port.
+   */
   Optional<URI> find(String endpoint) {
     return OidcJson.text(document, endpoint).map(text -> secureUrl(endpoint, text));
   }
@@ -48,7 +51,7 @@ record ProviderMetadata(URI issuer, JsonNode document) {
         .orElseThrow(() -> new ProviderException("the provider has no " + endpoint));
   }
 
-  /** Whether one of the document's lists has a value, or is missing. */
+  /** Whether the document's list contains a value. True if the list is missing. */
   boolean maySupport(String list, String value) {
     return !document.has(list) || OidcJson.texts(document, list).contains(value);
   }
@@ -78,8 +81,8 @@ record ProviderMetadata(URI issuer, JsonNode document) {
   }
 
   static int port(URI url) {
-    int usual = url.getScheme().equals("https") ? 443 : 80;
-    return url.getPort() < 0 ? usual : url.getPort();
+    int defaultPort = url.getScheme().equals("https") ? 443 : 80;
+    return url.getPort() < 0 ? defaultPort : url.getPort();
   }
 
   private URI secureUrl(String endpoint, String text) {

@@ -19,16 +19,19 @@ public record ProviderSelector(ProviderRegistry providers) {
   private static final int MAX_TOKEN_LENGTH = 16 * 1024;
 
   private static final int MAX_CANDIDATES = 4;
-  private static final CharMatcher VISIBLE = CharMatcher.inRange('!', '~');
+  private static final CharMatcher VISIBLE_ASCII = CharMatcher.inRange('!', '~');
 
   /** Whether a token can be sent on in a header field. */
   static boolean isWellFormed(String token) {
-    return !token.isEmpty() && token.length() <= MAX_TOKEN_LENGTH && VISIBLE.matchesAllOf(token);
+    return !token.isEmpty()
+        && token.length() <= MAX_TOKEN_LENGTH
+        && VISIBLE_ASCII.matchesAllOf(token);
   }
 
   /**
-   * The provider of the user's domain. Without a user, that of a domain which the JWT names; or
-   * else the cluster's only one. Fails with {@link InvalidTokenException} if there is none.
+   * Selects the provider of the user's domain. Without a user, selects that of a domain which the
+   * JWT names, or else the cluster's only provider. Fails with {@link InvalidTokenException} if
+   * there is none.
    */
   public CompletionStage<OidcSettings> select(Optional<AccountId> user, String token) {
     if (!isWellFormed(token)) {
@@ -55,7 +58,9 @@ public record ProviderSelector(ProviderRegistry providers) {
    */
   public CompletionStage<OidcSettings> requireAuthority(OidcSettings verifier, AccountId account) {
     return orRefuse(
-        providers.of(account.domain()).thenApply(own -> own.filter(verifier::verifiesLike)),
+        providers
+            .of(account.domain())
+            .thenApply(domainProvider -> domainProvider.filter(verifier::verifiesLike)),
         "it is for " + account + ", whose domain does not have this provider");
   }
 
@@ -77,7 +82,9 @@ public record ProviderSelector(ProviderRegistry providers) {
                       ? CompletableFuture.completedStage(earlier)
                       : providers
                           .of(domain)
-                          .thenApply(own -> own.filter(provider -> isNamed(provider, token))));
+                          .thenApply(
+                              domainProvider ->
+                                  domainProvider.filter(provider -> isNamed(provider, token))));
     }
     return found;
   }

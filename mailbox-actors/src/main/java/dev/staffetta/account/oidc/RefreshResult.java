@@ -54,7 +54,7 @@ sealed interface RefreshResult {
   /**
    * Interprets a response of the token endpoint.
    *
-   * @throws ProviderException if it says nothing about the user
+   * @throws ProviderException if the response says nothing about the user
    */
   static RefreshResult of(URI url, ProviderHttp.Response response, String usedToken) {
     if (response.isOk() && response.body().has("access_token")) {

@@ -3,7 +3,7 @@ package dev.staffetta.account.oidc;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** An account's link to a user at a provider, as a backup has it. */
+/** Converts the backup of an account's link to a user at a provider. */
 public final class SavedAccountLink {
   private SavedAccountLink() {}
 

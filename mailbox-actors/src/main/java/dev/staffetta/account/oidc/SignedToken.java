@@ -18,7 +18,7 @@ record SignedToken(String text, JsonNode header, JsonNode claims) {
       List.of(
           "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
 
-  /** Empty if the text is not a JWT, and so is an opaque token. */
+  /** Parses a JWT; empty if the text is not one, and so is an opaque token. */
   static Optional<SignedToken> parse(String text) {
     String[] parts = text.split("\\.", -1);
     if (parts.length != 3) {
@@ -36,7 +36,7 @@ record SignedToken(String text, JsonNode header, JsonNode claims) {
     }
   }
 
-  /** Whether it names one of these keys, so that newer keys would not help. */
+  /** Whether the token's key id is among these keys, so that fetching newer keys would not help. */
   boolean namesKeyOf(List<JsonWebKey> keys) {
     return OidcJson.text(header, "kid")
         .filter(id -> keys.stream().anyMatch(key -> id.equals(key.getKeyId())))

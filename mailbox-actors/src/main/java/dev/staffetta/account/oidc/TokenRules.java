@@ -27,7 +27,10 @@ record TokenRules(OidcSettings settings, Instant now) {
   /** How providers label an access token, in lower case. */
   private static final Set<String> ACCESS_TYPES = Set.of("bearer", "access", "access_token");
 
-  /** RFC 9068 4, except that most providers do not send its {@code typ} yet. */
+  /**
+   * Checks a JWT access token as in RFC 9068 4, except that most providers do not send its {@code
+   * typ} yet.
+   */
   void checkAccessToken(SignedToken token) {
     JsonNode claims = token.claims();
     checkIssuer(claims);
@@ -39,7 +42,10 @@ record TokenRules(OidcSettings settings, Instant now) {
     require(isLabelled || !isOtherToken(claims), "it is not an access token");
   }
 
-  /** RFC 7662 2.2. A token without an audience is for the client that it was issued to. */
+  /**
+   * Checks an introspection response (RFC 7662 2.2). A token without an audience is for the client
+   * that it was issued to.
+   */
   void checkIntrospection(JsonNode response) {
     require(response.path("active").booleanValue(), "the provider says that it is not active");
     if (response.has("iss")) {
@@ -53,7 +59,7 @@ record TokenRules(OidcSettings settings, Instant now) {
     checkTypeLabels(response);
   }
 
-  /** OpenID Connect Core 3.1.3.7. */
+  /** Checks an ID token (OpenID Connect Core 3.1.3.7). */
   void checkIdToken(JsonNode claims, String nonce) {
     checkIssuer(claims);
     checkAudience(OidcJson.texts(claims, "aud"), List.of(settings.clientId()));
@@ -71,7 +77,7 @@ record TokenRules(OidcSettings settings, Instant now) {
         || (isByEmail() && settings.requiresVerifiedEmail() && !claims.hasNonNull(EMAIL_VERIFIED));
   }
 
-  /** The account that verified claims name. It is always of the provider's own domain. */
+  /** The account that verified claims name. It must be in the provider's own domain. */
   AccountId account(JsonNode claims) {
     AccountId account = namedAccount(claims);
     require(
@@ -103,7 +109,7 @@ record TokenRules(OidcSettings settings, Instant now) {
                 new InvalidTokenException(OidcJson.quoted(name) + " is not an account's address"));
   }
 
-  /** The value of {@code exp}, if it is there. */
+  /** The value of {@code exp}, if present. */
   static Optional<Instant> expiry(JsonNode claims) {
     return time(claims, "exp");
   }
@@ -183,9 +189,9 @@ record TokenRules(OidcSettings settings, Instant now) {
     return Optional.of(Instant.ofEpochSecond((long) seconds));
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new InvalidTokenException(otherwise);
+  private static void require(boolean condition, String reason) {
+    if (!condition) {
+      throw new InvalidTokenException(reason);
     }
   }
 }

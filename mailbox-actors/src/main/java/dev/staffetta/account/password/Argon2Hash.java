@@ -18,15 +18,15 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
  * $argon2id$v=19$m=19456,t=2,p=1$salt$hash}.
  */
 final class Argon2Hash implements PasswordHash {
-  private static final Pattern PHC =
+  private static final Pattern PHC_PATTERN =
       Pattern.compile(
           "\\$argon2(id?)\\$v=19\\$m=(\\d{1,7}),t=(\\d{1,3}),p=(\\d{1,2})"
               + "\\$([A-Za-z0-9+/]{11,86})\\$([A-Za-z0-9+/]{22,86})");
 
-  /** Memory times passes: 1 GiB, about a second. */
+  /** The limit on memory times passes of an imported hash: 1 GiB, which takes about a second. */
   private static final long MAX_IMPORTED_KIB_PASSES = 1024 * 1024;
 
-  /** What a stored hash may cost at most. */
+  /** The upper bounds on the parameters of a stored hash. */
   private static final int MAX_MEMORY_KIB = 256 * 1024;
 
   private static final int MAX_PASSES = 32;
@@ -35,14 +35,14 @@ final class Argon2Hash implements PasswordHash {
   private static final int HASH_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final String phc;
+  private final String phcString;
   private final Argon2Parameters.Builder parameters;
   private final byte[] hash;
   private final boolean isArgon2id;
 
   private Argon2Hash(
-      String phc, boolean isArgon2id, Argon2Parameters.Builder parameters, byte[] hash) {
-    this.phc = phc;
+      String phcString, boolean isArgon2id, Argon2Parameters.Builder parameters, byte[] hash) {
+    this.phcString = phcString;
     this.isArgon2id = isArgon2id;
     this.parameters = parameters;
     this.hash = hash;
@@ -66,7 +66,7 @@ final class Argon2Hash implements PasswordHash {
             salt);
     byte[] hash = hash(secret, parameters, HASH_BYTES);
     Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
-    String phc =
+    String phcString =
         "$argon2id$v=19$m=%d,t=%d,p=%d$%s$%s"
             .formatted(
                 settings.memoryKib(),
@@ -74,12 +74,12 @@ final class Argon2Hash implements PasswordHash {
                 settings.lanes(),
                 base64.encodeToString(salt),
                 base64.encodeToString(hash));
-    return new Argon2Hash(phc, true, parameters, hash);
+    return new Argon2Hash(phcString, true, parameters, hash);
   }
 
-  /** Reads a PHC string; empty: it is none, or one that would cost too much to verify. */
-  static Optional<Argon2Hash> parse(String phc) {
-    Matcher matcher = PHC.matcher(phc);
+  /** Parses a PHC string; empty if it is malformed or too expensive to verify. */
+  static Optional<Argon2Hash> parse(String phcString) {
+    Matcher matcher = PHC_PATTERN.matcher(phcString);
     if (!matcher.matches()) {
       return Optional.empty();
     }
@@ -100,7 +100,8 @@ final class Argon2Hash implements PasswordHash {
       boolean isArgon2id = matcher.group(1).equals("id");
       int type = isArgon2id ? Argon2Parameters.ARGON2_id : Argon2Parameters.ARGON2_i;
       return Optional.of(
-          new Argon2Hash(phc, isArgon2id, parameters(type, memory, passes, lanes, salt), hash));
+          new Argon2Hash(
+              phcString, isArgon2id, parameters(type, memory, passes, lanes, salt), hash));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -108,8 +109,8 @@ final class Argon2Hash implements PasswordHash {
 
   @Override
   public Duration cost(int passwordBytes) {
-    Argon2Parameters own = parameters.build();
-    return timeFor(own.getMemory(), own.getIterations());
+    Argon2Parameters built = parameters.build();
+    return timeFor(built.getMemory(), built.getIterations());
   }
 
   /** The cost of a new hash. */
@@ -132,20 +133,20 @@ final class Argon2Hash implements PasswordHash {
     return verify(bytes(password));
   }
 
-  /** Whether this is the secret. */
+  /** Whether the secret matches this hash. */
   boolean verify(byte[] secret) {
     return MessageDigest.isEqual(hash, hash(secret, parameters, hash.length));
   }
 
-  /** As a PHC string. */
+  /** Returns the PHC string. */
   @Override
   public String toString() {
-    return phc;
+    return phcString;
   }
 
   private long kibPasses() {
-    Argon2Parameters own = parameters.build();
-    return (long) own.getMemory() * own.getIterations();
+    Argon2Parameters built = parameters.build();
+    return (long) built.getMemory() * built.getIterations();
   }
 
   /** A single pass counts as two, so that a hash with much memory is never taken for a fast one. */
@@ -163,7 +164,7 @@ final class Argon2Hash implements PasswordHash {
         .withSalt(salt);
   }
 
-  /** RFC 8265 4.2.1: a password is the same however its characters were composed. */
+  /** Normalizes a password to NFC and encodes it (RFC 8265 4.2.1). */
   private static byte[] bytes(String password) {
     return Normalizer.normalize(password, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8);
   }

@@ -21,39 +21,39 @@ final class CryptHash implements PasswordHash {
       Pattern.compile(
           "\\$([56])\\$(?:rounds=(\\d{4,7})\\$)?[^$:\\s]{1,16}\\$([./A-Za-z0-9]{43}|[./A-Za-z0-9]{86})");
 
-  /** Of bcrypt, a power of two: one to two seconds. */
+  /** The highest bcrypt cost (a power of two of rounds); it takes one to two seconds. */
   private static final int MAX_COST = 14;
 
   private static final int MIN_COST = 4;
   private static final int MAX_ROUNDS = 500_000;
   private static final int DEFAULT_ROUNDS = 5000;
 
-  private final String crypt;
+  private final String encoded;
   private final int rounds;
 
-  private CryptHash(String crypt, int rounds) {
+  private CryptHash(String encoded, int rounds) {
     this.rounds = rounds;
-    this.crypt = crypt;
+    this.encoded = encoded;
   }
 
-  static Optional<PasswordHash> parse(String crypt) {
-    if (ScryptHash.hasScryptPrefix(crypt)) {
-      return ScryptHash.parse(crypt);
+  static Optional<PasswordHash> parse(String encoded) {
+    if (ScryptHash.hasScryptPrefix(encoded)) {
+      return ScryptHash.parse(encoded);
     }
-    Matcher bcrypt = BCRYPT.matcher(crypt);
+    Matcher bcrypt = BCRYPT.matcher(encoded);
     if (bcrypt.matches()) {
       int cost = Integer.parseInt(bcrypt.group(1));
       return cost >= MIN_COST && cost <= MAX_COST
-          ? Optional.of(new CryptHash(crypt, 1 << cost))
+          ? Optional.of(new CryptHash(encoded, 1 << cost))
           : Optional.empty();
     }
-    Matcher sha = SHA.matcher(crypt);
+    Matcher sha = SHA.matcher(encoded);
     if (!sha.matches()) {
       return Optional.empty();
     }
     int rounds = sha.group(2) == null ? DEFAULT_ROUNDS : Integer.parseInt(sha.group(2));
     return rounds <= MAX_ROUNDS && sha.group(3).length() == (sha.group(1).equals("5") ? 43 : 86)
-        ? Optional.of(new CryptHash(crypt, rounds))
+        ? Optional.of(new CryptHash(encoded, rounds))
         : Optional.empty();
   }
 
@@ -61,15 +61,15 @@ final class CryptHash implements PasswordHash {
   public boolean verify(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (isBcrypt()) {
-      return OpenBSDBCrypt.checkPassword(crypt, bytes);
+      return OpenBSDBCrypt.checkPassword(encoded, bytes);
     }
-    // The salt is taken from before the last '$', and the bytes are wiped.
-    String again =
-        crypt.startsWith("$5")
-            ? Sha2Crypt.sha256Crypt(bytes, crypt)
-            : Sha2Crypt.sha512Crypt(bytes, crypt);
+    // Sha2Crypt takes the salt from before the last '$', and wipes the password bytes.
+    String computed =
+        encoded.startsWith("$5")
+            ? Sha2Crypt.sha256Crypt(bytes, encoded)
+            : Sha2Crypt.sha512Crypt(bytes, encoded);
     return MessageDigest.isEqual(
-        again.getBytes(StandardCharsets.US_ASCII), crypt.getBytes(StandardCharsets.US_ASCII));
+        computed.getBytes(StandardCharsets.US_ASCII), encoded.getBytes(StandardCharsets.US_ASCII));
   }
 
   @Override
@@ -85,10 +85,10 @@ final class CryptHash implements PasswordHash {
 
   @Override
   public String toString() {
-    return crypt;
+    return encoded;
   }
 
   private boolean isBcrypt() {
-    return crypt.startsWith("$2");
+    return encoded.startsWith("$2");
   }
 }

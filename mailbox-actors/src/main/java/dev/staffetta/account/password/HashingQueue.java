@@ -16,33 +16,33 @@ import java.util.function.Predicate;
  * attempts wait for one another. Accounts and domains take turns too. Thread-safe.
  */
 public final class HashingQueue {
-  /** One turn in so many goes to who waits longest, that nobody waits for ever. */
+  /** Every n-th turn goes to the oldest task, so that none starves. */
   private static final int OLDEST_FIRST_EVERY = 8;
 
   private static final Comparator<QueuedTask> ORDER =
-      Comparator.comparingInt((QueuedTask waiting) -> waiting.standing().rank())
-          .thenComparingInt(QueuedTask::ownBefore)
-          .thenComparingInt(QueuedTask::domainBefore)
-          .thenComparingLong(QueuedTask::number);
+      Comparator.comparingInt((QueuedTask waitingTasks) -> waitingTasks.requester().rank())
+          .thenComparingInt(QueuedTask::sameClientAhead)
+          .thenComparingInt(QueuedTask::sameDomainAhead)
+          .thenComparingLong(QueuedTask::sequenceNumber);
 
-  private final int atOnce;
-  private final int room;
-  private final Executor threads;
+  private final int maxConcurrent;
+  private final int capacity;
+  private final Executor executor;
 
-  /** In the order in which they came; guarded by this. */
-  private final List<QueuedTask> waiting = new ArrayList<>();
+  /** The queued tasks, in arrival order. Guarded by this. */
+  private final List<QueuedTask> waitingTasks = new ArrayList<>();
 
-  private int underWay;
-  private int honestUnderWay;
-  private long number;
-  private int turns;
+  private int runningTasks;
+  private int runningTrustedTasks;
+  private long nextSequenceNumber;
+  private int turnCount;
 
   /**
-   * Who wants something hashed.
+   * The origin of a hashing request.
    *
-   * @param rank 0: goes first; the more, the later
-   * @param client whose attempts count together
-   * @param account whose password it is, if that is known
+   * @param rank the priority; 0 goes first
+   * @param client the key under which requests are counted together
+   * @param account the account whose password is hashed, if known
    */
   public record Requester(int rank, String client, Optional<AccountId> account) {
     /** An administrator, or the server itself. */
@@ -56,7 +56,10 @@ public final class HashingQueue {
       return new Requester(rank, client, Optional.of(named));
     }
 
-    /** Only within a rank, or guesses at an account would delay its owner. */
+    /**
+     * Whether both requesters have the same account or domain. Only within a rank, or brute-force
+     * attempts at an account would delay its owner.
+     */
     private boolean shares(Requester other, Function<AccountId, String> property) {
       return rank == other.rank
           && account.isPresent()
@@ -69,86 +72,95 @@ public final class HashingQueue {
   }
 
   /**
-   * What waits.
+   * A queued task.
    *
-   * @param ownBefore how many of the same client's, or account's, waited when it came
-   * @param domainBefore the same for its domain
-   * @param refuse is run instead of the work, when there is no room
+   * @param sameClientAhead how many tasks of the same client or account were waiting when it
+   *     arrived
+   * @param sameDomainAhead how many tasks of the same domain were waiting
+   * @param onRejected runs instead of the work if the queue is full
    */
   private record QueuedTask(
-      Requester standing,
-      int ownBefore,
-      int domainBefore,
-      long number,
+      Requester requester,
+      int sameClientAhead,
+      int sameDomainAhead,
+      long sequenceNumber,
       Runnable work,
-      Runnable refuse) {}
+      Runnable onRejected) {}
 
   /**
-   * @param atOnce how much is hashed at once
-   * @param room how many may wait
+   * Creates a queue.
+   *
+   * @param maxConcurrent the maximum number of concurrent tasks
+   * @param capacity the maximum number of waiting tasks
    */
-  public HashingQueue(int atOnce, int room, Executor threads) {
-    this.atOnce = atOnce;
-    this.room = room;
-    this.threads = threads;
+  public HashingQueue(int maxConcurrent, int capacity, Executor executor) {
+    this.maxConcurrent = maxConcurrent;
+    this.capacity = capacity;
+    this.executor = executor;
   }
 
-  /** Does the work when it is its turn; or has somebody refused, the last in order. */
-  public void submit(Requester standing, Runnable work, Runnable refuse) {
+  /**
+   * Queues a task. If the queue is then over its capacity, the task with the lowest priority is
+   * rejected.
+   */
+  public void submit(Requester requester, Runnable work, Runnable onRejected) {
     Optional<QueuedTask> refused = Optional.empty();
     synchronized (this) {
-      int ownBefore =
+      int sameClientAhead =
           Math.max(
-              countWaiting(other -> other.client().equals(standing.client())),
-              countWaiting(other -> standing.shares(other, AccountId::key)));
-      int domainBefore = countWaiting(other -> standing.shares(other, AccountId::domain));
-      waiting.add(new QueuedTask(standing, ownBefore, domainBefore, number++, work, refuse));
-      startSome();
-      if (waiting.size() > room) {
-        refused = waiting.stream().max(ORDER);
-        refused.ifPresent(waiting::remove);
+              countWaiting(other -> other.client().equals(requester.client())),
+              countWaiting(other -> requester.shares(other, AccountId::key)));
+      int sameDomainAhead = countWaiting(other -> requester.shares(other, AccountId::domain));
+      waitingTasks.add(
+          new QueuedTask(
+              requester, sameClientAhead, sameDomainAhead, nextSequenceNumber++, work, onRejected));
+      startWaitingTasks();
+      if (waitingTasks.size() > capacity) {
+        refused = waitingTasks.stream().max(ORDER);
+        refused.ifPresent(waitingTasks::remove);
       }
     }
-    refused.ifPresent(last -> last.refuse().run());
+    refused.ifPresent(last -> last.onRejected().run());
   }
 
   private int countWaiting(Predicate<Requester> filter) {
-    return (int) waiting.stream().map(QueuedTask::standing).filter(filter).count();
+    return (int) waitingTasks.stream().map(QueuedTask::requester).filter(filter).count();
   }
 
-  private synchronized void startSome() {
-    while (underWay < atOnce && !waiting.isEmpty()) {
-      turns++;
+  private synchronized void startWaitingTasks() {
+    while (runningTasks < maxConcurrent && !waitingTasks.isEmpty()) {
+      turnCount++;
       QueuedTask next =
-          turns % OLDEST_FIRST_EVERY == 0
-              ? waiting.get(0)
-              : waiting.stream().min(ORDER).orElseThrow();
-      waiting.remove(next);
+          turnCount % OLDEST_FIRST_EVERY == 0
+              ? waitingTasks.get(0)
+              : waitingTasks.stream().min(ORDER).orElseThrow();
+      waitingTasks.remove(next);
       try {
-        threads.execute(() -> run(next));
-        underWay++;
-        honestUnderWay += next.standing().hasFailed() ? 0 : 1;
+        executor.execute(() -> run(next));
+        runningTasks++;
+        runningTrustedTasks += next.requester().hasFailed() ? 0 : 1;
       } catch (RejectedExecutionException e) {
-        // The node stops.
-        next.refuse().run();
+        // The node is shutting down.
+        next.onRejected().run();
       }
     }
   }
 
-  private void run(QueuedTask turn) {
+  private void run(QueuedTask task) {
     try {
-      turn.work().run();
+      task.work().run();
     } finally {
       synchronized (this) {
-        underWay--;
-        honestUnderWay -= turn.standing().hasFailed() ? 0 : 1;
-        startSome();
+        runningTasks--;
+        runningTrustedTasks -= task.requester().hasFailed() ? 0 : 1;
+        startWaitingTasks();
       }
     }
   }
 
-  /** Whether something is hashed, or waits to be, for anybody who has not failed of late. */
+  /** Whether a task is running or waiting for a requester without recent failures. */
   synchronized boolean isBusy() {
-    return honestUnderWay > 0 || waiting.stream().anyMatch(w -> !w.standing().hasFailed());
+    return runningTrustedTasks > 0
+        || waitingTasks.stream().anyMatch(w -> !w.requester().hasFailed());
   }
 }

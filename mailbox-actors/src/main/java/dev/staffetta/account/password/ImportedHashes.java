@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the password hashes that administrators bring, within limits on their cost. */
+/** Parses the password hashes that administrators import, within limits on their cost. */
 public final class ImportedHashes {
-  /** How a scheme's hashes look, and its limit in words. */
+  /** A pattern that recognizes a scheme, and a description of its cost limit. */
   private record Limit(Pattern scheme, String text) {
     Limit(String scheme, String text) {
       this(Pattern.compile(scheme), text);
@@ -26,7 +26,7 @@ public final class ImportedHashes {
 
   private ImportedHashes() {}
 
-  /** Empty if the hash is malformed, has an unknown scheme, or costs too much. */
+  /** Parses a hash; empty if it is malformed, has an unknown scheme, or costs too much. */
   public static Optional<PasswordHash> parse(String text) {
     return PasswordHash.parse(text).filter(PasswordHash::isImportable);
   }

@@ -16,25 +16,25 @@ import java.util.function.LongSupplier;
 /**
  * Caches recently verified passwords, so that a reconnecting client does not cost another hash. An
  * entry is an HMAC of address and password whose key is the account's stored hash, so it is void
- * once that changes. It is quick to try for whoever has both, and must never reach a disk.
- * Thread-safe.
+ * once that changes. An entry is fast to brute-force for anyone who also has the hash, so it must
+ * never reach a disk. Thread-safe.
  */
 public final class PasswordCache {
   /** A digest begins with this many characters that depend only on address and stored hash. */
   private static final int TAG_LENGTH = 8;
 
-  private final long keepNanos;
+  private final long ttlNanos;
   private final LongSupplier nanoTime;
 
   /** By digest: when it was added or renewed, in nanoseconds. */
   private final Map<String, Long> entries;
 
   /** By account key: the digest that was added last, not counting renewals. */
-  private final Map<String, String> latest;
+  private final Map<String, String> latestDigestByAccount;
 
   private volatile Consumer<Verification> listener = added -> {};
 
-  /** An entry, as other nodes are told it. */
+  /** A cache entry, as it is sent to other nodes. */
   public record Verification(String accountKey, String digest) {
     @Override
     public String toString() {
@@ -42,11 +42,11 @@ public final class PasswordCache {
     }
   }
 
-  public PasswordCache(Duration keep, int capacity, LongSupplier nanoTime) {
-    this.keepNanos = keep.toNanos();
-    int size = keep.isZero() ? 0 : Math.max(0, capacity);
+  public PasswordCache(Duration ttl, int capacity, LongSupplier nanoTime) {
+    this.ttlNanos = ttl.toNanos();
+    int size = ttl.isZero() ? 0 : Math.max(0, capacity);
     this.entries = lruMap(size);
-    this.latest = lruMap(size);
+    this.latestDigestByAccount = lruMap(size);
     this.nanoTime = nanoTime;
   }
 
@@ -57,10 +57,12 @@ public final class PasswordCache {
 
   /** Whether some password was recently verified against this very hash. */
   public boolean containsAny(AccountId account, PasswordHash hash) {
-    return latestOf(account.key()).filter(it -> it.startsWith(tag(account, hash))).isPresent();
+    return latestOf(account.key())
+        .filter(digest -> digest.startsWith(tag(account, hash)))
+        .isPresent();
   }
 
-  /** The password was right. */
+  /** Caches a password that this node has verified, and notifies the listener. */
   public void add(AccountId account, String password, PasswordHash hash) {
     Verification verified = new Verification(account.key(), digest(account, password, hash));
     add(verified);
@@ -71,20 +73,20 @@ public final class PasswordCache {
   public void add(Verification verified) {
     Long before = entries.put(verified.digest(), nanoTime.getAsLong());
     if (before == null || hasExpired(before)) {
-      latest.put(verified.accountKey(), verified.digest());
+      latestDigestByAccount.put(verified.accountKey(), verified.digest());
     } else {
-      latest.putIfAbsent(verified.accountKey(), verified.digest());
+      latestDigestByAccount.putIfAbsent(verified.accountKey(), verified.digest());
     }
   }
 
-  /** The password is no longer right. */
+  /** Removes a password that is no longer valid. */
   public void forget(AccountId account, String password, PasswordHash hash) {
     entries.remove(digest(account, password, hash));
   }
 
-  /** Sets who is told of each password that this node verifies; it must not block. */
-  public void onVerified(Consumer<Verification> next) {
-    listener = next;
+  /** Sets the listener for each password that this node verifies. It must not block. */
+  public void onVerified(Consumer<Verification> newListener) {
+    listener = newListener;
   }
 
   /**
@@ -93,7 +95,7 @@ public final class PasswordCache {
    */
   public List<Verification> entriesOf(Set<String> accountKeys) {
     entries.values().removeIf(this::hasExpired);
-    latest.values().removeIf(digest -> !entries.containsKey(digest));
+    latestDigestByAccount.values().removeIf(digest -> !entries.containsKey(digest));
     return accountKeys.stream()
         .flatMap(key -> latestOf(key).map(digest -> new Verification(key, digest)).stream())
         .toList();
@@ -108,7 +110,7 @@ public final class PasswordCache {
   }
 
   private Optional<String> latestOf(String accountKey) {
-    return Optional.ofNullable(latest.get(accountKey)).filter(this::isValid);
+    return Optional.ofNullable(latestDigestByAccount.get(accountKey)).filter(this::isValid);
   }
 
   private boolean isValid(String digest) {
@@ -117,7 +119,7 @@ public final class PasswordCache {
   }
 
   private boolean hasExpired(long sinceNanos) {
-    return nanoTime.getAsLong() - sinceNanos >= keepNanos;
+    return nanoTime.getAsLong() - sinceNanos >= ttlNanos;
   }
 
   private static String digest(AccountId account, String password, PasswordHash hash) {

@@ -18,24 +18,24 @@ import java.util.regex.Pattern;
  * thread that may not block.
  */
 public interface PasswordHash {
-  /** Whether this is the password. */
+  /** Whether the password matches this hash. */
   boolean verify(String password);
 
-  /** Whether a new hash under these settings would be no better. */
+  /** Whether this hash is at least as strong as a new one under these settings. */
   boolean isAsGoodAs(Passwords settings);
 
   /** A rough estimate of the CPU time that {@link #verify} takes for a password of this size. */
   Duration cost(int passwordBytes);
 
   /**
-   * Whether an import may store it. Earlier releases imported costlier hashes, which must still be
-   * read.
+   * Whether an import may store this hash. Earlier releases imported costlier hashes, which must
+   * still be read.
    */
   default boolean isImportable() {
     return true;
   }
 
-  /** As it is kept, and read again by {@link #parse}. */
+  /** The stored form, which {@link #parse} reads. */
   @Override
   String toString();
 
@@ -45,15 +45,15 @@ public interface PasswordHash {
   }
 
   /**
-   * Hashes a new password in a few microseconds: for many that come at once, until there is time to
-   * do better.
+   * Hashes a new password in a few microseconds with a weak scheme. For bulk creation; a background
+   * job strengthens the hash later.
    */
   static PasswordHash weak(String password) {
     return SaltedDigest.of(password);
   }
 
   /**
-   * Whether a hash, as it is kept, is so quick to compute that whoever gets it can try billions of
+   * Whether a stored hash is so fast to compute that an attacker who obtains it can try billions of
    * passwords.
    */
   static boolean isWeak(String hash) {
@@ -61,16 +61,16 @@ public interface PasswordHash {
   }
 
   /**
-   * Reads a hash: a PHC or crypt(3) string, perhaps after its scheme in braces as Dovecot writes it
-   * ({@code {BLF-CRYPT}$2y$…}), or a digest or PBKDF2 after its scheme. DES of crypt(3) has no form
-   * of its own, and looks like any password of 13 letters: it is known by its scheme only.
+   * Parses a hash: a PHC or crypt(3) string, optionally after its scheme in braces as Dovecot
+   * writes it ({@code {BLF-CRYPT}$2y$…}), or a digest or PBKDF2 after its scheme. A DES crypt(3)
+   * hash looks like any 13-character password, so it is recognized only by its scheme.
    *
-   * @return empty: it is none that is known, or would cost too much to verify
+   * @return empty if the scheme is unknown or the hash is too expensive to verify
    */
   static Optional<PasswordHash> parse(String text) {
     Matcher matcher = Schemes.PREFIXED.matcher(text);
     if (!matcher.matches()) {
-      return text.startsWith("$") ? unnamed(text) : Optional.empty();
+      return text.startsWith("$") ? parseUnprefixed(text) : Optional.empty();
     }
     String scheme = matcher.group(1).toUpperCase(Locale.ROOT);
     String value = matcher.group(2);
@@ -84,32 +84,32 @@ public interface PasswordHash {
       case "SSHA", "SSHA256", "SSHA512", "SMD5", "SHA", "SHA256", "SHA512", "LDAP-MD5" ->
           SaltedDigest.parse(scheme, value);
       case "SHA1" -> SaltedDigest.parse("SHA", value);
-      // Dovecot takes both for it.
+      // Dovecot accepts both MD5-crypt and a plain MD5 digest under this scheme.
       case "MD5" ->
           value.startsWith("$")
               ? SaltedDigest.ofCrypt(value)
               : SaltedDigest.parse("LDAP-MD5", value);
-      case "PLAIN-MD5" -> hexadecimal(value);
+      case "PLAIN-MD5" -> parseHexMd5(value);
       case "PBKDF2" -> Pbkdf2Hash.parse(value);
       default -> Optional.empty();
     };
   }
 
-  private static Optional<PasswordHash> unnamed(String text) {
+  private static Optional<PasswordHash> parseUnprefixed(String text) {
     return Argon2Hash.parse(text)
         .<PasswordHash>map(hash -> hash)
         .or(() -> CryptHash.parse(text))
         .or(() -> SaltedDigest.ofCrypt(text));
   }
 
-  private static Optional<PasswordHash> hexadecimal(String md5) {
+  private static Optional<PasswordHash> parseHexMd5(String md5) {
     return md5.matches("[0-9A-Fa-f]{32}")
         ? SaltedDigest.parse(
             "LDAP-MD5", Base64.getEncoder().encodeToString(HexFormat.of().parseHex(md5)))
         : Optional.empty();
   }
 
-  /** What stands before a hash. */
+  /** Holds the pattern of the scheme prefix of a hash. */
   final class Schemes {
     private static final Pattern PREFIXED = Pattern.compile("\\{([A-Za-z0-9.-]{1,20})\\}(.*)");
 

@@ -29,27 +29,30 @@ public final class PasswordVerifier implements AutoCloseable {
   private static final int SLOW_FACTOR = 4;
 
   private final Passwords settings;
-  private final ThreadPoolExecutor threads;
-  private final HashingQueue turns;
-  private final ThreadPoolExecutor slowThreads;
-  private final HashingQueue slowTurns;
+  private final ThreadPoolExecutor executor;
+  private final HashingQueue hashingQueue;
+  private final ThreadPoolExecutor slowExecutor;
+  private final HashingQueue slowHashingQueue;
   private final PasswordCache cache;
 
-  /** What a password is compared with where there is none: costs the same, and never fits. */
-  private final PasswordHash nobody;
+  /**
+   * The hash that a password is checked against for an unknown account, so that the check takes as
+   * long. It never counts as a match.
+   */
+  private final PasswordHash dummyHash;
 
   public PasswordVerifier(Passwords settings) {
     this.settings = settings;
     this.cache = new PasswordCache(settings.cacheFor(), settings.cacheSize(), System::nanoTime);
-    this.nobody = PasswordHash.of("", settings);
-    this.threads = threads("password-", settings.threads());
-    this.turns = new HashingQueue(settings.threads(), settings.queue(), threads);
-    int slowAtOnce = Math.max(1, settings.threads() / 2);
-    this.slowThreads = threads("password-slow-", slowAtOnce);
-    this.slowTurns = new HashingQueue(slowAtOnce, settings.queue(), slowThreads);
+    this.dummyHash = PasswordHash.of("", settings);
+    this.executor = newExecutor("password-", settings.threads());
+    this.hashingQueue = new HashingQueue(settings.threads(), settings.queue(), executor);
+    int slowThreadCount = Math.max(1, settings.threads() / 2);
+    this.slowExecutor = newExecutor("password-slow-", slowThreadCount);
+    this.slowHashingQueue = new HashingQueue(slowThreadCount, settings.queue(), slowExecutor);
   }
 
-  private static ThreadPoolExecutor threads(String prefix, int count) {
+  private static ThreadPoolExecutor newExecutor(String prefix, int count) {
     AtomicInteger number = new AtomicInteger();
     return new ThreadPoolExecutor(
         count,
@@ -71,7 +74,7 @@ public final class PasswordVerifier implements AutoCloseable {
 
   /** Hashes a new password. */
   public CompletionStage<PasswordHash> hash(String password) {
-    return run(turns, Requester.OWN, () -> PasswordHash.of(password, settings));
+    return run(hashingQueue, Requester.OWN, () -> PasswordHash.of(password, settings));
   }
 
   /**
@@ -87,33 +90,29 @@ public final class PasswordVerifier implements AutoCloseable {
             });
   }
 
-  /** Wraps a hash that is quick to try. */
+  /** Wraps a weak hash in Argon2id. */
   public CompletionStage<PasswordHash> wrap(SaltedDigest hash) {
-    return run(turns, Requester.OWN, () -> hash.wrapped(settings));
+    return run(hashingQueue, Requester.OWN, () -> hash.wrapped(settings));
   }
 
-  /** Whether something is hashed, or waits to be, for anybody but those who guess. */
+  /** Whether a hash is running or queued for a requester without recent failures. */
   public boolean isBusy() {
-    return turns.isBusy();
+    return hashingQueue.isBusy();
   }
 
   /**
-   * Whether this is the account's password. One that is wrong takes as long as where there is no
-   * such account, unless the account has a slow hash from elsewhere.
+   * Whether this is the account's password. A wrong password takes as long as an unknown account,
+   * unless the account has a slow imported hash.
    *
-   * @param hash empty: there is no such account
+   * @param hash empty if there is no such account
    */
   CompletionStage<Boolean> verify(AccountId account, Optional<PasswordHash> hash, String password) {
     return verify(account, hash, password, Requester.OWN);
   }
 
-  /**
-   * The same, for somebody who may have to wait for others.
-   *
-   * @param standing whose turn it is when
-   */
+  /** Whether this is the account's password, verified at the requester's priority. */
   public CompletionStage<Boolean> verify(
-      AccountId account, Optional<PasswordHash> hash, String password, Requester standing) {
+      AccountId account, Optional<PasswordHash> hash, String password, Requester requester) {
     if (hash.isPresent() && cache.contains(account, password, hash.get())) {
       return CompletableFuture.completedStage(true);
     }
@@ -121,22 +120,22 @@ public final class PasswordVerifier implements AutoCloseable {
         hash.filter(known -> isSlow(known, password.getBytes(StandardCharsets.UTF_8).length))
             .isPresent();
     return run(
-        isSlow ? slowTurns : turns,
+        isSlow ? slowHashingQueue : hashingQueue,
         isSlow
-            ? new Requester(standing.hasFailed() ? 2 : 1, account.domain())
-            : standing.forAccount(account),
+            ? new Requester(requester.hasFailed() ? 2 : 1, account.domain())
+            : requester.forAccount(account),
         () -> {
           // A client that opens many connections at once needs only one hash.
           if (hash.isPresent() && cache.contains(account, password, hash.get())) {
             return true;
           }
-          boolean isRight = hash.orElse(nobody).verify(password) && hash.isPresent();
-          if (isRight) {
+          boolean matches = hash.orElse(dummyHash).verify(password) && hash.isPresent();
+          if (matches) {
             cache.add(account, password, hash.get());
           } else if (hash.filter(SaltedDigest.class::isInstance).isPresent()) {
-            var unused = nobody.verify(password);
+            var unused = dummyHash.verify(password);
           }
-          return isRight;
+          return matches;
         });
   }
 
@@ -152,10 +151,10 @@ public final class PasswordVerifier implements AutoCloseable {
   }
 
   private static <T> CompletionStage<T> run(
-      HashingQueue queue, Requester standing, Supplier<T> work) {
+      HashingQueue queue, Requester requester, Supplier<T> work) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     queue.submit(
-        standing,
+        requester,
         () -> {
           try {
             answer.complete(work.get());
@@ -169,14 +168,16 @@ public final class PasswordVerifier implements AutoCloseable {
     return answer;
   }
 
-  /** Hashes run, for tests: both a wrong password and an unknown user cost one. */
+  /**
+   * The number of hashes computed, for tests: a wrong password and an unknown user each cost one.
+   */
   long hashesRun() {
-    return threads.getCompletedTaskCount();
+    return executor.getCompletedTaskCount();
   }
 
   @Override
   public void close() {
-    threads.shutdownNow();
-    slowThreads.shutdownNow();
+    executor.shutdownNow();
+    slowExecutor.shutdownNow();
   }
 }

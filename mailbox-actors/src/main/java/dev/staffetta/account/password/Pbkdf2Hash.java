@@ -17,25 +17,25 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * {PBKDF2}$1$salt$rounds$hexadecimal}.
  */
 final class Pbkdf2Hash implements PasswordHash {
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile("\\$1\\$([^$]{1,64})\\$(\\d{1,7})\\$([0-9A-Fa-f]{40})");
   private static final int MAX_ROUNDS = 1_000_000;
-  private static final int BITS = 160;
+  private static final int KEY_BITS = 160;
 
-  private final String text;
+  private final String encoded;
   private final String salt;
   private final int rounds;
   private final byte[] hash;
 
-  private Pbkdf2Hash(String text, String salt, int rounds, byte[] hash) {
-    this.text = text;
+  private Pbkdf2Hash(String encoded, String salt, int rounds, byte[] hash) {
+    this.encoded = encoded;
     this.salt = salt;
     this.rounds = rounds;
     this.hash = hash;
   }
 
   static Optional<PasswordHash> parse(String value) {
-    Matcher matcher = FORM.matcher(value);
+    Matcher matcher = FORMAT.matcher(value);
     if (!matcher.matches()) {
       return Optional.empty();
     }
@@ -55,7 +55,7 @@ final class Pbkdf2Hash implements PasswordHash {
     PKCS5S2ParametersGenerator generator = new PKCS5S2ParametersGenerator(new SHA1Digest());
     generator.init(
         password.getBytes(StandardCharsets.UTF_8), salt.getBytes(StandardCharsets.UTF_8), rounds);
-    byte[] key = ((KeyParameter) generator.generateDerivedParameters(BITS)).getKey();
+    byte[] key = ((KeyParameter) generator.generateDerivedParameters(KEY_BITS)).getKey();
     return MessageDigest.isEqual(hash, key);
   }
 
@@ -71,6 +71,6 @@ final class Pbkdf2Hash implements PasswordHash {
 
   @Override
   public String toString() {
-    return text;
+    return encoded;
   }
 }

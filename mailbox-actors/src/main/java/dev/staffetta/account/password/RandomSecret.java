@@ -12,26 +12,29 @@ import java.util.Locale;
  * a slow hash protects user-chosen passwords.
  */
 public final class RandomSecret {
-  /** Without l and o, which look like digits; a telephone shows them all at once. */
+  /**
+   * Lower-case letters, which fit on one phone keyboard layout, without l and o, which look like
+   * digits.
+   */
   private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz";
 
-  private static final int GROUP = 4;
+  private static final int LETTERS_PER_GROUP = 4;
   private static final int TOKEN_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private RandomSecret() {}
 
-  /** For people: groups of four letters, 18 bits each. */
+  /** A secret for people to type: groups of four letters, 18 bits per group. */
   public static String letters(int groups) {
     StringBuilder text = new StringBuilder();
-    for (int i = 0; i < groups * GROUP; i++) {
-      text.append(i > 0 && i % GROUP == 0 ? "-" : "");
+    for (int i = 0; i < groups * LETTERS_PER_GROUP; i++) {
+      text.append(i > 0 && i % LETTERS_PER_GROUP == 0 ? "-" : "");
       text.append(LETTERS.charAt(RANDOM.nextInt(LETTERS.length())));
     }
     return text.toString();
   }
 
-  /** For programs: 256 bits in Base64 without special characters. */
+  /** A secret for software: 256 bits in URL-safe Base64. */
   public static String token() {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(TOKEN_BYTES));
   }
@@ -42,12 +45,12 @@ public final class RandomSecret {
     return bytes;
   }
 
-  /** Of {@link #letters}, however they are typed. */
+  /** The digest of a secret from {@link #letters}, ignoring case, spaces and hyphens. */
   public static String digestOfLetters(String typed) {
     return digest(typed.replaceAll("[\\s-]", "").toLowerCase(Locale.ROOT));
   }
 
-  /** What is kept of a secret. */
+  /** The SHA-256 digest that is stored instead of a secret. */
   public static String digest(String secret) {
     try {
       byte[] digest =

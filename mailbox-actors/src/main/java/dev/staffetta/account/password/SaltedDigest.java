@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * has logged in.
  */
 public final class SaltedDigest implements PasswordHash {
-  private static final WeakHashScheme OWN_SCHEME = WeakHashScheme.SSHA512;
+  private static final WeakHashScheme DEFAULT_SCHEME = WeakHashScheme.SSHA512;
   private static final int SALT_BYTES = 16;
   private static final int MAX_SALT_BYTES = 64;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -42,37 +42,41 @@ public final class SaltedDigest implements PasswordHash {
   static SaltedDigest of(String password) {
     byte[] salt = new byte[SALT_BYTES];
     RANDOM.nextBytes(salt);
-    return new SaltedDigest(OWN_SCHEME, OWN_SCHEME.digest(salt, composed(password)), salt);
+    return new SaltedDigest(DEFAULT_SCHEME, DEFAULT_SCHEME.digest(salt, composed(password)), salt);
   }
 
   /**
-   * Reads a digest, in Base64, and the salt behind it.
+   * Parses a digest followed by its salt, in Base64.
    *
-   * @param scheme as it stands in braces before them
+   * @param scheme the scheme name from the braces before the value
    */
   static Optional<PasswordHash> parse(String scheme, String base64) {
     try {
       byte[] bytes = Base64.getDecoder().decode(base64);
-      return WeakHashScheme.named(scheme).flatMap(known -> ofDigest(known, scheme, bytes));
+      return WeakHashScheme.named(scheme)
+          .flatMap(weakScheme -> ofDigest(weakScheme, scheme, bytes));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  private static Optional<PasswordHash> ofDigest(WeakHashScheme known, String name, byte[] bytes) {
-    int length = known.length();
-    return known.scheme(bytes.length > length).equals(name)
+  private static Optional<PasswordHash> ofDigest(
+      WeakHashScheme weakScheme, String name, byte[] bytes) {
+    int length = weakScheme.length();
+    return weakScheme.scheme(bytes.length > length).equals(name)
             && bytes.length >= length
             && bytes.length <= length + MAX_SALT_BYTES
         ? Optional.of(
             new SaltedDigest(
-                known,
+                weakScheme,
                 Arrays.copyOf(bytes, length),
                 Arrays.copyOfRange(bytes, length, bytes.length)))
         : Optional.empty();
   }
 
-  /** A string of crypt(3) with DES, or MD5 in the form of FreeBSD ({@code $1$}) or Apache. */
+  /**
+   * Parses a crypt(3) string with DES, or with MD5 in the form of FreeBSD ({@code $1$}) or Apache.
+   */
   static Optional<PasswordHash> ofCrypt(String crypt) {
     Matcher md5 = MD5.matcher(crypt);
     if (md5.matches()) {
@@ -89,7 +93,7 @@ public final class SaltedDigest implements PasswordHash {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Whether a hash, as it is kept, is one of these. */
+  /** Whether a stored hash has one of the weak schemes. */
   static boolean isSaltedDigest(String hash) {
     int end = hash.indexOf('}');
     return end > 0
@@ -99,17 +103,17 @@ public final class SaltedDigest implements PasswordHash {
 
   @Override
   public boolean verify(String password) {
-    return matches(scheme, salt, password, tried -> MessageDigest.isEqual(digest, tried));
+    return matches(scheme, salt, password, candidate -> MessageDigest.isEqual(digest, candidate));
   }
 
-  /** The same password, kept by a hash that is as dear to try as a new one. */
+  /** Wraps this digest in Argon2id, so that it is as expensive to brute-force as a new hash. */
   PasswordHash wrapped(Passwords settings) {
     return new WrappedDigest(scheme, salt, Argon2Hash.of(digest, settings));
   }
 
   /**
-   * Whether the digest of a password is the right one. Who made it may have had the password's
-   * characters composed, as we do (RFC 8265 4.2.1), or not.
+   * Whether a password has the expected digest. Tries it both normalized to NFC (RFC 8265 4.2.1)
+   * and as typed, because the hash's creator may have used either.
    */
   static boolean matches(
       WeakHashScheme scheme, byte[] salt, String password, Predicate<byte[]> isRightDigest) {

@@ -11,14 +11,17 @@ import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.SCrypt;
 
 /**
- * A string of crypt(3) with yescrypt ({@code $y$j9T$salt$hash}), which Debian and others have by
- * default, or scrypt ({@code $7$}).
+ * A crypt(3) hash with yescrypt ({@code $y$j9T$salt$hash}), the default of Debian and others, or
+ * scrypt ({@code $7$}).
  */
 final class ScryptHash implements PasswordHash {
-  private static final String DIGITS =
+  private static final String BASE64_ALPHABET =
       "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-  /** The flavour and cost that crypt(3) makes; {@code j} stands for all of yescrypt's flags. */
+  /**
+   * Matches the flavour and cost that crypt(3) generates; {@code j} stands for all of yescrypt's
+   * flags.
+   */
   private static final Pattern YESCRYPT =
       Pattern.compile(
           "\\$y\\$j([./0-9A-Za-j])([./0-9A-Za-j])\\$([./0-9A-Za-z]{0,86})\\$([^$]{43})");
@@ -26,92 +29,98 @@ final class ScryptHash implements PasswordHash {
   private static final Pattern SCRYPT =
       Pattern.compile("\\$7\\$([./0-9A-Za-z])([^$]{5})([^$]{5})([^$]{0,64})\\$([^$]{43})");
 
-  /** Four times what Debian takes: more is not for everybody to ask for. */
-  private static final long MAX_MEMORY = 64L << 20;
+  /** The memory limit of one hash, in bytes: four times Debian's default. */
+  private static final long MAX_MEMORY_BYTES = 64L << 20;
 
   private static final int HASH_BYTES = 32;
 
-  private final String crypt;
+  private final String cryptString;
   private final boolean isYescrypt;
   private final byte[] salt;
-  private final int rows;
+  private final int rowCount;
   private final int blockSize;
   private final int lanes;
   private final String hash;
 
   private ScryptHash(
-      String crypt,
+      String cryptString,
       boolean isYescrypt,
       byte[] salt,
-      int rows,
+      int rowCount,
       int blockSize,
       int lanes,
       String hash) {
-    this.crypt = crypt;
+    this.cryptString = cryptString;
     this.isYescrypt = isYescrypt;
     this.salt = salt;
-    this.rows = rows;
+    this.rowCount = rowCount;
     this.blockSize = blockSize;
     this.lanes = lanes;
     this.hash = hash;
   }
 
-  /** Whether it says that it is one. */
-  static boolean hasScryptPrefix(String crypt) {
-    return crypt.startsWith("$y$") || crypt.startsWith("$7$");
+  /** Whether a string has the prefix of yescrypt or scrypt. */
+  static boolean hasScryptPrefix(String cryptString) {
+    return cryptString.startsWith("$y$") || cryptString.startsWith("$7$");
   }
 
-  static Optional<PasswordHash> parse(String crypt) {
-    Matcher yes = YESCRYPT.matcher(crypt);
-    if (yes.matches()) {
-      int power = DIGITS.indexOf(yes.group(1)) + 1;
-      int blockSize = DIGITS.indexOf(yes.group(2)) + 1;
-      return isBearable(power, blockSize, 1)
+  static Optional<PasswordHash> parse(String cryptString) {
+    Matcher yescrypt = YESCRYPT.matcher(cryptString);
+    if (yescrypt.matches()) {
+      int power = BASE64_ALPHABET.indexOf(yescrypt.group(1)) + 1;
+      int blockSize = BASE64_ALPHABET.indexOf(yescrypt.group(2)) + 1;
+      return isWithinLimits(power, blockSize, 1)
           ? Optional.of(
               new ScryptHash(
-                  crypt, true, decoded(yes.group(3)), 1 << power, blockSize, 1, yes.group(4)))
+                  cryptString,
+                  true,
+                  decoded(yescrypt.group(3)),
+                  1 << power,
+                  blockSize,
+                  1,
+                  yescrypt.group(4)))
           : Optional.empty();
     }
-    Matcher scrypt = SCRYPT.matcher(crypt);
+    Matcher scrypt = SCRYPT.matcher(cryptString);
     if (!scrypt.matches()) {
       return Optional.empty();
     }
-    int power = DIGITS.indexOf(scrypt.group(1));
+    int power = BASE64_ALPHABET.indexOf(scrypt.group(1));
     int blockSize = number(scrypt.group(2));
     int lanes = number(scrypt.group(3));
     byte[] salt = scrypt.group(4).getBytes(StandardCharsets.US_ASCII);
-    return isBearable(power, blockSize, lanes)
+    return isWithinLimits(power, blockSize, lanes)
         ? Optional.of(
-            new ScryptHash(crypt, false, salt, 1 << power, blockSize, lanes, scrypt.group(5)))
+            new ScryptHash(cryptString, false, salt, 1 << power, blockSize, lanes, scrypt.group(5)))
         : Optional.empty();
   }
 
-  /** In memory, and so in time. */
-  private static boolean isBearable(int power, int blockSize, int lanes) {
+  /** Whether the parameters are within the memory limit, which also bounds the time. */
+  private static boolean isWithinLimits(int power, int blockSize, int lanes) {
     return power >= 2
         && power <= 20
         && blockSize >= 1
         && lanes >= 1
-        && (long) blockSize * lanes <= (MAX_MEMORY / 128) >> power;
+        && (long) blockSize * lanes <= (MAX_MEMORY_BYTES / 128) >> power;
   }
 
   @Override
   public boolean verify(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
-    byte[] made =
+    byte[] computed =
         isYescrypt
-            ? Yescrypt.hash(bytes, salt, rows, blockSize)
-            : SCrypt.generate(bytes, salt, rows, blockSize, lanes, HASH_BYTES);
+            ? Yescrypt.hash(bytes, salt, rowCount, blockSize)
+            : SCrypt.generate(bytes, salt, rowCount, blockSize, lanes, HASH_BYTES);
     return MessageDigest.isEqual(
-        encoded(made).getBytes(StandardCharsets.US_ASCII),
+        encoded(computed).getBytes(StandardCharsets.US_ASCII),
         hash.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Its digits are six bits each, the lowest first. */
+  /** Decodes a number from six-bit digits, least significant first. */
   private static int number(String digits) {
     int number = 0;
     for (int i = 0; i < digits.length(); i++) {
-      number |= DIGITS.indexOf(digits.charAt(i)) << (6 * i);
+      number |= BASE64_ALPHABET.indexOf(digits.charAt(i)) << (6 * i);
     }
     return number;
   }
@@ -139,7 +148,7 @@ final class ScryptHash implements PasswordHash {
         bits += 8;
       }
       for (; bits > 0; bits -= 6) {
-        text.append(DIGITS.charAt(number & 0x3F));
+        text.append(BASE64_ALPHABET.charAt(number & 0x3F));
         number >>= 6;
       }
     }
@@ -148,8 +157,8 @@ final class ScryptHash implements PasswordHash {
 
   @Override
   public Duration cost(int passwordBytes) {
-    // Each row is written and read; filling a lane by PBKDF2 costs as much as some rows more.
-    return Duration.ofNanos(400L * blockSize * lanes * (rows + 16L));
+    // Each row is written and read; filling a lane by PBKDF2 costs about as much as 16 more rows.
+    return Duration.ofNanos(400L * blockSize * lanes * (rowCount + 16L));
   }
 
   @Override
@@ -159,6 +168,6 @@ final class ScryptHash implements PasswordHash {
 
   @Override
   public String toString() {
-    return crypt;
+    return cryptString;
   }
 }

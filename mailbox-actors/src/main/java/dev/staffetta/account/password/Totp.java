@@ -18,13 +18,13 @@ import org.apache.commons.codec.binary.Base32;
  * HMAC-SHA-1, a new code every 30 seconds.
  */
 public final class Totp {
-  /** RFC 6238 4.1: X. */
+  /** The time step X of RFC 6238 4.1. */
   private static final int STEP_SECONDS = 30;
 
   /** RFC 4226 4, R6: 160 bits are recommended. */
   private static final int SECRET_BYTES = 20;
 
-  /** RFC 6238 5.2: one step for the way, and a clock that is a little wrong. */
+  /** Allows one time step for network delay and clock drift (RFC 6238 5.2). */
   private static final int MAX_STEP_DRIFT = 1;
 
   private static final int DIGITS = 6;
@@ -33,28 +33,31 @@ public final class Totp {
   private Totp() {}
 
   /**
-   * The step whose code this is; empty: of none near now.
+   * Finds the time step that a code belongs to; empty if it matches no step near now.
    *
-   * @param after the last step whose code was used: it and those before count no more (RFC 6238
-   *     5.2)
+   * @param lastUsedStep the last step whose code was used; it and earlier steps are rejected (RFC
+   *     6238 5.2)
    */
-  public static OptionalLong step(byte[] secret, String code, Instant now, long after) {
+  public static OptionalLong step(byte[] secret, String code, Instant now, long lastUsedStep) {
     String typed = code.replace(" ", "");
     long current = now.getEpochSecond() / STEP_SECONDS;
     for (long step = current - MAX_STEP_DRIFT; step <= current + MAX_STEP_DRIFT; step++) {
-      if (step > after && code(secret, step).equals(typed)) {
+      if (step > lastUsedStep && code(secret, step).equals(typed)) {
         return OptionalLong.of(step);
       }
     }
     return OptionalLong.empty();
   }
 
-  /** A new secret, as devices take it (RFC 4648 6), without padding: 160 bits need none. */
+  /**
+   * Generates a secret in Base32 (RFC 4648 6), as authenticator apps expect it. 160 bits need no
+   * padding.
+   */
   public static String secret() {
     return new Base32().encodeToString(RandomSecret.bytes(SECRET_BYTES));
   }
 
-  /** A secret as authenticator apps read it from a QR code. */
+  /** The otpauth URI that authenticator apps read from a QR code. */
   public static URI uri(AccountId account, String secret) {
     return URI.create(
         "otpauth://totp/%s?secret=%s&issuer=%s"
@@ -68,12 +71,12 @@ public final class Totp {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** The octets of a secret. */
+  /** Decodes a Base32 secret. */
   public static byte[] bytes(String secret) {
     return new Base32().decode(secret);
   }
 
-  /** Whether somebody has typed what a device shows, and no recovery code. */
+  /** Whether the input is short enough to be a TOTP code rather than a recovery code. */
   public static boolean isCode(String typed) {
     return typed.replace(" ", "").length() <= DIGITS;
   }

@@ -10,50 +10,50 @@ import org.apache.commons.codec.digest.UnixCrypt;
 
 /** A hash scheme of other servers that is fast to compute, and therefore cheap to brute-force. */
 enum WeakHashScheme {
-  /** Digests of password and salt, as LDAP directories have them, and without salt. */
+  /** Digests of password and salt as LDAP directories store them, each with an unsalted variant. */
   SMD5("SMD5", "LDAP-MD5", "MD5", 16),
   SSHA("SSHA", "SHA", "SHA-1", 20),
   SSHA256("SSHA256", "SHA256", "SHA-256", 32),
   SSHA512("SSHA512", "SHA512", "SHA-512", 64),
 
-  /** The two oldest of crypt(3); the salt is all that stands before the hash. */
+  /** The two oldest crypt(3) schemes. Their salt is everything before the hash. */
   DES_CRYPT("DES-CRYPT", "DES-CRYPT", "", 0),
   MD5_CRYPT("MD5-CRYPT", "MD5-CRYPT", "", 0);
 
-  private final String scheme;
-  private final String unsalted;
+  private final String saltedName;
+  private final String unsaltedName;
   private final String algorithm;
-  private final int length;
+  private final int digestLength;
 
-  WeakHashScheme(String scheme, String unsalted, String algorithm, int length) {
-    this.scheme = scheme;
-    this.unsalted = unsalted;
+  WeakHashScheme(String saltedName, String unsaltedName, String algorithm, int digestLength) {
+    this.saltedName = saltedName;
+    this.unsaltedName = unsaltedName;
     this.algorithm = algorithm;
-    this.length = length;
+    this.digestLength = digestLength;
   }
 
-  /** By its name, as it stands in braces, with salt or without. */
+  /** Finds a scheme by its salted or unsalted name, as written in braces. */
   static Optional<WeakHashScheme> named(String name) {
     return Arrays.stream(values())
-        .filter(known -> known.scheme.equals(name) || known.unsalted.equals(name))
+        .filter(known -> known.saltedName.equals(name) || known.unsaltedName.equals(name))
         .findFirst();
   }
 
-  /** As it stands in braces. */
+  /** The scheme's name, as written in braces. */
   String scheme(boolean isSalted) {
-    return isSalted ? scheme : unsalted;
+    return isSalted ? saltedName : unsaltedName;
   }
 
   boolean isCrypt() {
     return algorithm.isEmpty();
   }
 
-  /** Of a digest, in octets. */
+  /** The length of a digest, in octets. */
   int length() {
-    return length;
+    return digestLength;
   }
 
-  /** What is made of a password: octets, or the characters of a crypt(3) string. */
+  /** Hashes a password: to the raw digest, or to the characters of a crypt(3) string. */
   byte[] digest(byte[] salt, String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (isCrypt()) {

@@ -13,10 +13,11 @@ import java.util.regex.Pattern;
  * stored, not the digest: {@code {ARGON2ID-SSHA512}salt$argon2id$v=19$…}.
  */
 final class WrappedDigest implements PasswordHash {
-  /** What stands before the digest's scheme. */
+  /** The prefix of the wrapped digest's scheme name. */
   static final String PREFIX = "ARGON2ID-";
 
-  private static final Pattern VALUE = Pattern.compile("([A-Za-z0-9+/=]{0,88})(\\$argon2id\\$.*)");
+  private static final Pattern VALUE_PATTERN =
+      Pattern.compile("([A-Za-z0-9+/=]{0,88})(\\$argon2id\\$.*)");
 
   private final WeakHashScheme scheme;
   private final byte[] salt;
@@ -29,12 +30,12 @@ final class WrappedDigest implements PasswordHash {
   }
 
   /**
-   * Reads one.
+   * Parses a wrapped hash.
    *
-   * @param scheme the digest's
+   * @param scheme the scheme of the inner digest
    */
   static Optional<PasswordHash> parse(String scheme, String value) {
-    Matcher matcher = VALUE.matcher(value);
+    Matcher matcher = VALUE_PATTERN.matcher(value);
     Optional<WeakHashScheme> known = WeakHashScheme.named(scheme);
     if (known.isEmpty() || !matcher.matches()) {
       return Optional.empty();
