@@ -18,45 +18,45 @@ public final class CertificateStore {
     this.shards = shards;
   }
 
-  /** Makes this node ready to have them. */
-  public static CertificateStore start(EntitySharding shards, EntityHostFactory places) {
+  /** Starts the certificate store entity on this node. */
+  public static CertificateStore start(EntitySharding shards, EntityHostFactory hostFactory) {
     shards.start(
         CertificateStoreEntity.TYPE,
         CertificateStoreCommand.Signal.STOP,
-        entity -> CertificateStoreEntity.create(places.of(entity)));
+        entity -> CertificateStoreEntity.create(hostFactory.of(entity)));
     return new CertificateStore(shards);
   }
 
-  private EntityRef<CertificateStoreCommand> papers() {
+  private EntityRef<CertificateStoreCommand> entity() {
     return shards.entity(CertificateStoreEntity.TYPE, CertificateStoreEntity.ID);
   }
 
-  /** Keeps a text, in the place of the one of that name; whether it is another than before. */
+  /** Stores or replaces an entry, and returns whether it changed. */
   public CompletionStage<Boolean> put(String name, String text) {
     return shards.ask(
-        papers(), replyTo -> new CertificateStoreCommand.PutEntry(name, text, replyTo));
+        entity(), replyTo -> new CertificateStoreCommand.PutEntry(name, text, replyTo));
   }
 
-  /** Keeps a text no more; whether it was there. */
+  /** Removes an entry, and returns whether it existed. */
   public CompletionStage<Boolean> remove(String name) {
-    return shards.ask(papers(), replyTo -> new CertificateStoreCommand.RemoveEntry(name, replyTo));
+    return shards.ask(entity(), replyTo -> new CertificateStoreCommand.RemoveEntry(name, replyTo));
   }
 
-  /** The text of a name. */
+  /** Reads an entry; empty if there is none. */
   public CompletionStage<Optional<String>> read(String name) {
     return shards
         .<CertificateStoreCommand, String>ask(
-            papers(), replyTo -> new CertificateStoreCommand.Read(name, replyTo))
-        .thenApply(text -> Optional.of(text).filter(there -> !there.isEmpty()));
+            entity(), replyTo -> new CertificateStoreCommand.Read(name, replyTo))
+        .thenApply(text -> Optional.of(text).filter(value -> !value.isEmpty()));
   }
 
-  /** The names of all, ascending. */
+  /** The names of all entries, ascending. */
   public CompletionStage<List<String>> names() {
-    return shards.ask(papers(), CertificateStoreCommand.ListNames::new);
+    return shards.ask(entity(), CertificateStoreCommand.ListNames::new);
   }
 
-  /** Another number when any of them has changed. */
+  /** A version number that changes whenever any entry does. */
   public CompletionStage<Long> version() {
-    return shards.ask(papers(), CertificateStoreCommand.Version::new);
+    return shards.ask(entity(), CertificateStoreCommand.Version::new);
   }
 }

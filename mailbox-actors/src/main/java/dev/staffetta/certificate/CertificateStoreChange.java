@@ -6,37 +6,37 @@ import org.pcollections.TreePMap;
 /** A persisted event of the certificate store. */
 public sealed interface CertificateStoreChange extends StateChange<CertificateStoreChange.Entries> {
   /**
-   * All texts.
+   * The state: all entries by name.
    *
    * @param version grows with each change
    */
   record Entries(TreePMap<String, String> byName, long version) {
-    /** Without the texts, some of which are keys. */
+    /** Omits the texts, some of which are private keys. */
     @Override
     public String toString() {
       return "Papers[" + byName.keySet() + "]";
     }
   }
 
-  /** A text is there, or another than before. */
+  /** An entry was added or replaced. */
   record EntryStored(String name, String text) implements CertificateStoreChange {
     @Override
-    public Entries applyTo(Entries papers) {
-      return new Entries(papers.byName().plus(name, text), papers.version() + 1);
+    public Entries applyTo(Entries entries) {
+      return new Entries(entries.byName().plus(name, text), entries.version() + 1);
     }
 
-    /** Without the text. */
+    /** Omits the text, which may be a private key. */
     @Override
     public String toString() {
       return "Kept[" + name + "]";
     }
   }
 
-  /** A text is gone. */
+  /** An entry was removed. */
   record EntryRemoved(String name) implements CertificateStoreChange {
     @Override
-    public Entries applyTo(Entries papers) {
-      return new Entries(papers.byName().minus(name), papers.version() + 1);
+    public Entries applyTo(Entries entries) {
+      return new Entries(entries.byName().minus(name), entries.version() + 1);
     }
 
     @Override

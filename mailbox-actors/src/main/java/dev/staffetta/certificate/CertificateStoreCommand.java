@@ -22,97 +22,97 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A command or query for the certificate store entity. */
 @JsonTypeName("PapersCommand")
 public sealed interface CertificateStoreCommand extends EntityMessage {
-  /** Of one text: a certificate with its issuers and its key has some 8 KB. */
+  /** The maximum length of one entry. A certificate with its chain and key has some 8 KB. */
   int MAX_ENTRY_LENGTH = 64 * 1024;
 
-  /** Each domain has one or two. */
+  /** The maximum number of entries. Each domain has one or two. */
   int MAX_ENTRIES = 10_000;
 
-  /** A command that may change them; answered with whether it did. */
+  /** A command that may change the entries. The reply says whether it did. */
   sealed interface Change
       extends CertificateStoreCommand,
           EntityCommand<Entries, CertificateStoreChange, Done, Boolean> {}
 
-  /** Keeps a text, in the place of the one of that name. */
+  /** Stores or replaces an entry. */
   @JsonTypeName("PapersCommand.Keep")
   record PutEntry(String name, String text, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
     public CommandDecision<CertificateStoreChange, Boolean> decide(
-        Entries papers, Done nothingElse) {
-      if (text.equals(papers.byName().get(name))) {
+        Entries entries, Done noContext) {
+      if (text.equals(entries.byName().get(name))) {
         return CommandDecision.answer(false);
       }
-      if (text.length() > MAX_ENTRY_LENGTH || papers.byName().size() >= MAX_ENTRIES) {
+      if (text.length() > MAX_ENTRY_LENGTH || entries.byName().size() >= MAX_ENTRIES) {
         throw new Refusal(Refusal.Code.LIMIT, "there is no room for " + name);
       }
       return CommandDecision.answer(true, List.of(new EntryStored(name, text)));
     }
 
-    /** Without the text, which may be a key. */
+    /** Omits the text, which may be a private key. */
     @Override
     public String toString() {
       return "Keep[" + name + "]";
     }
   }
 
-  /** Keeps a text no more. */
+  /** Removes an entry. */
   @JsonTypeName("PapersCommand.Drop")
   record RemoveEntry(String name, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
     public CommandDecision<CertificateStoreChange, Boolean> decide(
-        Entries papers, Done nothingElse) {
-      return papers.byName().containsKey(name)
+        Entries entries, Done noContext) {
+      return entries.byName().containsKey(name)
           ? CommandDecision.answer(true, List.of(new EntryRemoved(name)))
           : CommandDecision.answer(false);
     }
   }
 
-  /** The text of a name; empty: there is none. */
+  /** Asks for an entry's text; the empty string if there is none. */
   record Read(String name, ActorRef<EntityReply<String>> replyTo)
       implements CertificateStoreCommand, StateQuery<Entries, Done, String> {
     @Override
-    public String answer(Entries papers, Done nothingElse) {
-      return papers.byName().getOrDefault(name, "");
+    public String answer(Entries entries, Done noContext) {
+      return entries.byName().getOrDefault(name, "");
     }
   }
 
-  /** How often they have changed: who knows the number knows them all. */
+  /** Asks for the number of changes so far. The same number means the same entries. */
   record Version(ActorRef<EntityReply<Long>> replyTo)
       implements CertificateStoreCommand, StateQuery<Entries, Done, Long> {
     @Override
-    public Long answer(Entries papers, Done nothingElse) {
-      return papers.version();
+    public Long answer(Entries entries, Done noContext) {
+      return entries.version();
     }
   }
 
-  /** The names of all, ascending. */
+  /** Asks for the names of all entries, ascending. */
   record ListNames(ActorRef<EntityReply<List<String>>> replyTo)
       implements CertificateStoreCommand, StateQuery<Entries, Done, List<String>> {
     @Override
-    public List<String> answer(Entries papers, Done nothingElse) {
-      return List.copyOf(papers.byName().keySet());
+    public List<String> answer(Entries entries, Done noContext) {
+      return List.copyOf(entries.byName().keySet());
     }
 
     @Override
-    public Optional<ChunkedReply<List<String>>> chunked(List<String> answer, Entries papers) {
+    public Optional<ChunkedReply<List<String>>> chunked(List<String> answer, Entries entries) {
       return Optional.of(new TextChunkedReply(answer));
     }
   }
 
   /**
-   * What the store has of them.
+   * The result of checking the entity's latest event in the store.
    *
-   * @param sequenceNumber of the last change; empty: nobody can say
+   * @param sequenceNumber the sequence number of the last event; empty if unknown
    */
   record StoreChecked(OptionalLong sequenceNumber)
       implements CertificateStoreCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself. */
+  /** Control messages that the entity sends to itself. */
   enum Signal implements CertificateStoreCommand, LocalOnly {
-    /** Write what has been gathered. */
+    /** Write the pending batch of events. */
     FLUSH,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

@@ -18,21 +18,21 @@ final class CertificateStoreEntity
   static final EntityTypeKey<CertificateStoreCommand> TYPE =
       EntityTypeKey.create(CertificateStoreCommand.class, "Papers");
 
-  /** The entity's id. */
+  /** The id of the only instance. */
   static final String ID = "all";
 
   private static final int SNAPSHOT_EVERY = 100;
 
-  static Behavior<CertificateStoreCommand> create(EntityHost<CertificateStoreCommand> place) {
-    return start(CertificateStoreCommand.class, start -> new CertificateStoreEntity(start, place));
+  static Behavior<CertificateStoreCommand> create(EntityHost<CertificateStoreCommand> host) {
+    return start(CertificateStoreCommand.class, start -> new CertificateStoreEntity(start, host));
   }
 
   private CertificateStoreEntity(
-      StartContext<CertificateStoreCommand> start, EntityHost<CertificateStoreCommand> place) {
+      StartContext<CertificateStoreCommand> start, EntityHost<CertificateStoreCommand> host) {
     super(
         "Papers|" + ID,
         start,
-        place,
+        host,
         new InternalMessages<>(
             CertificateStoreCommand.StoreChecked::new,
             CertificateStoreCommand.Signal.FLUSH,
@@ -50,10 +50,10 @@ final class CertificateStoreEntity
     return Done.getInstance();
   }
 
-  /** It has none. */
+  /** This entity has no other messages. */
   @Override
   protected Effect<CertificateStoreChange, Entries> onOther(
-      Entries papers, CertificateStoreCommand message) {
+      Entries entries, CertificateStoreCommand message) {
     return Effect().unhandled();
   }
 }

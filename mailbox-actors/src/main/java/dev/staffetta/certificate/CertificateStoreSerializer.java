@@ -8,44 +8,44 @@ import org.pcollections.TreePMap;
 public final class CertificateStoreSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7310;
 
-  /** Made by Pekko. */
+  /** Called by Pekko through reflection. */
   public CertificateStoreSerializer() {
     super(IDENTIFIER);
     registerCodec(
         "kept.1",
         CertificateStoreChange.EntryStored.class,
-        kept -> paper(kept.name(), kept.text()),
+        event -> entryToProto(event.name(), event.text()),
         PapersProto.Paper.parser(),
-        paper -> new CertificateStoreChange.EntryStored(paper.getName(), paper.getText()));
+        entry -> new CertificateStoreChange.EntryStored(entry.getName(), entry.getText()));
     registerCodec(
         "dropped.1",
         CertificateStoreChange.EntryRemoved.class,
-        dropped -> PapersProto.Dropped.newBuilder().setName(dropped.name()).build(),
+        removal -> PapersProto.Dropped.newBuilder().setName(removal.name()).build(),
         PapersProto.Dropped.parser(),
-        dropped -> new CertificateStoreChange.EntryRemoved(dropped.getName()));
+        removal -> new CertificateStoreChange.EntryRemoved(removal.getName()));
     registerCodec(
         "papers.1",
         CertificateStoreChange.Entries.class,
-        CertificateStoreSerializer::papers,
+        CertificateStoreSerializer::convertEntries,
         PapersProto.Papers.parser(),
-        CertificateStoreSerializer::papers);
+        CertificateStoreSerializer::convertEntries);
   }
 
-  private static PapersProto.Paper paper(String name, String text) {
+  private static PapersProto.Paper entryToProto(String name, String text) {
     return PapersProto.Paper.newBuilder().setName(name).setText(text).build();
   }
 
-  private static PapersProto.Papers papers(CertificateStoreChange.Entries papers) {
+  private static PapersProto.Papers convertEntries(CertificateStoreChange.Entries entries) {
     PapersProto.Papers.Builder stored =
-        PapersProto.Papers.newBuilder().setVersion(papers.version());
-    papers.byName().forEach((name, text) -> stored.addPapers(paper(name, text)));
+        PapersProto.Papers.newBuilder().setVersion(entries.version());
+    entries.byName().forEach((name, text) -> stored.addPapers(entryToProto(name, text)));
     return stored.build();
   }
 
-  private static CertificateStoreChange.Entries papers(PapersProto.Papers stored) {
+  private static CertificateStoreChange.Entries convertEntries(PapersProto.Papers stored) {
     TreePMap<String, String> byName = TreePMap.empty();
-    for (PapersProto.Paper paper : stored.getPapersList()) {
-      byName = byName.plus(paper.getName(), paper.getText());
+    for (PapersProto.Paper entry : stored.getPapersList()) {
+      byName = byName.plus(entry.getName(), entry.getText());
     }
     return new CertificateStoreChange.Entries(byName, stored.getVersion());
   }
