@@ -25,11 +25,11 @@ final class AccountStatePublisher {
   private final ActorContext<EmailIndexCommand> context;
   private final TimerScheduler<EmailIndexCommand> timers;
   private final AccountEmailIndex index;
-  private final Set<ActorRef<StateNotification>> all = new LinkedHashSet<>();
-  private Optional<EmailIndex.AccountStates> told = Optional.empty();
-  private boolean isLooking;
+  private final Set<ActorRef<StateNotification>> subscribers = new LinkedHashSet<>();
+  private Optional<EmailIndex.AccountStates> lastPublished = Optional.empty();
+  private boolean isReading;
 
-  /** Whether something was written since the look that is under way began. */
+  /** Whether something was written since the current read of the state began. */
   private boolean isStale;
 
   AccountStatePublisher(
@@ -42,47 +42,50 @@ final class AccountStatePublisher {
   }
 
   boolean isEmpty() {
-    return all.isEmpty();
+    return subscribers.isEmpty();
   }
 
-  /** Who follows already is told again: he may have missed something. */
-  void add(ActorRef<StateNotification> follower) {
-    if (all.add(follower)) {
-      context.watchWith(follower, new Unsubscribe(follower));
+  /**
+   * Adds a subscriber. An existing one is notified again, because it may have missed a
+   * notification.
+   */
+  void add(ActorRef<StateNotification> subscriber) {
+    if (subscribers.add(subscriber)) {
+      context.watchWith(subscriber, new Unsubscribe(subscriber));
     }
-    told = Optional.empty();
+    lastPublished = Optional.empty();
     readStates();
   }
 
-  void remove(ActorRef<StateNotification> follower) {
-    all.remove(follower);
+  void remove(ActorRef<StateNotification> subscriber) {
+    subscribers.remove(subscriber);
   }
 
   void onWrite() {
-    if (isLooking) {
+    if (isReading) {
       isStale = true;
-    } else if (!all.isEmpty() && !timers.isTimerActive(Signal.LOOK)) {
+    } else if (!subscribers.isEmpty() && !timers.isTimerActive(Signal.LOOK)) {
       timers.startSingleTimer(Signal.LOOK, DEBOUNCE_DELAY);
     }
   }
 
   void readStates() {
-    if (isLooking) {
+    if (isReading) {
       isStale = true;
-    } else if (!all.isEmpty()) {
-      isLooking = true;
+    } else if (!subscribers.isEmpty()) {
+      isReading = true;
       context.pipeToSelf(
           index.states(), (states, failure) -> new StatesRead(Optional.ofNullable(states)));
     }
   }
 
-  /** Tells what is new; a look that failed is done again. */
+  /** Publishes the state if it has changed. A failed read is repeated. */
   void onStatesRead(Optional<EmailIndex.AccountStates> states) {
-    isLooking = false;
-    if (states.isPresent() && !states.equals(told)) {
-      told = states;
-      all.forEach(
-          follower -> follower.tell(new StateNotification(states.get(), context.getSelf())));
+    isReading = false;
+    if (states.isPresent() && !states.equals(lastPublished)) {
+      lastPublished = states;
+      subscribers.forEach(
+          subscriber -> subscriber.tell(new StateNotification(states.get(), context.getSelf())));
     }
     if (isStale || states.isEmpty()) {
       isStale = false;

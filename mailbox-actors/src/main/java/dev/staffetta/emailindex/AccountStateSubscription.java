@@ -29,20 +29,20 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 final class AccountStateSubscription extends AbstractBehavior<Object> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /** A renewal costs next to nothing. */
-  private static final Duration RENEW_AFTER = Duration.ofSeconds(30);
+  /** The renewal interval. It can be short because a renewal is cheap. */
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
   private final RecipientRef<EmailIndexCommand> index;
-  private final Runnable stopFollowingLead;
-  private final Function<ActorRef<Object>, Optional<EmailIndexCommand>> request;
+  private final Runnable stopLeaderWatch;
+  private final Function<ActorRef<Object>, Optional<EmailIndexCommand>> subscribeCommand;
   private final Consumer<Notification> listener;
   private final TimerScheduler<Object> timers;
-  private Optional<Notification> known = Optional.empty();
+  private Optional<Notification> lastNotification = Optional.empty();
 
-  /** The incarnation that tells; the dead letters before the first. */
-  private ActorRef<EmailIndexCommand> teller;
+  /** The watched index actor; dead letters before the first notification. */
+  private ActorRef<EmailIndexCommand> watchedIndex;
 
-  /** To itself. */
+  /** Timer and control messages that the actor sends to itself. */
   enum Signal {
     FOLLOW,
     MOVED,
@@ -52,24 +52,30 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
   /**
    * Starts a subscription.
    *
-   * @param request makes the command that subscribes an actor; empty: it cannot be sent yet
-   * @return ends it
+   * @param subscribeCommand creates the command that subscribes an actor; empty if it cannot be
+   *     sent yet
+   * @return cancels the subscription
    */
   static Runnable start(
       EntitySharding shards,
       AccountId account,
-      Function<ActorRef<Object>, Optional<EmailIndexCommand>> request,
+      Function<ActorRef<Object>, Optional<EmailIndexCommand>> subscribeCommand,
       Consumer<Notification> listener) {
     Supplier<EntityRef<EmailIndexCommand>> index =
         () -> shards.entity(ShardedEmailIndex.TYPE, account.key());
-    PartitionLeaderWatch lead = shards.leaderWatch(index.get());
+    PartitionLeaderWatch leaderWatch = shards.leaderWatch(index.get());
     Behavior<Object> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
                     timers ->
                         new AccountStateSubscription(
-                            context, timers, index.get(), lead, request, listener)));
+                            context,
+                            timers,
+                            index.get(),
+                            leaderWatch,
+                            subscribeCommand,
+                            listener)));
     return shards.sessionActors().start("mails-follower", Signal.CLOSE, handle -> behavior)::close;
   }
 
@@ -77,57 +83,57 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       RecipientRef<EmailIndexCommand> index,
-      PartitionLeaderWatch lead,
-      Function<ActorRef<Object>, Optional<EmailIndexCommand>> request,
+      PartitionLeaderWatch leaderWatch,
+      Function<ActorRef<Object>, Optional<EmailIndexCommand>> subscribeCommand,
       Consumer<Notification> listener) {
     super(context);
     this.timers = timers;
     this.index = index;
     this.listener = listener;
-    this.request = request;
-    this.teller = context.getSystem().deadLetters();
+    this.subscribeCommand = subscribeCommand;
+    this.watchedIndex = context.getSystem().deadLetters();
     ActorRef<Object> self = context.getSelf();
-    this.stopFollowingLead = lead.onLeaderChange(() -> self.tell(Signal.MOVED));
-    follow();
+    this.stopLeaderWatch = leaderWatch.onLeaderChange(() -> self.tell(Signal.MOVED));
+    subscribe();
   }
 
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Notification.class, this::onStanding)
-        .onMessageEquals(Signal.FOLLOW, this::follow)
-        .onMessageEquals(Signal.MOVED, this::followSoon)
+        .onMessage(Notification.class, this::onNotification)
+        .onMessageEquals(Signal.FOLLOW, this::subscribe)
+        .onMessageEquals(Signal.MOVED, this::subscribeSoon)
         .onMessageEquals(Signal.CLOSE, Behaviors::stopped)
-        .onSignal(Terminated.class, ended -> followSoon())
+        .onSignal(Terminated.class, ended -> subscribeSoon())
         .onSignal(
             PostStop.class,
             stopped -> {
-              stopFollowingLead.run();
+              stopLeaderWatch.run();
               return this;
             })
         .build();
   }
 
-  private Behavior<Object> follow() {
-    request.apply(getContext().getSelf()).ifPresent(index::tell);
-    timers.startSingleTimer(Signal.FOLLOW, RENEW_AFTER);
+  private Behavior<Object> subscribe() {
+    subscribeCommand.apply(getContext().getSelf()).ifPresent(index::tell);
+    timers.startSingleTimer(Signal.FOLLOW, RENEWAL_INTERVAL);
     return this;
   }
 
-  private Behavior<Object> followSoon() {
+  private Behavior<Object> subscribeSoon() {
     timers.startSingleTimer(Signal.FOLLOW, RETRY_DELAY);
     return this;
   }
 
-  private Behavior<Object> onStanding(Notification standing) {
-    if (!standing.index().equals(teller)) {
-      getContext().unwatch(teller);
-      teller = standing.index();
-      getContext().watch(teller);
+  private Behavior<Object> onNotification(Notification notification) {
+    if (!notification.index().equals(watchedIndex)) {
+      getContext().unwatch(watchedIndex);
+      watchedIndex = notification.index();
+      getContext().watch(watchedIndex);
     }
-    if (known.filter(standing::repeats).isEmpty()) {
-      known = Optional.of(standing);
-      listener.accept(standing);
+    if (lastNotification.filter(notification::repeats).isEmpty()) {
+      lastNotification = Optional.of(notification);
+      listener.accept(notification);
     }
     return this;
   }

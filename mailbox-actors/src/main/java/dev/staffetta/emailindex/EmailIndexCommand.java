@@ -20,20 +20,20 @@ import org.apache.pekko.actor.typed.ActorRef;
 @JsonTypeName("MailsCommand")
 sealed interface EmailIndexCommand extends EntityMessage {
   /**
-   * A question that the index answers.
+   * A query that the index answers.
    *
-   * @param <R> what is answered
+   * @param <R> the reply type
    */
   sealed interface IndexQuery<R> extends EmailIndexCommand, EntityRequest<R> {
     CompletionStage<R> answer(AccountEmailIndex index);
 
-    /** The answer in parts, where it may be too large for one message between nodes. */
+    /** The reply in chunks, if it may be too large for one message between nodes. */
     default Optional<ChunkedReply<R>> chunked(R answer) {
       return Optional.empty();
     }
   }
 
-  /** {@link EmailIndex#emails}. */
+  /** See {@link EmailIndex#emails}. */
   @JsonTypeName("MailsCommand.GetMails")
   record GetEmails(List<ContentId> ids, ActorRef<EntityReply<EmailIndex.EmailList>> replyTo)
       implements IndexQuery<EmailIndex.EmailList> {
@@ -48,7 +48,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#threads}. */
+  /** See {@link EmailIndex#threads}. */
   record GetThreads(List<Long> ids, ActorRef<EntityReply<EmailIndex.ThreadList>> replyTo)
       implements IndexQuery<EmailIndex.ThreadList> {
     @Override
@@ -62,7 +62,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#folders}. */
+  /** See {@link EmailIndex#folders}. */
   record GetFolders(ActorRef<EntityReply<EmailIndex.FolderList>> replyTo)
       implements IndexQuery<EmailIndex.FolderList> {
     @Override
@@ -76,7 +76,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#changes}. */
+  /** See {@link EmailIndex#changes}. */
   record GetChanges(
       String since, int most, ActorRef<EntityReply<EmailIndex.EmailChangeList>> replyTo)
       implements IndexQuery<EmailIndex.EmailChangeList> {
@@ -86,7 +86,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#threadChanges}. */
+  /** See {@link EmailIndex#threadChanges}. */
   record GetThreadChanges(
       String since, int most, ActorRef<EntityReply<EmailIndex.ThreadChanges>> replyTo)
       implements IndexQuery<EmailIndex.ThreadChanges> {
@@ -96,7 +96,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#folderChanges}. */
+  /** See {@link EmailIndex#folderChanges}. */
   record GetFolderChanges(
       String since, int most, ActorRef<EntityReply<EmailIndex.FolderChanges>> replyTo)
       implements IndexQuery<EmailIndex.FolderChanges> {
@@ -106,7 +106,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#find}. */
+  /** See {@link EmailIndex#find}. */
   record Find(
       EmailSearchQuery query,
       EmailSearchQuery.Window window,
@@ -118,7 +118,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#findChanges}. */
+  /** See {@link EmailIndex#findChanges}. */
   record FindChanges(
       EmailSearchQuery query,
       String since,
@@ -132,7 +132,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#states}. */
+  /** See {@link EmailIndex#states}. */
   record GetStates(ActorRef<EntityReply<EmailIndex.AccountStates>> replyTo)
       implements IndexQuery<EmailIndex.AccountStates> {
     @Override
@@ -158,7 +158,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** {@link EmailIndex#threadsOf}. */
+  /** See {@link EmailIndex#threadsOf}. */
   record GetThreadsOf(List<ContentId> messages, ActorRef<EntityReply<ThreadNumbers>> replyTo)
       implements IndexQuery<ThreadNumbers> {
     @Override
@@ -167,7 +167,7 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** Threads, in the order in which their messages were named. */
+  /** Thread ids, in the order of the requested messages. */
   record ThreadNumbers(List<Long> threads) {
     public ThreadNumbers {
       threads = List.copyOf(threads);
@@ -175,14 +175,19 @@ sealed interface EmailIndexCommand extends EntityMessage {
   }
 
   /**
-   * Has somebody told how the account stands, now and whenever that is otherwise, until he ends.
+   * Subscribes an actor to the account's state. It is notified now and on every change, until it
+   * terminates.
    *
-   * @param follower is watched
+   * @param follower the subscriber, which the index watches
    */
   @JsonTypeName("MailsCommand.Follow")
   record Subscribe(ActorRef<StateNotification> follower) implements EmailIndexCommand {}
 
-  /** What an index tells its followers: how the account stands, and who says so. */
+  /**
+   * Notifies a subscriber of the account's state.
+   *
+   * @param index the sending index actor
+   */
   @JsonTypeName("MailsCommand.Standing")
   record StateNotification(EmailIndex.AccountStates states, ActorRef<EmailIndexCommand> index)
       implements Notification {
@@ -192,16 +197,16 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** What an index tells a subscriber. */
+  /** A notification from an index to a subscriber. */
   sealed interface Notification extends EmailIndexCommand {
-    /** The incarnation that tells it. */
+    /** The index actor that sent this notification. */
     ActorRef<EmailIndexCommand> index();
 
-    /** Whether it says nothing new to a subscriber that has had an earlier one. */
+    /** Whether this notification adds nothing to an earlier one. */
     boolean repeats(Notification earlier);
   }
 
-  /** {@link ChangeFeed#subscribe}. The subscriber is watched. */
+  /** See {@link ChangeFeed#subscribe}. The subscriber is watched. */
   record SubscribeToWrites(ActorRef<WriteNotification> subscriber) implements EmailIndexCommand {}
 
   /** How often the account was written since this incarnation of its index started. */
@@ -212,11 +217,11 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** A subscriber to writes has ended. */
+  /** A subscriber to writes has terminated. */
   record UnsubscribeFromWrites(ActorRef<WriteNotification> subscriber)
       implements EmailIndexCommand, LocalOnly {}
 
-  /** {@link ChangeFeed#versions}. */
+  /** See {@link ChangeFeed#versions}. */
   record GetVersions(List<Long> mailboxes, ActorRef<EntityReply<ChangeFeed.Versions>> replyTo)
       implements IndexQuery<ChangeFeed.Versions> {
     @Override
@@ -225,29 +230,29 @@ sealed interface EmailIndexCommand extends EntityMessage {
     }
   }
 
-  /** A follower has ended. */
+  /** A subscriber to the state has terminated. */
   record Unsubscribe(ActorRef<StateNotification> follower)
       implements EmailIndexCommand, LocalOnly {}
 
-  /** How the account was found to stand. */
+  /** The result of reading the account's state; empty if the read failed. */
   record StatesRead(Optional<EmailIndex.AccountStates> states)
       implements EmailIndexCommand, LocalOnly {}
 
-  /** The index has answered a question. */
+  /** The index has answered a query. */
   record QueryFinished<R>(IndexQuery<R> question, EntityReply<R> answer)
       implements EmailIndexCommand, LocalOnly {}
 
-  /** To itself. */
+  /** Timer and control messages that the entity sends to itself. */
   enum Signal implements EmailIndexCommand, LocalOnly {
-    /** Something of the account was written. */
+    /** Some of the account's data was written. */
     WRITTEN,
-    /** Look how the account stands. */
+    /** Read the account's state. */
     LOOK,
-    /** Tell the subscribers to writes. */
+    /** Notify the subscribers to writes. */
     PUBLISH,
-    /** Nobody has asked for a while. */
+    /** No message has arrived within the idle timeout. */
     IDLE,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

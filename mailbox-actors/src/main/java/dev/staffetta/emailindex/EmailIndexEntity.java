@@ -28,28 +28,28 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  */
 final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   private final AccountEmailIndex index;
-  private final EntityHost<EmailIndexCommand> place;
+  private final EntityHost<EmailIndexCommand> host;
 
-  /** Questions that it is at work on. */
-  private final Set<IndexQuery<?>> asked = new LinkedHashSet<>();
+  /** The queries in progress. */
+  private final Set<IndexQuery<?>> pendingQueries = new LinkedHashSet<>();
 
-  private final AccountStatePublisher followers;
-  private final WritePublisher writes;
+  private final AccountStatePublisher statePublisher;
+  private final WritePublisher writePublisher;
   private final Runnable stopListening;
 
-  /** Empty once it has run. */
+  /** The callback for the first use of the index; empty once it has run. */
   private Optional<Runnable> onFirstUse;
 
   /**
-   * An index.
+   * Creates the behavior of an index entity.
    *
-   * @param account its address
-   * @param onFirstUse run when the index is first needed, which the change feed does not
+   * @param account the account's key
+   * @param onFirstUse run when the index is first needed; the change feed does not need it
    */
   static Behavior<EmailIndexCommand> create(
       String account,
       AccountEmailIndex index,
-      EntityHost<EmailIndexCommand> place,
+      EntityHost<EmailIndexCommand> host,
       Duration idleTimeout,
       Runnable onFirstUse) {
     return Behaviors.setup(
@@ -63,7 +63,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
                       new AccountStatePublisher(context, timers, index),
                       new WritePublisher(context, timers),
                       index,
-                      place,
+                      host,
                       onFirstUse);
                 }));
   }
@@ -71,17 +71,17 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   private EmailIndexEntity(
       String account,
       ActorContext<EmailIndexCommand> context,
-      AccountStatePublisher followers,
-      WritePublisher writes,
+      AccountStatePublisher statePublisher,
+      WritePublisher writePublisher,
       AccountEmailIndex index,
-      EntityHost<EmailIndexCommand> place,
+      EntityHost<EmailIndexCommand> host,
       Runnable onFirstUse) {
     super(context);
-    this.followers = followers;
-    this.writes = writes;
+    this.statePublisher = statePublisher;
+    this.writePublisher = writePublisher;
     this.onFirstUse = Optional.of(onFirstUse);
     this.index = index;
-    this.place = place;
+    this.host = host;
     ActorRef<EmailIndexCommand> self = context.getSelf();
     this.stopListening =
         StoreExtension.of(context.getSystem()).onWrite(account, () -> self.tell(Signal.WRITTEN));
@@ -101,38 +101,38 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
       onFirstUse.ifPresent(Runnable::run);
       onFirstUse = Optional.empty();
     }
-    if (command instanceof IndexQuery<?> question) {
-      return onAsked(question);
-    } else if (command instanceof QueryFinished<?> answered) {
-      return onAnswered(answered);
+    if (command instanceof IndexQuery<?> query) {
+      return onQuery(query);
+    } else if (command instanceof QueryFinished<?> finished) {
+      return onQueryFinished(finished);
     } else if (command instanceof EmailIndexCommand.Subscribe follow) {
-      followers.add(follow.follower());
+      statePublisher.add(follow.follower());
       return this;
     } else if (command instanceof EmailIndexCommand.Unsubscribe unfollow) {
-      followers.remove(unfollow.follower());
+      statePublisher.remove(unfollow.follower());
       return this;
     } else if (command instanceof EmailIndexCommand.SubscribeToWrites subscribe) {
-      writes.add(subscribe.subscriber());
+      writePublisher.add(subscribe.subscriber());
       return this;
     } else if (command instanceof EmailIndexCommand.UnsubscribeFromWrites unsubscribe) {
-      writes.remove(unsubscribe.subscriber());
+      writePublisher.remove(unsubscribe.subscriber());
       return this;
     } else if (command instanceof EmailIndexCommand.StatesRead found) {
-      followers.onStatesRead(found.states());
+      statePublisher.onStatesRead(found.states());
       return this;
     }
     return switch ((Signal) command) {
       case WRITTEN -> {
-        followers.onWrite();
-        writes.onWrite();
+        statePublisher.onWrite();
+        writePublisher.onWrite();
         yield this;
       }
       case PUBLISH -> {
-        writes.publish();
+        writePublisher.publish();
         yield this;
       }
       case LOOK -> {
-        followers.readStates();
+        statePublisher.readStates();
         yield this;
       }
       case IDLE -> onIdle();
@@ -140,45 +140,46 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     };
   }
 
-  private <R> Behavior<EmailIndexCommand> onAsked(IndexQuery<R> question) {
-    asked.add(question);
+  private <R> Behavior<EmailIndexCommand> onQuery(IndexQuery<R> query) {
+    pendingQueries.add(query);
     getContext()
         .pipeToSelf(
-            question.answer(index),
+            query.answer(index),
             (answer, failure) ->
                 new QueryFinished<>(
-                    question,
+                    query,
                     failure == null
                         ? EntityReply.done(answer)
                         : EntityReply.refused(Refusal.of(failure))));
     return this;
   }
 
-  private <R> Behavior<EmailIndexCommand> onAnswered(QueryFinished<R> answered) {
-    IndexQuery<R> question = answered.question();
-    asked.remove(question);
-    if (answered.answer() instanceof EntityReply.Done<R> done) {
-      question
+  private <R> Behavior<EmailIndexCommand> onQueryFinished(QueryFinished<R> finished) {
+    IndexQuery<R> query = finished.question();
+    pendingQueries.remove(query);
+    if (finished.answer() instanceof EntityReply.Done<R> done) {
+      query
           .chunked(done.value())
           .ifPresentOrElse(
-              parcel -> ChunkedReplySender.answer(getContext(), question.replyTo(), parcel),
-              () -> question.replyTo().tell(done));
+              chunkedReply ->
+                  ChunkedReplySender.answer(getContext(), query.replyTo(), chunkedReply),
+              () -> query.replyTo().tell(done));
     } else {
-      question.replyTo().tell(answered.answer());
+      query.replyTo().tell(finished.answer());
     }
     return this;
   }
 
   private Behavior<EmailIndexCommand> onIdle() {
-    if (asked.isEmpty() && followers.isEmpty() && writes.isEmpty()) {
-      place.passivate(getContext().getSelf());
+    if (pendingQueries.isEmpty() && statePublisher.isEmpty() && writePublisher.isEmpty()) {
+      host.passivate(getContext().getSelf());
     }
     return this;
   }
 
   private Behavior<EmailIndexCommand> refuseAll() {
     stopListening.run();
-    asked.forEach(question -> question.refuse(Refusal.Code.UNAVAILABLE, "the index moves"));
+    pendingQueries.forEach(query -> query.refuse(Refusal.Code.UNAVAILABLE, "the index moves"));
     return this;
   }
 }

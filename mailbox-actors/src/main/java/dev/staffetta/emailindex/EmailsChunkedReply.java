@@ -37,7 +37,7 @@ record EmailsChunkedReply(EmailList value, List<List<Email>> pieces)
     return new EmailsChunk(pieces.get(number));
   }
 
-  /** All but the mails. */
+  /** The header: everything but the Emails. */
   @JsonTypeName("MailsParcel.MailsLabel")
   record EmailsHeader(String state) implements Header<EmailList> {
     @Override
@@ -48,7 +48,7 @@ record EmailsChunkedReply(EmailList value, List<List<Email>> pieces)
     }
   }
 
-  /** Some mails. */
+  /** One chunk of Emails. */
   @JsonTypeName("MailsParcel.MailsPart")
   record EmailsChunk(List<Email> mails) implements EntityMessage {
     EmailsChunk {

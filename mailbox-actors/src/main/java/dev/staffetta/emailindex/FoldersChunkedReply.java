@@ -31,7 +31,7 @@ record FoldersChunkedReply(FolderList value, List<List<Folder>> pieces)
     return new FoldersChunk(pieces.get(number));
   }
 
-  /** All but the folders. */
+  /** The header: everything but the folders. */
   @JsonTypeName("FoldersParcel.FoldersLabel")
   record FoldersHeader(String state) implements Header<FolderList> {
     @Override
@@ -42,7 +42,7 @@ record FoldersChunkedReply(FolderList value, List<List<Folder>> pieces)
     }
   }
 
-  /** Some folders. */
+  /** One chunk of folders. */
   @JsonTypeName("FoldersParcel.FoldersPart")
   record FoldersChunk(List<Folder> folders) implements EntityMessage {
     FoldersChunk {

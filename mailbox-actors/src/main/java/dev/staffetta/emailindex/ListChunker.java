@@ -10,26 +10,26 @@ final class ListChunker {
   private ListChunker() {}
 
   /**
-   * The parts of a list, in order.
+   * Splits a list into chunks, in order.
    *
-   * @param weight about how many bytes an element takes
+   * @param weight the estimated size of an element in bytes
    */
   static <T> List<List<T>> of(List<T> all, ToIntFunction<T> weight) {
-    List<List<T>> pieces = new ArrayList<>();
+    List<List<T>> chunks = new ArrayList<>();
     int from = 0;
     int bytes = 0;
     for (int i = 0; i < all.size(); i++) {
       int next = weight.applyAsInt(all.get(i));
       if (i > from && bytes + next > ChunkedReply.CHUNK_BYTES) {
-        pieces.add(all.subList(from, i));
+        chunks.add(all.subList(from, i));
         from = i;
         bytes = 0;
       }
       bytes += next;
     }
     if (from < all.size()) {
-      pieces.add(all.subList(from, all.size()));
+      chunks.add(all.subList(from, all.size()));
     }
-    return pieces;
+    return chunks;
   }
 }

@@ -29,29 +29,29 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   private final EntitySharding shards;
 
-  /** Empty: all mailboxes. */
-  private final Optional<Set<Long>> readable;
+  /** The mailboxes that queries are restricted to; empty for all. */
+  private final Optional<Set<Long>> readableMailboxes;
 
-  private ShardedEmailIndex(EntitySharding shards, Optional<Set<Long>> readable) {
-    this.readable = readable;
+  private ShardedEmailIndex(EntitySharding shards, Optional<Set<Long>> readableMailboxes) {
+    this.readableMailboxes = readableMailboxes;
 
     this.shards = shards;
   }
 
   /**
-   * Makes this node ready to index accounts.
+   * Starts the index entities on this node.
    *
-   * @param shards patient enough for an account that is indexed for the first time
-   * @param idleTimeout after which an index that nobody asked leaves memory
+   * @param shards must have timeouts long enough for an account that is indexed for the first time
+   * @param idleTimeout how long an unused index stays in memory
    */
   public static ShardedEmailIndex start(
       ActorSystem<?> system,
       EntitySharding shards,
       Store store,
-      AccountEmailIndex.IndexEnvironment around,
+      AccountEmailIndex.IndexEnvironment environment,
       Duration idleTimeout,
       Clock clock,
-      EntityHostFactory places) {
+      EntityHostFactory hostFactory) {
     shards.start(
         TYPE,
         EmailIndexCommand.Signal.STOP,
@@ -61,11 +61,11 @@ public final class ShardedEmailIndex implements EmailIndex {
           return EmailIndexEntity.create(
               account.key(),
               new AccountEmailIndex(
-                  account, new PersistentEmailMetadataStore(store, account), around),
-              places.of(entity),
+                  account, new PersistentEmailMetadataStore(store, account), environment),
+              hostFactory.of(entity),
               idleTimeout,
-              // A user who reads mail by JMAP will search in it.
-              () -> around.contents().texts().warmUp(account));
+              // A user who reads mail over JMAP is likely to search it.
+              () -> environment.contents().texts().warmUp(account));
         });
     VisibilityChangeSweeper.start(system, store, store.clock().earliest(clock));
     return new ShardedEmailIndex(shards, Optional.empty());
@@ -73,20 +73,20 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   private <R> CompletionStage<R> ask(
       AccountId account,
-      Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> question) {
+      Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> indexQuery) {
     return shards.ask(
         shards.entity(TYPE, account.key()),
         (ActorRef<EntityReply<R>> replyTo) ->
-            readable.isEmpty()
-                ? question.apply(replyTo)
+            readableMailboxes.isEmpty()
+                ? indexQuery.apply(replyTo)
                 : new EmailIndexCommand.Restricted<>(
-                    readable.get(), question.apply(replyTo), replyTo));
+                    readableMailboxes.get(), indexQuery.apply(replyTo), replyTo));
   }
 
   @Override
   public EmailIndex restrictedTo(Set<Long> mailboxes) {
     Set<Long> kept = new HashSet<>(mailboxes);
-    readable.ifPresent(kept::retainAll);
+    readableMailboxes.ifPresent(kept::retainAll);
     return new ShardedEmailIndex(shards, Optional.of(Set.copyOf(kept)));
   }
 
@@ -101,7 +101,8 @@ public final class ShardedEmailIndex implements EmailIndex {
         shards,
         account,
         self -> Optional.of(new EmailIndexCommand.Subscribe(self.narrow())),
-        told -> listener.accept(((EmailIndexCommand.StateNotification) told).states()));
+        notification ->
+            listener.accept(((EmailIndexCommand.StateNotification) notification).states()));
   }
 
   @Override
@@ -120,18 +121,18 @@ public final class ShardedEmailIndex implements EmailIndex {
   }
 
   @Override
-  public CompletionStage<EmailChangeList> changes(AccountId account, String since, int most) {
-    return ask(account, replyTo -> new EmailIndexCommand.GetChanges(since, most, replyTo));
+  public CompletionStage<EmailChangeList> changes(AccountId account, String since, int limit) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetChanges(since, limit, replyTo));
   }
 
   @Override
-  public CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int most) {
-    return ask(account, replyTo -> new EmailIndexCommand.GetThreadChanges(since, most, replyTo));
+  public CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int limit) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetThreadChanges(since, limit, replyTo));
   }
 
   @Override
-  public CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int most) {
-    return ask(account, replyTo -> new EmailIndexCommand.GetFolderChanges(since, most, replyTo));
+  public CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int limit) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetFolderChanges(since, limit, replyTo));
   }
 
   @Override
@@ -142,9 +143,13 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   @Override
   public CompletionStage<QueryDelta> findChanges(
-      AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
+      AccountId account,
+      EmailSearchQuery query,
+      String since,
+      Optional<ContentId> upTo,
+      int limit) {
     return ask(
-        account, replyTo -> new EmailIndexCommand.FindChanges(query, since, upTo, most, replyTo));
+        account, replyTo -> new EmailIndexCommand.FindChanges(query, since, upTo, limit, replyTo));
   }
 
   @Override

@@ -18,20 +18,22 @@ record ThreadsChunkedReply(ThreadList value, List<List<EmailThread>> pieces)
   ThreadsChunkedReply(ThreadList value) {
     this(
         value,
-        ListChunker.of(stretches(value.threads()), thread -> 60 + 20 * thread.mails().size()));
+        ListChunker.of(
+            splitIntoRanges(value.threads()), thread -> 60 + 20 * thread.mails().size()));
   }
 
-  private static List<EmailThread> stretches(List<EmailThread> threads) {
-    List<EmailThread> stretches = new ArrayList<>();
+  private static List<EmailThread> splitIntoRanges(List<EmailThread> threads) {
+    List<EmailThread> ranges = new ArrayList<>();
     for (EmailThread thread : threads) {
-      List<ContentId> mails = thread.mails();
-      for (int from = 0; from < mails.size(); from += MAX_RANGE_LENGTH) {
-        stretches.add(
+      List<ContentId> emails = thread.mails();
+      for (int from = 0; from < emails.size(); from += MAX_RANGE_LENGTH) {
+        ranges.add(
             new EmailThread(
-                thread.id(), mails.subList(from, Math.min(from + MAX_RANGE_LENGTH, mails.size()))));
+                thread.id(),
+                emails.subList(from, Math.min(from + MAX_RANGE_LENGTH, emails.size()))));
       }
     }
-    return stretches;
+    return ranges;
   }
 
   @Override
@@ -49,7 +51,7 @@ record ThreadsChunkedReply(ThreadList value, List<List<EmailThread>> pieces)
     return new ThreadsChunk(pieces.get(number));
   }
 
-  /** All but the threads. */
+  /** The header: everything but the threads. */
   @JsonTypeName("ThreadsParcel.ThreadsLabel")
   record ThreadsHeader(String state) implements Header<ThreadList> {
     @Override
@@ -71,7 +73,7 @@ record ThreadsChunkedReply(ThreadList value, List<List<EmailThread>> pieces)
     }
   }
 
-  /** Some threads. */
+  /** One chunk of threads. */
   @JsonTypeName("ThreadsParcel.ThreadsPart")
   record ThreadsChunk(List<EmailThread> threads) implements EntityMessage {
     ThreadsChunk {
