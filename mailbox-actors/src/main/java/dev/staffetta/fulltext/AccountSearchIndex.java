@@ -18,41 +18,45 @@ import java.util.Optional;
 /** One account's search index on this node. Every call may block. */
 record AccountSearchIndex(IndexBlockStore files, AccountId account) {
   /**
-   * So many texts are looked for, each in all mails; a client may ask for ten thousand in one
-   * search. Of the others nothing is known.
+   * The maximum number of terms looked up in the index for one search, in which a client may send
+   * ten thousand. The others match as unknown.
    */
   static final int MAX_TEXTS = 32;
 
-  /** Nor of one with more chars. */
+  /**
+   * The maximum length of a term that is looked up, in characters. Longer terms match as unknown.
+   */
   static final int MAX_TEXT_LENGTH = 4000;
 
-  /** Which mails have each of these texts. */
+  /** Finds, for each term, the messages that contain it. */
   List<IndexMatches> find(List<SearchTerm> texts) {
-    List<SearchTerm> some =
+    List<SearchTerm> indexable =
         texts.stream()
             .filter(text -> text.text().length() <= MAX_TEXT_LENGTH)
             .distinct()
             .limit(MAX_TEXTS)
             .toList();
     List<SearchTerm> folded =
-        some.stream().map(one -> new SearchTerm(one.where(), CaseFolder.fold(one.text()))).toList();
+        indexable.stream()
+            .map(term -> new SearchTerm(term.where(), CaseFolder.fold(term.text())))
+            .toList();
     List<IndexBlockIds> ids = new ArrayList<>();
     List<List<Matches>> matches = new ArrayList<>();
     for (StoredBlock stored : files.of(account)) {
       try {
-        IndexBlockIds its = stored.block().ids();
+        IndexBlockIds blockIds = stored.block().ids();
         matches.add(stored.block().find(folded));
-        ids.add(its);
+        ids.add(blockIds);
       } catch (DamagedBlockException e) {
         files.markDamaged(account, stored, e);
       }
     }
     List<IndexMatches> found = new ArrayList<>();
     for (SearchTerm text : texts) {
-      int number = some.indexOf(text);
+      int number = indexable.indexOf(text);
       found.add(
           number < 0
-              ? mail -> MatchResult.UNKNOWN
+              ? message -> MatchResult.UNKNOWN
               : new IndexSearchResult(
                   new IndexedMessageLocator(ids),
                   matches.stream().map(all -> all.get(number)).toList()));
@@ -60,8 +64,8 @@ record AccountSearchIndex(IndexBlockStore files, AccountId account) {
     return found;
   }
 
-  /** What mails are ordered by; empty where it is not written down. */
-  List<Optional<SortFields>> headings(List<ContentId> mails) {
+  /** The sort fields of messages; empty for a message that is not indexed. */
+  List<Optional<SortFields>> headings(List<ContentId> messages) {
     List<StoredBlock> blocks = new ArrayList<>();
     List<IndexBlockIds> ids = new ArrayList<>();
     for (StoredBlock stored : files.of(account)) {
@@ -72,18 +76,18 @@ record AccountSearchIndex(IndexBlockStore files, AccountId account) {
         files.markDamaged(account, stored, e);
       }
     }
-    IndexedMessageLocator places = new IndexedMessageLocator(ids);
-    Map<Integer, Optional<SearchIndexBlock.Headings>> known = new HashMap<>();
-    List<Optional<SortFields>> headings = new ArrayList<>(mails.size());
-    for (ContentId mail : mails) {
-      long place = places.of(mail);
+    IndexedMessageLocator locator = new IndexedMessageLocator(ids);
+    Map<Integer, Optional<SearchIndexBlock.Headings>> headingsByBlock = new HashMap<>();
+    List<Optional<SortFields>> headings = new ArrayList<>(messages.size());
+    for (ContentId message : messages) {
+      long location = locator.of(message);
       headings.add(
-          place < 0
+          location < 0
               ? Optional.empty()
-              : known
+              : headingsByBlock
                   .computeIfAbsent(
-                      IndexedMessageLocator.block(place), number -> headings(blocks.get(number)))
-                  .map(all -> all.of(IndexedMessageLocator.mail(place))));
+                      IndexedMessageLocator.block(location), number -> headings(blocks.get(number)))
+                  .map(all -> all.of(IndexedMessageLocator.mail(location))));
     }
     return headings;
   }

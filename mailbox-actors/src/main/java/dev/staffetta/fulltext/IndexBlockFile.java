@@ -16,7 +16,9 @@ import java.nio.file.Path;
  * process may keep open or mapped, and truncating a mapped file would kill the process.
  */
 record IndexBlockFile(Path path, long size) implements IndexBlockSource {
-  /** Java keeps a buffer as large as the largest read for each thread. */
+  /**
+   * Limits each read, because Java keeps a per-thread buffer as large as the thread's largest read.
+   */
   private static final int MAX_READ_BYTES = 256 * 1024;
 
   static IndexBlockFile of(Path path) {
@@ -27,11 +29,14 @@ record IndexBlockFile(Path path, long size) implements IndexBlockSource {
     }
   }
 
-  /** A process that may open no more files can read this one later; what else fails will again. */
+  /**
+   * Tells transient failures, such as too many open files, from permanent ones, which mark the
+   * block as damaged.
+   */
   private static RuntimeException failure(IOException e) {
     boolean isLost = e instanceof NoSuchFileException || e instanceof AccessDeniedException;
-    boolean isPassing = e instanceof FileSystemException || e instanceof ClosedChannelException;
-    return isPassing && !isLost
+    boolean isTransient = e instanceof FileSystemException || e instanceof ClosedChannelException;
+    return isTransient && !isLost
         ? new UncheckedIOException(e)
         : new DamagedBlockException("it cannot be read: " + e);
   }

@@ -13,101 +13,102 @@ final class IndexBlockIds {
 
   private final Reader reader;
   private final int size;
-  private final int atOnce;
+  private final int idsPerRead;
 
-  /** The lowest id and the highest: mostly no other block has one between them. */
-  private final ContentId first;
+  /** The lowest and the highest id. Usually no other block has an id between them. */
+  private final ContentId lowestId;
 
-  private final ContentId last;
+  private final ContentId highestId;
 
-  /** What was read last. */
-  private volatile IdRange known;
+  /** The range of ids that was read last. */
+  private volatile IdRange cachedRange;
 
-  /** Reads the ids of some mails. */
+  /** Reads the ids of a range of messages. */
   interface Reader {
     ByteBuffer read(int from, int count);
   }
 
   private record IdRange(int from, ByteBuffer ids) {
-    boolean has(int mail) {
-      return mail >= from && (mail - from) * BYTES < ids.limit();
+    boolean has(int index) {
+      return index >= from && (index - from) * BYTES < ids.limit();
     }
 
-    long high(int mail) {
-      return ids.getLong((mail - from) * BYTES);
+    long high(int index) {
+      return ids.getLong((index - from) * BYTES);
     }
 
-    long low(int mail) {
-      return ids.getLong((mail - from) * BYTES + Long.BYTES);
+    long low(int index) {
+      return ids.getLong((index - from) * BYTES + Long.BYTES);
     }
   }
 
-  private IndexBlockIds(Reader reader, int size, int atOnce, IdRange known) {
+  private IndexBlockIds(Reader reader, int size, int idsPerRead, IdRange cachedRange) {
     this.reader = reader;
     this.size = size;
-    this.atOnce = atOnce;
-    this.known = known;
-    this.first = id(0);
-    this.last = id(size - 1);
+    this.idsPerRead = idsPerRead;
+    this.cachedRange = cachedRange;
+    this.lowestId = id(0);
+    this.highestId = id(size - 1);
   }
 
-  /** All of them, at least one. */
+  /** Wraps ids that are all in memory. There must be at least one. */
   static IndexBlockIds inMemory(ByteBuffer ids) {
     int size = ids.limit() / BYTES;
     return new IndexBlockIds((from, count) -> ids, size, size, new IdRange(0, ids));
   }
 
   /**
-   * Those of a block with so many mails.
+   * Reads the ids of a block from disk on demand.
    *
-   * @param atOnce how many are read together
+   * @param size the number of messages in the block
+   * @param idsPerRead how many ids are read together
    */
-  static IndexBlockIds onDisk(Reader reader, int size, int atOnce) {
-    return new IndexBlockIds(reader, size, atOnce, new IdRange(0, ByteBuffer.allocate(0)));
+  static IndexBlockIds onDisk(Reader reader, int size, int idsPerRead) {
+    return new IndexBlockIds(reader, size, idsPerRead, new IdRange(0, ByteBuffer.allocate(0)));
   }
 
   int size() {
     return size;
   }
 
-  private IdRange with(int mail) {
-    IdRange stretch = known;
-    if (!stretch.has(mail)) {
-      int from = mail / atOnce * atOnce;
-      stretch = new IdRange(from, reader.read(from, Math.min(atOnce, size - from)));
-      known = stretch;
+  private IdRange rangeContaining(int index) {
+    IdRange range = cachedRange;
+    if (!range.has(index)) {
+      int from = index / idsPerRead * idsPerRead;
+      range = new IdRange(from, reader.read(from, Math.min(idsPerRead, size - from)));
+      cachedRange = range;
     }
-    return stretch;
+    return range;
   }
 
-  /** The id of a mail, by its number from 0. */
-  ContentId id(int mail) {
-    IdRange stretch = with(mail);
-    return new ContentId(stretch.high(mail), stretch.low(mail));
+  /** The id of the message at a zero-based index. */
+  ContentId id(int index) {
+    IdRange range = rangeContaining(index);
+    return new ContentId(range.high(index), range.low(index));
   }
 
-  /** Whether a mail is the one of this number, if there is any. */
-  boolean isAt(int mail, ContentId id) {
-    if (mail >= size) {
+  /** Whether the message at this index exists and has this id. */
+  boolean isAt(int index, ContentId id) {
+    if (index >= size) {
       return false;
     }
-    IdRange stretch = with(mail);
-    return stretch.high(mail) == id.high() && stretch.low(mail) == id.low();
+    IdRange range = rangeContaining(index);
+    return range.high(index) == id.high() && range.low(index) == id.low();
   }
 
-  /** The number of a mail; below 0: it is not here. */
+  /** The index of a message; negative if it is not in this block. */
   int indexOf(ContentId id) {
-    if (id.compareTo(first) < 0 || id.compareTo(last) > 0) {
+    if (id.compareTo(lowestId) < 0 || id.compareTo(highestId) > 0) {
       return -1;
     }
     int low = 0;
     int high = size - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      IdRange stretch = with(middle);
-      int order = Long.compareUnsigned(stretch.high(middle), id.high());
+      IdRange range = rangeContaining(middle);
+      int order = Long.compareUnsigned(range.high(middle), id.high());
       if (order == 0) {
-        order = Long.compareUnsigned(stretch.low(middle), id.low());
+        order = Long.compareUnsigned(range.low(middle), id.low());
       }
       if (order == 0) {
         return middle;

@@ -2,13 +2,13 @@ package dev.staffetta.fulltext;
 
 /** Random access to the bytes of an index block. Thread-safe. */
 interface IndexBlockSource {
-  /** How many there are. */
+  /** The size of the block in bytes. */
   long size();
 
   /**
-   * Some of them.
+   * Reads a range of bytes.
    *
-   * @throws DamagedBlockException if they are not there any more
+   * @throws DamagedBlockException if they no longer exist
    */
   byte[] read(long from, int length);
 }

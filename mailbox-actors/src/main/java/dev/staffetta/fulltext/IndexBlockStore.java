@@ -38,17 +38,17 @@ final class IndexBlockStore {
   private static final Logger log = LoggerFactory.getLogger(IndexBlockStore.class);
   private static final String SUFFIX = ".texts";
 
-  /** Blocks whose heads stay in memory for who asks next, some 500 bytes each. */
+  /** The maximum number of block headers cached in memory, at some 500 bytes each. */
   private static final int MAX_CACHED_BLOCKS = 20_000;
 
-  /** Accounts are read at the same time, but for those that share a lock. */
-  private static final int LOCKS = 64;
+  /** The number of lock stripes. Accounts are read concurrently unless they share one. */
+  private static final int LOCK_STRIPES = 64;
 
   private final Path directory;
   private final ToIntFunction<String> familyOf;
-  private final IndexErrorLogger complaints = new IndexErrorLogger(log);
-  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
-  private final Cache<AccountId, List<StoredBlock>> known =
+  private final IndexErrorLogger errorLogger = new IndexErrorLogger(log);
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCK_STRIPES).toList();
+  private final Cache<AccountId, List<StoredBlock>> blockCache =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
           .expireAfterAccess(Duration.ofMinutes(10))
@@ -56,8 +56,8 @@ final class IndexBlockStore {
           .weigher((AccountId account, List<StoredBlock> blocks) -> 1 + blocks.size())
           .build();
 
-  /** Families of which files were lost that were there. */
-  private final Set<Integer> robbed = ConcurrentHashMap.newKeySet();
+  /** The families that have lost index files since the last poll. */
+  private final Set<Integer> familiesWithLostFiles = ConcurrentHashMap.newKeySet();
 
   /** A block and its file. */
   record StoredBlock(Path file, SearchIndexBlock block) {
@@ -67,7 +67,9 @@ final class IndexBlockStore {
   }
 
   /**
-   * @param familyOf the initial partition of an account's key
+   * Creates the store.
+   *
+   * @param familyOf maps an account's key to its initial partition
    */
   IndexBlockStore(Path directory, ToIntFunction<String> familyOf) {
     this.directory = directory;
@@ -78,7 +80,10 @@ final class IndexBlockStore {
     return directory.resolve(Integer.toString(family));
   }
 
-  /** An address may have characters that no file may. */
+  /**
+   * The directory name of an account: a hash, because an address may contain characters that a file
+   * name cannot.
+   */
   private static String name(AccountId account) {
     return Hashing.sha256().hashString(account.key(), StandardCharsets.UTF_8).toString();
   }
@@ -88,29 +93,29 @@ final class IndexBlockStore {
   }
 
   private Object lock(AccountId account) {
-    return locks.get(Math.floorMod(account.hashCode(), LOCKS));
+    return locks.get(Math.floorMod(account.hashCode(), LOCK_STRIPES));
   }
 
-  /** Where whatever goes wrong with the index is said. */
+  /** The rate-limited logger for all index errors. */
   IndexErrorLogger errorLogger() {
-    return complaints;
+    return errorLogger;
   }
 
   /** The blocks of an account. */
   List<StoredBlock> of(AccountId account) {
     synchronized (lock(account)) {
-      List<StoredBlock> blocks = known.getIfPresent(account);
+      List<StoredBlock> blocks = blockCache.getIfPresent(account);
       if (blocks == null) {
         blocks = read(account);
-        known.put(account, blocks);
+        blockCache.put(account, blocks);
       }
       return blocks;
     }
   }
 
-  /** Has all files looked at anew: those that are damaged by now are taken away. */
+  /** Drops the cache, so that all files are checked again and damaged ones are deleted. */
   void invalidateCache() {
-    known.invalidateAll();
+    blockCache.invalidateAll();
   }
 
   private List<StoredBlock> read(AccountId account) {
@@ -120,9 +125,9 @@ final class IndexBlockStore {
         try {
           blocks.add(new StoredBlock(file, new SearchIndexBlock(IndexBlockFile.of(file))));
         } catch (DamagedBlockException e) {
-          // All are, once, after another Java or another release was installed.
-          complaints.report(file + " will be rebuilt", e);
-          robbed.add(familyOf.applyAsInt(account.key()));
+          // This happens once to all blocks after an upgrade of Java or of the server.
+          errorLogger.report(file + " will be rebuilt", e);
+          familiesWithLostFiles.add(familyOf.applyAsInt(account.key()));
           delete(file);
         }
       }
@@ -144,85 +149,85 @@ final class IndexBlockStore {
     }
   }
 
-  /** Adds a block, which is on the disk when it returns. Only one thread does. */
+  /** Adds a block, which is durable when this returns. Called by one thread only. */
   StoredBlock add(AccountId account, byte[] bytes) {
     Path folder = folder(account);
     try {
       Files.createDirectories(folder);
-      // Of a node that died while it wrote.
-      deleteHalves(folder);
+      // Delete partial files left by a crash during a write.
+      deletePartialFiles(folder);
       Path file = folder.resolve(ContentId.random() + SUFFIX);
       DurableFile.write(file, bytes);
       StoredBlock stored = new StoredBlock(file, new SearchIndexBlock(IndexBlockFile.of(file)));
       change(account, List.of(stored), List.of());
       return stored;
     } catch (IOException e) {
-      // Of a disk that is full every byte is needed.
-      deleteHalves(folder);
+      // The disk may be full, so free the partial file at once.
+      deletePartialFiles(folder);
       throw new UncheckedIOException(e);
     }
   }
 
-  private void deleteHalves(Path folder) {
+  private void deletePartialFiles(Path folder) {
     list(folder).stream().filter(file -> !isBlock(file)).forEach(this::delete);
   }
 
-  /** Takes blocks away; who looks into one just now reads the mails themselves. */
+  /** Deletes blocks. A search that is using one falls back to reading the messages themselves. */
   void remove(AccountId account, Collection<StoredBlock> blocks) {
     change(account, List.of(), blocks);
     blocks.forEach(block -> delete(block.file()));
   }
 
-  /** The file of a block turned out to be damaged. */
-  void markDamaged(AccountId account, StoredBlock block, DamagedBlockException why) {
+  /** Deletes a block whose file is damaged, so that it is rebuilt. */
+  void markDamaged(AccountId account, StoredBlock block, DamagedBlockException cause) {
     if (Files.exists(block.file())) {
-      complaints.report(block.file() + " will be rebuilt", why);
+      errorLogger.report(block.file() + " will be rebuilt", cause);
     }
-    robbed.add(familyOf.applyAsInt(account.key()));
+    familiesWithLostFiles.add(familyOf.applyAsInt(account.key()));
     remove(account, List.of(block));
   }
 
-  /** Whether files of a family were lost since this was asked last. */
+  /** Whether a family has lost files since the last call. */
   boolean pollFilesLost(int family) {
-    return robbed.remove(family);
+    return familiesWithLostFiles.remove(family);
   }
 
   private void change(
-      AccountId account, Collection<StoredBlock> more, Collection<StoredBlock> less) {
+      AccountId account, Collection<StoredBlock> added, Collection<StoredBlock> removed) {
     synchronized (lock(account)) {
-      List<StoredBlock> now = new ArrayList<>(of(account));
-      // They may have been read anew since the caller got them.
-      now.removeIf(one -> isAmong(one, less));
-      more.stream().filter(one -> !isAmong(one, now)).forEach(now::add);
-      known.put(account, List.copyOf(now));
+      List<StoredBlock> updated = new ArrayList<>(of(account));
+      // Compare by file, because the blocks may have been read again since the caller got them.
+      updated.removeIf(block -> isAmong(block, removed));
+      added.stream().filter(block -> !isAmong(block, updated)).forEach(updated::add);
+      blockCache.put(account, List.copyOf(updated));
     }
   }
 
-  private static boolean isAmong(StoredBlock block, Collection<StoredBlock> some) {
-    return some.stream().anyMatch(one -> one.file().equals(block.file()));
+  private static boolean isAmong(StoredBlock block, Collection<StoredBlock> candidates) {
+    return candidates.stream().anyMatch(other -> other.file().equals(block.file()));
   }
 
   private void delete(Path file) {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      complaints.report(file + " cannot be deleted", e);
+      errorLogger.report(file + " cannot be deleted", e);
     }
   }
 
-  /** Takes the files of all other accounts of a family away. */
+  /** Deletes the files of a family's accounts, except for the given ones. */
   void keepOnly(int family, Set<AccountId> accounts) {
     Set<String> names = new HashSet<>();
     accounts.forEach(account -> names.add(name(account)));
-    boolean isAny = false;
+    boolean hasDeleted = false;
     for (Path folder : list(folder(family))) {
       if (!names.contains(folder.getFileName().toString())) {
         deleteAll(folder);
-        isAny = true;
+        hasDeleted = true;
       }
     }
-    if (isAny) {
-      known.invalidateAll();
+    if (hasDeleted) {
+      blockCache.invalidateAll();
     }
   }
 
@@ -230,7 +235,7 @@ final class IndexBlockStore {
     try {
       MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
     } catch (IOException e) {
-      complaints.report(folder + " cannot be deleted", e);
+      errorLogger.report(folder + " cannot be deleted", e);
     }
   }
 }

@@ -14,8 +14,8 @@ final class IndexErrorLogger {
 
   private final Logger log;
   private final LongSupplier nanoTime;
-  private long quietUntil;
-  private long untold;
+  private long suppressUntilNanos;
+  private long suppressedCount;
 
   IndexErrorLogger(Logger log) {
     this(log, System::nanoTime);
@@ -24,23 +24,27 @@ final class IndexErrorLogger {
   IndexErrorLogger(Logger log, LongSupplier nanoTime) {
     this.log = log;
     this.nanoTime = nanoTime;
-    this.quietUntil = nanoTime.getAsLong();
+    this.suppressUntilNanos = nanoTime.getAsLong();
   }
 
   /**
-   * Says it, or counts it when something was said just now.
+   * Logs an error, or only counts it if another was logged recently.
    *
-   * @param what becomes of it
+   * @param message the consequence of the error
    */
-  synchronized void report(String what, Throwable why) {
-    log.debug("{}", what, why);
+  synchronized void report(String message, Throwable cause) {
+    log.debug("{}", message, cause);
     long now = nanoTime.getAsLong();
-    if (now - quietUntil < 0) {
-      untold++;
+    if (now - suppressUntilNanos < 0) {
+      suppressedCount++;
       return;
     }
-    log.warn("{}: {}{}", what, why.toString(), untold == 0 ? "" : " (and " + untold + " before)");
-    quietUntil = now + LOG_INTERVAL.toNanos();
-    untold = 0;
+    log.warn(
+        "{}: {}{}",
+        message,
+        cause.toString(),
+        suppressedCount == 0 ? "" : " (and " + suppressedCount + " before)");
+    suppressUntilNanos = now + LOG_INTERVAL.toNanos();
+    suppressedCount = 0;
   }
 }

@@ -9,21 +9,21 @@ import java.util.List;
 /**
  * The result of a search in an account's index blocks.
  *
- * @param matches in each of the blocks
+ * @param matches the matches in each block
  */
 record IndexSearchResult(IndexedMessageLocator places, List<Matches> matches)
     implements IndexMatches {
   @Override
-  public MatchResult of(ContentId mail) {
-    long place = places.of(mail);
-    if (place < 0) {
+  public MatchResult of(ContentId message) {
+    long location = places.of(message);
+    if (location < 0) {
       return MatchResult.UNKNOWN;
     }
-    Matches here = matches.get(IndexedMessageLocator.block(place));
-    if (here.sure().get(IndexedMessageLocator.mail(place))) {
+    Matches blockMatches = matches.get(IndexedMessageLocator.block(location));
+    if (blockMatches.sure().get(IndexedMessageLocator.mail(location))) {
       return MatchResult.YES;
     }
-    return here.open().get(IndexedMessageLocator.mail(place))
+    return blockMatches.open().get(IndexedMessageLocator.mail(location))
         ? MatchResult.UNKNOWN
         : MatchResult.NO;
   }

@@ -31,14 +31,14 @@ public record IndexedContentStore(ContentStore contents, TextIndex texts) implem
 
   @Override
   public CompletionStage<List<Optional<ByteString>>> readSmall(
-      AccountId account, List<SmallRange> stretches) {
-    return contents.readSmall(account, stretches);
+      AccountId account, List<SmallRange> ranges) {
+    return contents.readSmall(account, ranges);
   }
 
   @Override
   public CompletionStage<List<Optional<ByteString>>> headers(
-      AccountId account, List<ContentId> some) {
-    return contents.headers(account, some);
+      AccountId account, List<ContentId> ids) {
+    return contents.headers(account, ids);
   }
 
   @Override
@@ -58,14 +58,14 @@ public record IndexedContentStore(ContentStore contents, TextIndex texts) implem
   }
 
   @Override
-  public CompletionStage<List<MessageSummary>> summaries(AccountId account, List<ContentId> some) {
-    return contents.summaries(account, some);
+  public CompletionStage<List<MessageSummary>> summaries(AccountId account, List<ContentId> ids) {
+    return contents.summaries(account, ids);
   }
 
   @Override
   public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
-      AccountId account, List<ContentId> some) {
-    return contents.summariesOfExisting(account, some);
+      AccountId account, List<ContentId> ids) {
+    return contents.summariesOfExisting(account, ids);
   }
 
   @Override

@@ -11,40 +11,40 @@ import java.util.List;
 final class IndexedMessageLocator {
   private final List<IndexBlockIds> blocks;
 
-  /** The place that was told last. */
-  private volatile long last;
+  /** The location that was returned last. */
+  private volatile long lastLocation;
 
   IndexedMessageLocator(List<IndexBlockIds> blocks) {
     this.blocks = blocks;
   }
 
-  /** Where a mail is; below 0: nowhere. */
-  long of(ContentId mail) {
-    long next = last + 1;
-    if (block(next) < blocks.size() && blocks.get(block(next)).isAt(mail(next), mail)) {
-      last = next;
+  /** The location of a message; negative if it is not indexed. */
+  long of(ContentId message) {
+    long next = lastLocation + 1;
+    if (block(next) < blocks.size() && blocks.get(block(next)).isAt(mail(next), message)) {
+      lastLocation = next;
       return next;
     }
-    int begin = block(last);
+    int begin = block(lastLocation);
     for (int i = 0; i < blocks.size(); i++) {
       int block = (begin + i) % blocks.size();
-      int number = blocks.get(block).indexOf(mail);
+      int number = blocks.get(block).indexOf(message);
       if (number >= 0) {
-        long place = (long) block << Integer.SIZE | number;
-        last = place;
-        return place;
+        long location = (long) block << Integer.SIZE | number;
+        lastLocation = location;
+        return location;
       }
     }
     return -1;
   }
 
-  /** The number of a place's block. */
-  static int block(long place) {
-    return (int) (place >>> Integer.SIZE);
+  /** The block number of a location. */
+  static int block(long location) {
+    return (int) (location >>> Integer.SIZE);
   }
 
-  /** The number of a place's mail in its block. */
-  static int mail(long place) {
-    return (int) place;
+  /** The index of a location's message within its block. */
+  static int mail(long location) {
+    return (int) location;
   }
 }

@@ -40,41 +40,41 @@ final class IndexingScheduler implements AutoCloseable {
   private static final long INTERVAL_SECONDS = 30;
   private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-  /** Without so much room, in bytes, nothing more is written down. */
+  /** Indexing stops when less disk space than this is free. */
   private static final long MIN_FREE_BYTES = 1L << 28;
 
-  /** A replica that is away for so many rounds will hardly come back. */
+  /** After a replica has been absent for this many rounds, its index files are deleted. */
   private static final int MAX_ABSENT_ROUNDS = 120;
 
   private static final int MAX_SKIPPED_ROUNDS = 32;
 
   private final Store store;
-  private final ReplicaMailboxReader mailboxes;
-  private final IndexBlockStore files;
-  private final MessageIndexer maker;
-  private final Map<Integer, PartitionIndexUpdater> surveys = new HashMap<>();
+  private final ReplicaMailboxReader mailboxReader;
+  private final IndexBlockStore blockStore;
+  private final MessageIndexer indexer;
+  private final Map<Integer, PartitionIndexUpdater> updaters = new HashMap<>();
 
-  /** How far each replica was at the last survey, and of how many accounts. */
-  private final Map<Integer, LastScan> seen = new HashMap<>();
+  /** Each replica's applied index and accounts at its last scan. */
+  private final Map<Integer, LastScan> lastScans = new HashMap<>();
 
-  /** How many rounds ago each replica was here. */
-  private final Map<Integer, Integer> absences = new HashMap<>();
+  /** For how many consecutive rounds each replica has been absent from this node. */
+  private final Map<Integer, Integer> absentRounds = new HashMap<>();
 
-  /** Whether a round is to begin soon, in which all is seen that was asked for until then. */
-  private final AtomicBoolean isAskedFor = new AtomicBoolean();
+  /** Whether an extra round is queued. It covers all requests made before it begins. */
+  private final AtomicBoolean isRoundQueued = new AtomicBoolean();
 
   private record LastScan(long appliedIndex, Set<AccountId> accounts) {}
 
-  /** With what something went wrong is left alone for a while, longer each time. */
-  private final Map<Integer, Backoff> setbacks = new HashMap<>();
+  /** Partitions that failed, which are skipped for exponentially more rounds each time. */
+  private final Map<Integer, Backoff> backoffs = new HashMap<>();
 
   /**
-   * What went wrong with a partition.
+   * The backoff of a partition.
    *
-   * @param rounds that were left out after the last time, at most
-   * @param left of these
+   * @param rounds the number of rounds to skip after the last failure
+   * @param remainingRounds how many of them remain
    */
-  private record Backoff(int rounds, int left) {
+  private record Backoff(int rounds, int remainingRounds) {
     static final Backoff NONE = new Backoff(0, 0);
 
     Backoff again() {
@@ -83,10 +83,10 @@ final class IndexingScheduler implements AutoCloseable {
     }
   }
 
-  /** A replica is before or after a split that the round did not expect. The next round fits. */
+  /** A partition was split during the round. The next round sees the new layout. */
   private static final class SplitMeanwhileException extends RuntimeException {}
 
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
             Thread rounds = new Thread(task, "mail-texts");
@@ -95,34 +95,38 @@ final class IndexingScheduler implements AutoCloseable {
           });
 
   IndexingScheduler(
-      Store store, ReplicaMailboxReader mailboxes, IndexBlockStore files, MessageIndexer maker) {
-    this.mailboxes = mailboxes;
+      Store store,
+      ReplicaMailboxReader mailboxReader,
+      IndexBlockStore blockStore,
+      MessageIndexer indexer) {
+    this.mailboxReader = mailboxReader;
     this.store = store;
-    this.files = files;
-    this.maker = maker;
+    this.blockStore = blockStore;
+    this.indexer = indexer;
   }
 
   void start() {
-    var unused = thread.scheduleWithFixedDelay(this::round, 1, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    var unused =
+        executor.scheduleWithFixedDelay(this::runRound, 1, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Something is to be written down that was not before. For any thread. */
+  /** Requests an extra round because there is something new to index. Thread-safe. */
   void wakeUp() {
-    if (!isAskedFor.compareAndSet(false, true)) {
+    if (!isRoundQueued.compareAndSet(false, true)) {
       return;
     }
     try {
-      thread.execute(
+      executor.execute(
           () -> {
-            isAskedFor.set(false);
-            round();
+            isRoundQueued.set(false);
+            runRound();
           });
     } catch (RejectedExecutionException e) {
       log.debug("The node is stopping", e);
     }
   }
 
-  private void round() {
+  private void runRound() {
     PartitionLayout layout = store.layout();
     try {
       for (int family = 0; family < layout.initial(); family++) {
@@ -137,86 +141,95 @@ final class IndexingScheduler implements AutoCloseable {
   private void visitFamily(PartitionLayout layout, int family) throws InterruptedException {
     int[] members =
         IntStream.iterate(family, p -> p < layout.count(), p -> p + layout.initial()).toArray();
-    boolean areFilesLost = files.pollFilesLost(family);
-    Map<Integer, Set<AccountId>> wanted = new HashMap<>();
+    boolean areFilesLost = blockStore.pollFilesLost(family);
+    Map<Integer, Set<AccountId>> accountsToKeep = new HashMap<>();
     for (int partition : members) {
       try {
         if (areFilesLost) {
-          // What was in them is among all mails only, and a bad disk will lose it again.
+          // Rebuilding lost files needs a full scan, and a bad disk will lose them again, so back
+          // off.
           postpone(partition);
         }
-        visit(partition, layout.epochOf(partition), accounts -> wanted.put(partition, accounts));
+        visit(
+            partition,
+            layout.epochOf(partition),
+            accounts -> accountsToKeep.put(partition, accounts));
       } catch (SplitMeanwhileException e) {
         forget(partition);
       } catch (RuntimeException e) {
-        if (thread.isShutdown()) {
+        if (executor.isShutdown()) {
           return;
         }
         postpone(partition);
-        files.errorLogger().report("Indexing of partition " + partition + " is postponed", e);
+        blockStore.errorLogger().report("Indexing of partition " + partition + " is postponed", e);
       }
     }
     try {
-      if (wanted.size() == members.length) {
-        files.keepOnly(
-            family, wanted.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+      if (accountsToKeep.size() == members.length) {
+        blockStore.keepOnly(
+            family,
+            accountsToKeep.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
       }
     } catch (UncheckedIOException e) {
-      files.errorLogger().report("Unused index files cannot be deleted", e);
+      blockStore.errorLogger().report("Unused index files cannot be deleted", e);
     }
   }
 
   /**
    * Indexes what is new in a replica.
    *
-   * @param wanted is told whose files are to stay, if that is known
+   * @param accountsToKeep receives the accounts whose files are to be kept, if they are known
    */
-  private void visit(int partition, int epoch, Consumer<Set<AccountId>> wanted)
+  private void visit(int partition, int epoch, Consumer<Set<AccountId>> accountsToKeep)
       throws InterruptedException {
-    boolean isHere = store.hasReplica(partition);
-    absences.merge(partition, isHere ? 0 : 1, (before, now) -> isHere ? 0 : before + now);
+    boolean hasReplica = store.hasReplica(partition);
+    absentRounds.merge(
+        partition, hasReplica ? 0 : 1, (before, now) -> hasReplica ? 0 : before + now);
     boolean isFull = store.diskState() != DiskState.ROOMY;
-    if (isFull || !isHere) {
+    if (isFull || !hasReplica) {
       forget(partition);
-      if (isFull || absences.get(partition) > MAX_ABSENT_ROUNDS) {
-        wanted.accept(Set.of());
+      if (isFull || absentRounds.get(partition) > MAX_ABSENT_ROUNDS) {
+        accountsToKeep.accept(Set.of());
       }
       return;
     }
     long applied = store.status().get(partition).appliedIndex();
     Set<AccountId> accounts =
-        Optional.ofNullable(seen.get(partition))
+        Optional.ofNullable(lastScans.get(partition))
             .filter(before -> before.appliedIndex() == applied)
             .map(LastScan::accounts)
             .orElseGet(() -> accounts(store.reader(partition)));
     requireEpoch(partition, epoch);
-    wanted.accept(accounts);
+    accountsToKeep.accept(accounts);
     LastScan now = new LastScan(applied, accounts);
-    if (now.equals(seen.get(partition)) || !hasRoom() || isLeftOut(partition)) {
+    if (now.equals(lastScans.get(partition)) || !hasRoom() || skipRound(partition)) {
       return;
     }
-    surveys
+    updaters
         .computeIfAbsent(
             partition,
-            unmet ->
+            key ->
                 new PartitionIndexUpdater(
                     store.reader(partition),
                     account -> contents(account, partition),
-                    files,
-                    maker,
+                    blockStore,
+                    indexer,
                     this::hasRoom))
         .update(accounts, Instant.now());
-    setbacks.remove(partition);
-    seen.put(partition, now);
+    backoffs.remove(partition);
+    lastScans.put(partition, now);
   }
 
-  /** An account that moves while it is read would seem to have lost all its mail. */
+  /**
+   * Reads an account's content ids, and fails on a concurrent split: the account would seem to have
+   * lost all its mail.
+   */
   private List<ContentId> contents(AccountId account, int partition) {
     PartitionLayout layout = store.layout();
     if (layout.partitionOf(account.key()) != partition) {
       throw new SplitMeanwhileException();
     }
-    List<ContentId> contents = mailboxes.contents(account);
+    List<ContentId> contents = mailboxReader.contents(account);
     requireEpoch(partition, layout.epochOf(partition));
     return contents;
   }
@@ -230,21 +243,21 @@ final class IndexingScheduler implements AutoCloseable {
   }
 
   private void forget(int partition) {
-    surveys.remove(partition);
-    seen.remove(partition);
+    updaters.remove(partition);
+    lastScans.remove(partition);
   }
 
   private void postpone(int partition) {
     forget(partition);
-    setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
+    backoffs.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
   }
 
-  private boolean isLeftOut(int partition) {
-    Backoff setback = setbacks.getOrDefault(partition, Backoff.NONE);
-    if (setback.left() == 0) {
+  private boolean skipRound(int partition) {
+    Backoff backoff = backoffs.getOrDefault(partition, Backoff.NONE);
+    if (backoff.remainingRounds() == 0) {
       return false;
     }
-    setbacks.put(partition, new Backoff(setback.rounds(), setback.left() - 1));
+    backoffs.put(partition, new Backoff(backoff.rounds(), backoff.remainingRounds() - 1));
     return true;
   }
 
@@ -263,15 +276,15 @@ final class IndexingScheduler implements AutoCloseable {
   }
 
   /**
-   * Stops what is under way where it can be stopped. What is left is one look at a slow disk: a
-   * replica is closed behind whoever reads it, and of a block that is half written there is a file
-   * by another name, which the next one takes away.
+   * Interrupts indexing and waits briefly. At worst one read of a slow disk is still running, which
+   * is safe: a replica closes only after its readers, and a half-written block is a temporary file
+   * that the next write deletes.
    */
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
     try {
-      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         log.warn(
             "The search index is still waiting for the disk; unfinished files will be rebuilt");
       }

@@ -14,30 +14,33 @@ import java.util.Map;
  * line each, which is searched for substrings; their posting lists follow in the same order.
  */
 final class InvertedIndex {
-  /** Of so many words the place is noted; to those between one counts. */
-  private static final int GROUP = 32;
+  /** The offsets are stored for every n-th word; the words in between are found by scanning. */
+  private static final int WORDS_PER_GROUP = 32;
 
-  private final ByteBuffer written;
-  private final int groups;
+  private final ByteBuffer buffer;
+  private final int groupCount;
   private final String words;
-  private final int mailsFrom;
+  private final int postingsStart;
 
-  private InvertedIndex(ByteBuffer written) {
-    this.written = written;
-    this.groups = written.getInt(0);
-    byte[] text = new byte[written.getInt(Integer.BYTES)];
-    int from = 2 * Integer.BYTES * (1 + groups);
-    written.duplicate().position(from).get(text);
+  private InvertedIndex(ByteBuffer buffer) {
+    this.buffer = buffer;
+    this.groupCount = buffer.getInt(0);
+    byte[] text = new byte[buffer.getInt(Integer.BYTES)];
+    int from = 2 * Integer.BYTES * (1 + groupCount);
+    buffer.duplicate().position(from).get(text);
     this.words = new String(text, StandardCharsets.ISO_8859_1);
-    this.mailsFrom = from + text.length;
+    this.postingsStart = from + text.length;
   }
 
-  /** Reads what a {@link Writer} wrote, which begins at 0. */
-  static InvertedIndex read(ByteBuffer written) {
-    return new InvertedIndex(written);
+  /** Reads an index that a {@link Writer} wrote, starting at offset 0. */
+  static InvertedIndex read(ByteBuffer buffer) {
+    return new InvertedIndex(buffer);
   }
 
-  /** Marks the mails that have a word with this in it; a line end is where the word ends. */
+  /**
+   * Marks the messages that have a word containing the pattern. A newline in the pattern matches a
+   * word boundary.
+   */
   void find(String pattern, BitSet found) {
     Cursor cursor = new Cursor();
     int inWord = pattern.charAt(0) == '\n' ? 1 : 0;
@@ -47,58 +50,61 @@ final class InvertedIndex {
     }
   }
 
-  /** Goes through the words, and through their mails with them. */
+  /** Advances through the words and their posting lists together. */
   private final class Cursor {
-    private int word = 1;
-    private int mails = mailsFrom;
+    private int wordOffset = 1;
+    private int postingsOffset = postingsStart;
 
-    /** Marks the mails of the word in which a char lies, and tells where the word ends. */
+    /**
+     * Marks the messages of the word that contains this character offset, and returns where the
+     * word ends.
+     */
     int mark(int at, BitSet found) {
       jump(at);
-      int end = words.indexOf('\n', word);
+      int end = words.indexOf('\n', wordOffset);
       while (end < at) {
-        word = end + 1;
+        wordOffset = end + 1;
         int size = varint();
-        mails += size;
-        end = words.indexOf('\n', word);
+        postingsOffset += size;
+        end = words.indexOf('\n', wordOffset);
       }
       int size = varint();
-      int last = mails + size;
-      int mail = -1;
-      while (mails < last) {
-        mail += varint();
-        found.set(mail);
+      int last = postingsOffset + size;
+      int message = -1;
+      while (postingsOffset < last) {
+        message += varint();
+        found.set(message);
       }
-      word = end + 1;
+      wordOffset = end + 1;
       return end;
     }
 
-    /** To the last noted place that is not behind a char, if it is ahead. */
+    /** Skips ahead to the last group of words that starts at or before this character offset. */
     private void jump(int at) {
       int low = 0;
-      int high = groups - 1;
+      int high = groupCount - 1;
       while (low < high) {
         int middle = (low + high + 1) >>> 1;
-        if (noted(middle, 0) <= at) {
+        if (groupOffset(middle, 0) <= at) {
           low = middle;
         } else {
           high = middle - 1;
         }
       }
-      if (noted(low, 0) > word) {
-        word = noted(low, 0);
-        mails = mailsFrom + noted(low, 1);
+      if (groupOffset(low, 0) > wordOffset) {
+        wordOffset = groupOffset(low, 0);
+        postingsOffset = postingsStart + groupOffset(low, 1);
       }
     }
 
-    private int noted(int group, int number) {
-      return written.getInt(Integer.BYTES * (2 * (1 + group) + number));
+    private int groupOffset(int group, int number) {
+      return buffer.getInt(Integer.BYTES * (2 * (1 + group) + number));
     }
 
     private int varint() {
       int number = 0;
       for (int shift = 0; ; shift += 7) {
-        byte next = written.get(mails++);
+        byte next = buffer.get(postingsOffset++);
         number |= (next & 0x7F) << shift;
         if (next >= 0) {
           return number;
@@ -107,34 +113,36 @@ final class InvertedIndex {
     }
   }
 
-  /** Gathers the words of mails, of one after the other. */
+  /** Collects the words of messages, one message after the other. */
   static final class Writer {
-    private final Map<String, PostingList> words = new HashMap<>();
+    private final Map<String, PostingList> postingsByWord = new HashMap<>();
 
-    /** The mails of a word, as the gaps between their numbers. */
+    /** The messages that contain a word, as the gaps between their numbers. */
     private static final class PostingList {
       private byte[] gaps = new byte[2];
       private int size;
-      private int last = -1;
+      private int lastMessage = -1;
     }
 
     /**
-     * @param mail no lower than the one before
+     * Adds a word of a message.
+     *
+     * @param message the message's number, no lower than in the previous call
      */
-    void add(int mail, String word) {
-      PostingList mails = words.computeIfAbsent(word, unmet -> new PostingList());
-      if (mail > mails.last) {
-        if (mails.size + Integer.BYTES + 1 > mails.gaps.length) {
-          mails.gaps = Arrays.copyOf(mails.gaps, mails.size * 2 + Integer.BYTES + 1);
+    void add(int message, String word) {
+      PostingList postings = postingsByWord.computeIfAbsent(word, key -> new PostingList());
+      if (message > postings.lastMessage) {
+        if (postings.size + Integer.BYTES + 1 > postings.gaps.length) {
+          postings.gaps = Arrays.copyOf(postings.gaps, postings.size * 2 + Integer.BYTES + 1);
         }
-        mails.size += varint(mail - mails.last, mails.gaps, mails.size);
-        mails.last = mail;
+        postings.size += varint(message - postings.lastMessage, postings.gaps, postings.size);
+        postings.lastMessage = message;
       }
     }
 
-    /** How many different words there are. */
+    /** The number of distinct words. */
     int size() {
-      return words.size();
+      return postingsByWord.size();
     }
 
     private static int varint(int number, byte[] to, int at) {
@@ -148,29 +156,29 @@ final class InvertedIndex {
     }
 
     byte[] toBytes() {
-      ByteArrayDataOutput places = ByteStreams.newDataOutput();
-      ByteArrayDataOutput mails = ByteStreams.newDataOutput();
+      ByteArrayDataOutput groupOffsets = ByteStreams.newDataOutput();
+      ByteArrayDataOutput postings = ByteStreams.newDataOutput();
       StringBuilder text = new StringBuilder("\n");
       byte[] size = new byte[Integer.BYTES + 1];
       int number = 0;
-      int mailsSize = 0;
-      for (Map.Entry<String, PostingList> word : words.entrySet()) {
-        if (number++ % GROUP == 0) {
-          places.writeInt(text.length());
-          places.writeInt(mailsSize);
+      int postingsSize = 0;
+      for (Map.Entry<String, PostingList> word : postingsByWord.entrySet()) {
+        if (number++ % WORDS_PER_GROUP == 0) {
+          groupOffsets.writeInt(text.length());
+          groupOffsets.writeInt(postingsSize);
         }
         text.append(word.getKey()).append('\n');
         int sizeSize = varint(word.getValue().size, size, 0);
-        mails.write(size, 0, sizeSize);
-        mails.write(word.getValue().gaps, 0, word.getValue().size);
-        mailsSize += sizeSize + word.getValue().size;
+        postings.write(size, 0, sizeSize);
+        postings.write(word.getValue().gaps, 0, word.getValue().size);
+        postingsSize += sizeSize + word.getValue().size;
       }
       ByteArrayDataOutput all = ByteStreams.newDataOutput();
-      all.writeInt((number + GROUP - 1) / GROUP);
+      all.writeInt((number + WORDS_PER_GROUP - 1) / WORDS_PER_GROUP);
       all.writeInt(text.length());
-      all.write(places.toByteArray());
+      all.write(groupOffsets.toByteArray());
       all.write(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-      all.write(mails.toByteArray());
+      all.write(postings.toByteArray());
       return all.toByteArray();
     }
   }

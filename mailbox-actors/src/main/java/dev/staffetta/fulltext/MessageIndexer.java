@@ -25,43 +25,44 @@ import org.apache.pekko.util.ByteString;
  * long as it has worked, because mail traffic has priority.
  */
 final class MessageIndexer {
-  /** Mails that are read in one go. */
+  /** The maximum number of messages read in one batch. */
   private static final int BATCH_SIZE = 64;
 
-  /** Text that is read in one go, in bytes; some more when the last mail has much. */
+  /** The amount of text read in one batch; the last message may exceed it. */
   private static final long BATCH_BYTES = 512 * 1024;
 
-  /** A mail with more text, in bytes, is read whenever somebody searches: there are few. */
+  /**
+   * A message with more text is not indexed but read at every search. There are few such messages.
+   */
   private static final long MAX_TEXT_BYTES = 512 * 1024;
 
   private static final long TIMEOUT_SECONDS = 60;
 
-  private final ContentStore contents;
+  private final ContentStore contentStore;
 
-  MessageIndexer(ContentStore contents) {
-    this.contents = contents;
+  MessageIndexer(ContentStore contentStore) {
+    this.contentStore = contentStore;
   }
 
   /**
-   * Writes down the first of these mails, as many as one block holds; those that are gone are left
-   * out.
+   * Indexes as many of these messages as fit into one block, skipping those that no longer exist.
    *
-   * @param mails ascending
-   * @return how many it were
+   * @param messages the content ids, ascending
+   * @return how many were processed
    */
-  int index(AccountId account, List<ContentId> mails, SearchIndexBlockWriter block)
+  int index(AccountId account, List<ContentId> messages, SearchIndexBlockWriter block)
       throws InterruptedException {
     int done = 0;
-    while (done < mails.size() && !block.isFull()) {
+    while (done < messages.size() && !block.isFull()) {
       long start = System.nanoTime();
-      List<ContentId> next = mails.subList(done, Math.min(mails.size(), done + BATCH_SIZE));
+      List<ContentId> next = messages.subList(done, Math.min(messages.size(), done + BATCH_SIZE));
       done += read(account, next, block);
       TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
     }
     return done;
   }
 
-  /** A mail whose texts are to be read. */
+  /** A message whose text has yet to be read. */
   private record UnindexedMessage(
       ContentId id, MessageSummary summary, SearchableTextExtractor texts, boolean isTooLong) {
     static UnindexedMessage of(ContentId id, MessageSummary summary) {
@@ -69,67 +70,69 @@ final class MessageIndexer {
       return new UnindexedMessage(id, summary, texts, texts.size() > MAX_TEXT_BYTES);
     }
 
-    /** In pieces that are small enough to be read together with others. */
+    /** The text's byte ranges, each small enough for a batched read. */
     List<SmallRange> ranges() {
-      List<SmallRange> stretches = new ArrayList<>();
+      List<SmallRange> ranges = new ArrayList<>();
       for (Extent extent : isTooLong ? List.<Extent>of() : texts.extents()) {
         for (long from = 0; from < extent.length(); from += ContentStore.MAX_SMALL_BYTES) {
           int length = (int) Math.min(ContentStore.MAX_SMALL_BYTES, extent.length() - from);
-          stretches.add(new SmallRange(id, extent.offset() + from, length));
+          ranges.add(new SmallRange(id, extent.offset() + from, length));
         }
       }
-      return stretches;
+      return ranges;
     }
   }
 
-  private int read(AccountId account, List<ContentId> mails, SearchIndexBlockWriter block)
+  private int read(AccountId account, List<ContentId> messages, SearchIndexBlockWriter block)
       throws InterruptedException {
-    List<Optional<MessageSummary>> summaries = await(contents.summariesOfExisting(account, mails));
+    List<Optional<MessageSummary>> summaries =
+        await(contentStore.summariesOfExisting(account, messages));
     List<UnindexedMessage> unread = new ArrayList<>();
     int done = 0;
     for (long bytes = 0; done < summaries.size() && bytes < BATCH_BYTES; done++) {
       Optional<MessageSummary> summary = summaries.get(done);
       if (summary.isPresent()) {
-        UnindexedMessage mail = UnindexedMessage.of(mails.get(done), summary.get());
-        unread.add(mail);
-        bytes += mail.isTooLong() ? 0 : mail.texts().size();
+        UnindexedMessage message = UnindexedMessage.of(messages.get(done), summary.get());
+        unread.add(message);
+        bytes += message.isTooLong() ? 0 : message.texts().size();
       }
     }
-    List<SmallRange> stretches = unread.stream().flatMap(mail -> mail.ranges().stream()).toList();
+    List<SmallRange> ranges =
+        unread.stream().flatMap(message -> message.ranges().stream()).toList();
     Iterator<Optional<ByteString>> read =
-        (stretches.isEmpty()
+        (ranges.isEmpty()
                 ? List.<Optional<ByteString>>of()
-                : await(contents.readSmall(account, stretches)))
+                : await(contentStore.readSmall(account, ranges)))
             .iterator();
-    for (UnindexedMessage mail : unread) {
-      add(mail, read, block);
+    for (UnindexedMessage message : unread) {
+      add(message, read, block);
     }
     return done;
   }
 
   private static void add(
-      UnindexedMessage mail, Iterator<Optional<ByteString>> read, SearchIndexBlockWriter block) {
+      UnindexedMessage message, Iterator<Optional<ByteString>> read, SearchIndexBlockWriter block) {
     MessageWords words = new MessageWords();
-    boolean isThere = true;
-    if (mail.isTooLong()) {
+    boolean exists = true;
+    if (message.isTooLong()) {
       words.markUnindexed();
     } else {
       List<byte[]> texts = new ArrayList<>();
-      for (Extent extent : mail.texts().extents()) {
+      for (Extent extent : message.texts().extents()) {
         ByteArrayOutputStream text = new ByteArrayOutputStream((int) extent.length());
         for (long from = 0; from < extent.length(); from += ContentStore.MAX_SMALL_BYTES) {
-          Optional<ByteString> piece = read.next();
-          isThere &= piece.isPresent();
-          piece.ifPresent(bytes -> text.writeBytes(bytes.toArrayUnsafe()));
+          Optional<ByteString> chunk = read.next();
+          exists &= chunk.isPresent();
+          chunk.ifPresent(bytes -> text.writeBytes(bytes.toArrayUnsafe()));
         }
         texts.add(text.toByteArray());
       }
-      if (isThere) {
-        mail.texts().extract(texts, words);
+      if (exists) {
+        message.texts().extract(texts, words);
       }
     }
-    if (isThere) {
-      block.add(mail.id(), EmailSearchText.of(mail.summary()), words);
+    if (exists) {
+      block.add(message.id(), EmailSearchText.of(message.summary()), words);
     }
   }
 

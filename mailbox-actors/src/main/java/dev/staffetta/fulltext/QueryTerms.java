@@ -6,19 +6,21 @@ import java.util.List;
 /**
  * The words that a message must contain to match a search text.
  *
- * @param patterns each is in a word with a line end before and behind it; none: the text says
- *     nothing of words
- * @param isExact whether a mail that has them surely has the text
+ * @param patterns substrings of words, in which a newline marks a word boundary; empty if the text
+ *     has no words
+ * @param isExact whether a message that matches the patterns is certain to contain the text
  */
 record QueryTerms(List<String> patterns, boolean isExact) {
-  /** Of a longer text the first words tell enough; each is looked for in all words there are. */
+  /**
+   * Only the first words of a longer text are used, because each one is searched for in all words.
+   */
   private static final int MAX_TERMS = 8;
 
   QueryTerms {
     patterns = List.copyOf(patterns);
   }
 
-  /** Of a folded text. */
+  /** Derives the terms from a case-folded text. */
   static QueryTerms of(String text) {
     List<String> patterns = new ArrayList<>();
     int length = text.length();
@@ -29,7 +31,10 @@ record QueryTerms(List<String> patterns, boolean isExact) {
           i++;
         }
         patterns.add(
-            pattern(Utf8Octets.of(text.substring(start, i)), begins(text, start), ends(text, i)));
+            pattern(
+                Utf8Octets.of(text.substring(start, i)),
+                isWordStart(text, start),
+                isWordEnd(text, i)));
       }
     }
     boolean isOneWord =
@@ -40,14 +45,17 @@ record QueryTerms(List<String> patterns, boolean isExact) {
         patterns, isOneWord && Utf8Octets.of(text).length() <= SearchTokenizer.MAX_UNSPLIT_BYTES);
   }
 
-  /** Whether a word begins here wherever the text stands; what joins may be joined to others. */
-  private static boolean begins(String text, int start) {
+  /**
+   * Whether this is a word boundary in any context. A leading joining character may connect the
+   * word to text before it.
+   */
+  private static boolean isWordStart(String text, int start) {
     return start > 1 || (start == 1 && !SearchTokenizer.isJoining(text.charAt(0)));
   }
 
-  private static boolean ends(String text, int end) {
-    int behind = text.length() - end;
-    return behind > 1 || (behind == 1 && !SearchTokenizer.isJoining(text.charAt(end)));
+  private static boolean isWordEnd(String text, int end) {
+    int remaining = text.length() - end;
+    return remaining > 1 || (remaining == 1 && !SearchTokenizer.isJoining(text.charAt(end)));
   }
 
   private static String pattern(String word, boolean begins, boolean ends) {

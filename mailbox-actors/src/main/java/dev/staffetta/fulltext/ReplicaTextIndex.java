@@ -34,50 +34,50 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTextIndex.class);
 
-  private static final int MIN_READERS = 2;
+  private static final int MIN_SEARCH_THREADS = 2;
 
   private final Store store;
-  private final IndexBlockStore files;
-  private final IndexingScheduler rounds;
+  private final IndexBlockStore blockStore;
+  private final IndexingScheduler scheduler;
 
-  /** Its own: who waits for a slow disk here must not keep mail that comes from being written. */
-  private final ExecutorService readers;
+  /** A separate pool, so that searches waiting for a slow disk do not delay deliveries. */
+  private final ExecutorService searchExecutor;
 
-  /** Accounts that have their note, as far as it was seen lately. */
-  private final Cache<AccountId, Boolean> noted =
+  /** Accounts recently known to be marked as searched. */
+  private final Cache<AccountId, Boolean> markedAccounts =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).maximumSize(10_000).build();
 
-  private ReplicaTextIndex(Store store, IndexBlockStore files, IndexingScheduler rounds) {
+  private ReplicaTextIndex(Store store, IndexBlockStore blockStore, IndexingScheduler scheduler) {
     this.store = store;
-    this.files = files;
-    this.rounds = rounds;
-    this.readers =
+    this.blockStore = blockStore;
+    this.scheduler = scheduler;
+    this.searchExecutor =
         Executors.newFixedThreadPool(
-            Math.max(MIN_READERS, Runtime.getRuntime().availableProcessors()),
+            Math.max(MIN_SEARCH_THREADS, Runtime.getRuntime().availableProcessors()),
             new ThreadFactoryBuilder().setNameFormat("mail-texts-%d").setDaemon(true).build());
   }
 
   /**
-   * Starts to write down texts, until it is closed.
+   * Starts indexing in the background, until the index is closed.
    *
-   * @param directory of its own; may be emptied at any time
+   * @param directory used only by the index; may be emptied at any time
    */
   public static ReplicaTextIndex start(
       Store store, ReplicaMailboxReader mailboxes, ContentStore contents, Path directory) {
-    IndexBlockStore files =
+    IndexBlockStore blockStore =
         new IndexBlockStore(directory, key -> store.partitionOf(key) % store.initialPartitions());
-    IndexingScheduler rounds =
-        new IndexingScheduler(store, mailboxes, files, new MessageIndexer(contents));
-    rounds.start();
-    return new ReplicaTextIndex(store, files, rounds);
+    IndexingScheduler scheduler =
+        new IndexingScheduler(store, mailboxes, blockStore, new MessageIndexer(contents));
+    scheduler.start();
+    return new ReplicaTextIndex(store, blockStore, scheduler);
   }
 
   @Override
   public void warmUp(AccountId account) {
-    if (noted.getIfPresent(account) != null) {
+    if (markedAccounts.getIfPresent(account) != null) {
       return;
     }
-    noted.put(account, true);
+    markedAccounts.put(account, true);
     int partition = store.partitionOf(account.key());
     byte[] key = StoreKeys.accountWithNote(AccountDataTypes.SEARCH.name(), account.key());
     CompletionStage<Optional<byte[]>> note =
@@ -85,13 +85,13 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
             ? store.read(partition, reader -> reader.get(key))
             : store.getAtLeader(partition, List.of(key)).thenApply(values -> values.get(0));
     note.thenCompose(
-            there ->
-                there.isPresent()
+            existing ->
+                existing.isPresent()
                     ? CompletableFuture.completedStage(null)
                     : store
                         .writeAtLeader(
                             partition, WriteBatch.builder().put(key, new byte[0]).build())
-                        .thenRun(rounds::wakeUp))
+                        .thenRun(scheduler::wakeUp))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -113,52 +113,56 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
       AccountId account, List<SearchTerm> texts) {
     return texts.isEmpty()
         ? TextIndex.EMPTY.find(account, texts)
-        : ask(account, here -> here.find(texts), () -> TextIndex.EMPTY.find(account, texts));
+        : ask(account, index -> index.find(texts), () -> TextIndex.EMPTY.find(account, texts));
   }
 
   @Override
   public CompletionStage<List<Optional<SortFields>>> sortFields(
-      AccountId account, List<ContentId> mails) {
+      AccountId account, List<ContentId> messages) {
     warmUp(account);
     return ask(
-        account, here -> here.headings(mails), () -> TextIndex.EMPTY.sortFields(account, mails));
+        account,
+        index -> index.headings(messages),
+        () -> TextIndex.EMPTY.sortFields(account, messages));
   }
 
   private <T> CompletionStage<T> ask(
       AccountId account,
-      Function<AccountSearchIndex, T> question,
-      Supplier<CompletionStage<T>> otherwise) {
+      Function<AccountSearchIndex, T> query,
+      Supplier<CompletionStage<T>> fallback) {
     if (!store.hasReplica(store.partitionOf(account.key()))) {
-      return otherwise.get();
+      return fallback.get();
     }
     try {
       return CompletableFuture.supplyAsync(
-              () -> question.apply(new AccountSearchIndex(files, account)), readers)
+              () -> query.apply(new AccountSearchIndex(blockStore, account)), searchExecutor)
           .exceptionallyCompose(
               failure -> {
-                files
+                blockStore
                     .errorLogger()
                     .report(
                         "Searching the messages of "
                             + account
                             + " directly: their index cannot be read",
                         failure);
-                return otherwise.get();
+                return fallback.get();
               });
     } catch (RejectedExecutionException e) {
-      return otherwise.get(); // The node is stopping.
+      return fallback.get(); // The node is stopping.
     }
   }
 
-  /** Looks now whether there is something to write down. */
+  /** Starts an indexing round now. */
   void wakeUp() {
-    rounds.wakeUp();
+    scheduler.wakeUp();
   }
 
-  /** Stops behind what is under way. To be called before the store is closed. */
+  /**
+   * Stops indexing, and lets running searches finish. Must be called before the store is closed.
+   */
   @Override
   public void close() {
-    readers.shutdown();
-    rounds.close();
+    searchExecutor.shutdown();
+    scheduler.close();
   }
 }

@@ -19,25 +19,25 @@ import java.util.zip.CRC32;
  */
 final class SearchIndexBlock {
   /**
-   * Another one when the form changes, or what is read of mails: how texts are decoded, folded, and
-   * cut into words. Some of that is Java's, and not the same in each. Who meets another form makes
-   * the file anew.
+   * Must change with the file format, and with how texts are decoded, folded and split into words.
+   * Some of that depends on the Java version, which is therefore included. A file with another
+   * version is rebuilt.
    */
   static final int FORMAT_VERSION = 0x53544602 + (Runtime.version().feature() << Byte.SIZE);
 
-  /** Marks of a mail. */
+  /** Message flag: it has an attachment. */
   static final int HAS_ATTACHMENT = 1;
 
-  /** Its words are in the lists. */
+  /** Message flag: its words are indexed. */
   static final int HAS_WORDS = 2;
 
-  /** Of its subject only the beginning is here. */
+  /** Message flag: its subject is truncated. */
   static final int IS_SUBJECT_CUT = 4;
 
-  /** It has a date of its own. */
+  /** Message flag: it has a sent date. */
   static final int HAS_DATE = 8;
 
-  /** The sections of a file, in their order: before them stand the size and CRC-32 of each. */
+  /** The sections of a file, in order. The header before them holds the size and CRC-32 of each. */
   enum Section {
     IDS(0),
     MARKS(1),
@@ -67,29 +67,36 @@ final class SearchIndexBlock {
     }
   }
 
-  private static final int SECTIONS = Section.values().length;
-  static final int HEAD_BYTES = Integer.BYTES * (1 + 2 * SECTIONS);
+  private static final int SECTION_COUNT = Section.values().length;
+  static final int HEAD_BYTES = Integer.BYTES * (1 + 2 * SECTION_COUNT);
 
-  /** Ids that are read together by who needs few at a time. */
+  /** How many ids are read together for lazy access. */
   private static final int IDS_PER_READ = 256;
 
   private final IndexBlockSource file;
-  private final ByteBuffer head;
-  private final int size;
+  private final ByteBuffer header;
+  private final int messageCount;
 
-  /** Which mails have a text: surely, or perhaps. */
+  /**
+   * The result of a search in a block.
+   *
+   * @param sure the messages that certainly match
+   * @param open the messages that may match
+   */
   record Matches(BitSet sure, BitSet open) {}
 
   /**
-   * @throws DamagedBlockException if it is none, or not all of one
+   * Opens a block.
+   *
+   * @throws DamagedBlockException if the file is not a block or is incomplete
    */
   SearchIndexBlock(IndexBlockSource file) {
     this.file = file;
     if (file.size() <= HEAD_BYTES) {
       throw new DamagedBlockException("it has " + file.size() + " bytes");
     }
-    this.head = ByteBuffer.wrap(file.read(0, HEAD_BYTES));
-    if (head.getInt(0) != FORMAT_VERSION) {
+    this.header = ByteBuffer.wrap(file.read(0, HEAD_BYTES));
+    if (header.getInt(0) != FORMAT_VERSION) {
       throw new DamagedBlockException("it has an unknown format");
     }
     long length = HEAD_BYTES;
@@ -102,11 +109,11 @@ final class SearchIndexBlock {
     if (sizeOf(Section.IDS) < IndexBlockIds.BYTES) {
       throw new DamagedBlockException("it contains no messages");
     }
-    this.size = ids().size();
+    this.messageCount = ids().size();
   }
 
   private int sizeOf(Section section) {
-    return head.getInt(Integer.BYTES * (1 + 2 * section.number));
+    return header.getInt(Integer.BYTES * (1 + 2 * section.number));
   }
 
   private long startOf(Section section) {
@@ -121,28 +128,28 @@ final class SearchIndexBlock {
     byte[] bytes = file.read(startOf(section), sizeOf(section));
     CRC32 crc = new CRC32();
     crc.update(bytes);
-    if ((int) crc.getValue() != head.getInt(Integer.BYTES * (2 + 2 * section.number))) {
+    if ((int) crc.getValue() != header.getInt(Integer.BYTES * (2 + 2 * section.number))) {
       throw new DamagedBlockException(section + " is corrupt");
     }
     return ByteBuffer.wrap(bytes);
   }
 
-  /** How many mails. */
+  /** The number of messages. */
   int size() {
-    return size;
+    return messageCount;
   }
 
-  /** In bytes. */
+  /** The size of the file in bytes. */
   long bytes() {
     return file.size();
   }
 
-  /** The ids of its mails. */
+  /** The ids of the messages, loaded at once. */
   IndexBlockIds ids() {
     return IndexBlockIds.inMemory(section(Section.IDS));
   }
 
-  /** The same, read as they are asked for. */
+  /** The ids of the messages, read on demand. */
   IndexBlockIds lazyIds() {
     return IndexBlockIds.onDisk(
         (from, count) ->
@@ -150,38 +157,40 @@ final class SearchIndexBlock {
                 file.read(
                     startOf(Section.IDS) + (long) from * IndexBlockIds.BYTES,
                     count * IndexBlockIds.BYTES)),
-        size,
+        messageCount,
         IDS_PER_READ);
   }
 
-  /** Looks for some texts, which are case-folded, in all mails; in their order. */
+  /**
+   * Searches all messages for case-folded terms, and returns the matches in the order of the terms.
+   */
   List<Matches> find(List<SearchTerm> texts) {
-    BlockSearch look = new BlockSearch();
-    return texts.stream().map(look::find).toList();
+    BlockSearch search = new BlockSearch();
+    return texts.stream().map(search::find).toList();
   }
 
-  /** One look for several texts: what is looked through is read once, as it is much. */
+  /** One search for several terms. Sections are large, so each is read only once. */
   private final class BlockSearch {
     private final Map<Section, TextColumn> columns = new EnumMap<>(Section.class);
-    private final Map<Section, InvertedIndex> words = new EnumMap<>(Section.class);
-    private final ByteBuffer marks = section(Section.MARKS);
+    private final Map<Section, InvertedIndex> wordIndexes = new EnumMap<>(Section.class);
+    private final ByteBuffer messageFlags = section(Section.MARKS);
 
-    Matches find(SearchTerm sought) {
-      Matches matches = new Matches(new BitSet(size), new BitSet(size));
-      String text = sought.text();
-      String plain = AccentFolder.foldCaseFolded(text);
-      for (TextField where : sought.where()) {
-        switch (where) {
-          case FROM -> inColumn(Section.FROM, plain, matches);
-          case TO -> inColumn(Section.TO, plain, matches);
-          case CC -> inColumn(Section.CC, plain, matches);
-          case BCC -> inColumn(Section.BCC, plain, matches);
+    Matches find(SearchTerm term) {
+      Matches matches = new Matches(new BitSet(messageCount), new BitSet(messageCount));
+      String text = term.text();
+      String unaccented = AccentFolder.foldCaseFolded(text);
+      for (TextField field : term.where()) {
+        switch (field) {
+          case FROM -> inColumn(Section.FROM, unaccented, matches);
+          case TO -> inColumn(Section.TO, unaccented, matches);
+          case CC -> inColumn(Section.CC, unaccented, matches);
+          case BCC -> inColumn(Section.BCC, unaccented, matches);
           case SUBJECT -> {
             inColumn(Section.SUBJECT, text, matches);
             matches.open().or(marked(IS_SUBJECT_CUT));
           }
-          case VISIBLE_SUBJECT -> inColumn(Section.VISIBLE_SUBJECT, plain, matches);
-          case FILE_NAME -> inColumn(Section.FILE_NAMES, plain, matches);
+          case VISIBLE_SUBJECT -> inColumn(Section.VISIBLE_SUBJECT, unaccented, matches);
+          case FILE_NAME -> inColumn(Section.FILE_NAMES, unaccented, matches);
           case HEADER -> inWords(List.of(Section.HEADER_WORDS), QueryTerms.of(text), matches);
           case BODY ->
               inWords(
@@ -189,7 +198,7 @@ final class SearchIndexBlock {
           case VISIBLE_BODY ->
               inWords(
                   List.of(Section.BODY_WORDS, Section.VISIBLE_WORDS),
-                  QueryTerms.of(plain),
+                  QueryTerms.of(unaccented),
                   matches);
           case ATTACHMENT -> matches.sure().or(marked(HAS_ATTACHMENT));
         }
@@ -204,58 +213,58 @@ final class SearchIndexBlock {
           .find(Utf8Octets.of(text), matches.sure());
     }
 
-    private void inWords(List<Section> sections, QueryTerms sought, Matches matches) {
+    private void inWords(List<Section> sections, QueryTerms term, Matches matches) {
       BitSet all = marked(HAS_WORDS);
-      BitSet unread = new BitSet(size);
-      unread.set(0, size);
-      unread.andNot(all);
-      matches.open().or(unread);
-      for (String pattern : sought.patterns()) {
-        BitSet having = new BitSet(size);
+      BitSet unindexed = new BitSet(messageCount);
+      unindexed.set(0, messageCount);
+      unindexed.andNot(all);
+      matches.open().or(unindexed);
+      for (String pattern : term.patterns()) {
+        BitSet matching = new BitSet(messageCount);
         for (Section section : sections) {
-          words
-              .computeIfAbsent(section, unmet -> InvertedIndex.read(section(unmet)))
-              .find(pattern, having);
+          wordIndexes
+              .computeIfAbsent(section, key -> InvertedIndex.read(section(key)))
+              .find(pattern, matching);
         }
-        all.and(having);
+        all.and(matching);
       }
-      (sought.isExact() ? matches.sure() : matches.open()).or(all);
+      (term.isExact() ? matches.sure() : matches.open()).or(all);
     }
 
     private BitSet marked(int mark) {
-      BitSet marked = new BitSet(size);
-      for (int mail = 0; mail < size; mail++) {
-        marked.set(mail, (marks.get(mail) & mark) != 0);
+      BitSet marked = new BitSet(messageCount);
+      for (int message = 0; message < messageCount; message++) {
+        marked.set(message, (messageFlags.get(message) & mark) != 0);
       }
       return marked;
     }
   }
 
   private TextColumn column(Section section) {
-    return TextColumn.read(section(section), size);
+    return TextColumn.read(section(section), messageCount);
   }
 
-  /** What all mails are ordered by. */
+  /** The sort fields of all messages. */
   Headings headings() {
     return new Headings();
   }
 
-  /** The headings of all mails, made as they are asked for. */
+  /** The sort fields of all messages, decoded on demand. */
   final class Headings {
     private final TextColumn from = column(Section.FIRST_FROM);
     private final TextColumn to = column(Section.FIRST_TO);
     private final TextColumn subject = column(Section.BASE_SUBJECT);
     private final ByteBuffer dates = section(Section.DATES);
-    private final ByteBuffer marks = section(Section.MARKS);
+    private final ByteBuffer messageFlags = section(Section.MARKS);
 
-    SortFields of(int mail) {
+    SortFields of(int message) {
       return new SortFields(
-          from.get(mail),
-          to.get(mail),
-          subject.get(mail),
-          (marks.get(mail) & HAS_DATE) == 0
+          from.get(message),
+          to.get(message),
+          subject.get(message),
+          (messageFlags.get(message) & HAS_DATE) == 0
               ? OptionalLong.empty()
-              : OptionalLong.of(dates.getLong(mail * Long.BYTES)));
+              : OptionalLong.of(dates.getLong(message * Long.BYTES)));
     }
   }
 }

@@ -22,33 +22,36 @@ import java.util.zip.CRC32;
  * Builds a {@link SearchIndexBlock}, one message at a time. Takes about 20 MB of memory when full.
  */
 final class SearchIndexBlockWriter {
-  /** Mails in a block. */
+  /** The maximum number of messages in a block. */
   static final int MAX_MAILS = 4096;
 
-  /** Different words in a block; some more when its last mail has many. */
+  /** The maximum number of distinct words in a block; the last message may exceed it. */
   private static final int MAX_WORDS = 100_000;
 
-  /** Chars of its headings; a few octets that a sender chooses may fold to very many. */
+  /**
+   * The maximum total length of a block's header fields, in characters. A few octets chosen by a
+   * sender may fold to very many.
+   */
   private static final long MAX_TEXT_CHARS = 8_000_000;
 
   private final List<ContentId> ids = new ArrayList<>();
   private final List<EmailSearchText> texts = new ArrayList<>();
-  private long textSize;
-  private final ByteArrayDataOutput marks = ByteStreams.newDataOutput();
+  private long textChars;
+  private final ByteArrayDataOutput messageFlags = ByteStreams.newDataOutput();
   private final InvertedIndex.Writer headerWords = new InvertedIndex.Writer();
   private final InvertedIndex.Writer bodyWords = new InvertedIndex.Writer();
   private final InvertedIndex.Writer sourceWords = new InvertedIndex.Writer();
   private final InvertedIndex.Writer visibleWords = new InvertedIndex.Writer();
 
-  /** The different words of one mail, as far as there are not too many to be written down. */
+  /** The distinct words of one message, unless there are too many to index. */
   static final class MessageWords implements SearchableTextExtractor.Listener {
-    /** More have no mails but those that hold something else than text. */
+    /** Only messages that contain something other than text have more words. */
     private static final int MAX_WORDS_PER_MESSAGE = 10_000;
 
     private final Set<String> header = new HashSet<>();
     private final Set<String> body = new HashSet<>();
     private final Set<String> visible = new HashSet<>();
-    private boolean isTooMuch;
+    private boolean isUnindexed;
 
     @Override
     public void header(String text) {
@@ -67,32 +70,32 @@ final class SearchIndexBlockWriter {
 
     private void add(String text, Set<String> to) {
       SearchTokenizer.tokenize(text, to::add);
-      isTooMuch |= to.size() > MAX_WORDS_PER_MESSAGE;
+      isUnindexed |= to.size() > MAX_WORDS_PER_MESSAGE;
     }
 
-    /** This mail has to be read whenever somebody searches. */
+    /** Leaves this message's words unindexed, so that every search reads it directly. */
     void markUnindexed() {
-      isTooMuch = true;
+      isUnindexed = true;
     }
   }
 
-  /** Adds a mail, whose id is higher than the one before. */
+  /** Adds a message. Ids must be added in ascending order. */
   void add(ContentId id, EmailSearchText text, MessageWords words) {
-    int mail = ids.size();
+    int message = ids.size();
     ids.add(id);
     texts.add(text);
-    textSize += text.fields().stream().mapToInt(String::length).sum();
-    marks.writeByte(
+    textChars += text.fields().stream().mapToInt(String::length).sum();
+    messageFlags.writeByte(
         (text.hasAttachment() ? SearchIndexBlock.HAS_ATTACHMENT : 0)
-            | (words.isTooMuch ? 0 : SearchIndexBlock.HAS_WORDS)
+            | (words.isUnindexed ? 0 : SearchIndexBlock.HAS_WORDS)
             | (text.isSubjectTruncated() ? SearchIndexBlock.IS_SUBJECT_CUT : 0)
             | (text.sentAt().isPresent() ? SearchIndexBlock.HAS_DATE : 0));
-    if (!words.isTooMuch) {
-      words.header.forEach(word -> headerWords.add(mail, word));
+    if (!words.isUnindexed) {
+      words.header.forEach(word -> headerWords.add(message, word));
       for (String word : words.body) {
-        (words.visible.contains(word) ? bodyWords : sourceWords).add(mail, word);
+        (words.visible.contains(word) ? bodyWords : sourceWords).add(message, word);
       }
-      Sets.difference(words.visible, words.body).forEach(word -> visibleWords.add(mail, word));
+      Sets.difference(words.visible, words.body).forEach(word -> visibleWords.add(message, word));
     }
   }
 
@@ -104,10 +107,10 @@ final class SearchIndexBlockWriter {
     return ids.size() >= MAX_MAILS
         || headerWords.size() + bodyWords.size() + sourceWords.size() + visibleWords.size()
             >= MAX_WORDS
-        || textSize >= MAX_TEXT_CHARS;
+        || textChars >= MAX_TEXT_CHARS;
   }
 
-  /** The file. */
+  /** Serializes the block. */
   byte[] toBytes() {
     Map<Section, byte[]> sections = new EnumMap<>(Section.class);
     ByteArrayDataOutput numbers = ByteStreams.newDataOutput();
@@ -116,7 +119,7 @@ final class SearchIndexBlockWriter {
       numbers.writeLong(id.low());
     }
     sections.put(Section.IDS, numbers.toByteArray());
-    sections.put(Section.MARKS, marks.toByteArray());
+    sections.put(Section.MARKS, messageFlags.toByteArray());
     ByteArrayDataOutput dates = ByteStreams.newDataOutput();
     texts.forEach(text -> dates.writeLong(text.sentAt().orElse(0L)));
     sections.put(Section.DATES, dates.toByteArray());

@@ -12,17 +12,17 @@ import java.util.List;
  * as a single string.
  */
 final class TextColumn {
-  /** Where the text of each mail ends. */
-  private final int[] ends;
+  /** The end offset of each message's text. */
+  private final int[] endOffsets;
 
   private final String octets;
 
-  private TextColumn(int[] ends, String octets) {
-    this.ends = ends;
+  private TextColumn(int[] endOffsets, String octets) {
+    this.endOffsets = endOffsets;
     this.octets = octets;
   }
 
-  /** The column of these texts, which {@link #read} reads. */
+  /** Encodes the texts as a column, for {@link #read}. */
   static byte[] write(List<String> texts) {
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     StringBuilder all = new StringBuilder();
@@ -34,33 +34,34 @@ final class TextColumn {
     return out.toByteArray();
   }
 
-  static TextColumn read(ByteBuffer written, int mails) {
-    int[] ends = new int[mails];
-    written.duplicate().asIntBuffer().get(ends);
-    byte[] octets = new byte[written.remaining() - mails * Integer.BYTES];
-    written.duplicate().position(written.position() + mails * Integer.BYTES).get(octets);
-    return new TextColumn(ends, new String(octets, StandardCharsets.ISO_8859_1));
+  static TextColumn read(ByteBuffer buffer, int messageCount) {
+    int[] endOffsets = new int[messageCount];
+    buffer.duplicate().asIntBuffer().get(endOffsets);
+    byte[] octets = new byte[buffer.remaining() - messageCount * Integer.BYTES];
+    buffer.duplicate().position(buffer.position() + messageCount * Integer.BYTES).get(octets);
+    return new TextColumn(endOffsets, new String(octets, StandardCharsets.ISO_8859_1));
   }
 
-  /** Marks the mails whose text has these octets in it. */
+  /** Marks the messages whose text contains these octets. */
   void find(String wanted, BitSet found) {
     if (wanted.isEmpty()) {
-      found.set(0, ends.length);
+      found.set(0, endOffsets.length);
       return;
     }
-    int mail = 0;
+    int message = 0;
     int at = octets.indexOf(wanted);
     while (at >= 0) {
-      while (ends[mail] <= at) {
-        mail++;
+      while (endOffsets[message] <= at) {
+        message++;
       }
-      boolean isWhole = at + wanted.length() <= ends[mail];
-      found.set(mail, found.get(mail) || isWhole);
-      at = octets.indexOf(wanted, isWhole ? ends[mail] : at + 1);
+      boolean isWhole = at + wanted.length() <= endOffsets[message];
+      found.set(message, found.get(message) || isWhole);
+      at = octets.indexOf(wanted, isWhole ? endOffsets[message] : at + 1);
     }
   }
 
-  String get(int mail) {
-    return Utf8Octets.text(octets.substring(mail == 0 ? 0 : ends[mail - 1], ends[mail]));
+  String get(int message) {
+    return Utf8Octets.text(
+        octets.substring(message == 0 ? 0 : endOffsets[message - 1], endOffsets[message]));
   }
 }
