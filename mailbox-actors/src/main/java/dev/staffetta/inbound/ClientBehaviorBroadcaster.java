@@ -17,40 +17,41 @@ final class ClientBehaviorBroadcaster {
   private ClientBehaviorBroadcaster() {}
 
   /**
-   * A client behaved badly.
+   * An SMTP client misbehaved.
    *
-   * @param client its address
-   * @param node that saw it, as it calls itself while it runs
+   * @param client its IP address
+   * @param node a random id of the running node that saw it
    */
   @JsonTypeName("SharedConduct.Offended")
   public record ClientMisbehaved(String client, String node) implements EntityMessage {}
 
-  /** The conduct of clients as this node knows it, and hears of it. */
+  /** Creates a tracker that publishes its offences to all nodes and counts theirs. */
   static ClientBehaviorTracker of(
       ActorSystem<?> system,
-      DnsResolver names,
-      Duration longest,
-      ClientBehaviorTracker.GreylistLookup newcomers) {
-    String here = UUID.randomUUID().toString();
+      DnsResolver dns,
+      Duration maxDelay,
+      ClientBehaviorTracker.GreylistLookup greylist) {
+    String nodeId = UUID.randomUUID().toString();
     CompletableFuture<ClientBehaviorTracker> tracker = new CompletableFuture<>();
-    ClusterTopic<ClientMisbehaved> everywhere =
+    ClusterTopic<ClientMisbehaved> topic =
         new ClusterTopic<>(
             system,
             ClientMisbehaved.class,
             "conduct",
-            offended -> {
-              if (!offended.node().equals(here)) {
+            event -> {
+              if (!event.node().equals(nodeId)) {
                 var unused =
                     tracker.thenAccept(
-                        conduct -> conduct.count(InetAddresses.forString(offended.client())));
+                        behaviorTracker ->
+                            behaviorTracker.count(InetAddresses.forString(event.client())));
               }
             });
     tracker.complete(
         new ClientBehaviorTracker(
-            names,
-            longest,
-            client -> everywhere.publish(new ClientMisbehaved(text(client), here)),
-            newcomers));
+            dns,
+            maxDelay,
+            client -> topic.publish(new ClientMisbehaved(text(client), nodeId)),
+            greylist));
     return tracker.join();
   }
 

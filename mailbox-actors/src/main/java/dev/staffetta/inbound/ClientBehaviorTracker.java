@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * this. Thread-safe.
  */
 final class ClientBehaviorTracker {
-  /** A server of good repute mistypes, too. */
+  /** Offences that cause no delay, since legitimate servers also try wrong addresses. */
   static final int TOLERATED_OFFENCES = 5;
 
   private static final int MAX_OFFENCES = 100;
@@ -36,66 +36,75 @@ final class ClientBehaviorTracker {
   private static final Duration OFFENCE_TTL = Duration.ofHours(1);
   private static final int MAX_CLIENTS = 100_000;
 
-  /** DNS is not waited for longer: most clients have a name. */
+  /** The timeout of the reverse DNS lookup; after it, the client is assumed to have a name. */
   private static final Duration DNS_TIMEOUT = Duration.ofSeconds(2);
 
-  private final DnsResolver names;
-  private final Duration longest;
-  private final Consumer<InetAddress> others;
-  private final GreylistLookup newcomers;
+  private final DnsResolver dns;
+  private final Duration maxDelay;
+  private final Consumer<InetAddress> offenceBroadcaster;
+  private final GreylistLookup greylist;
 
-  /** Offences by client. */
-  private final Cache<InetAddress, Integer> offences =
+  /** Offence counts by client address, or by /64 network for IPv6. */
+  private final Cache<InetAddress, Integer> offenceCounts =
       CacheBuilder.newBuilder().expireAfterWrite(OFFENCE_TTL).maximumSize(MAX_CLIENTS).build();
 
-  /** Clients that talked before they were greeted: their mail comes to the same node. */
-  private final Cache<InetAddress, Boolean> hasty =
+  /**
+   * Clients that sent data before the greeting. Not shared with other nodes, since their mail
+   * arrives on the same one.
+   */
+  private final Cache<InetAddress, Boolean> earlyTalkers =
       CacheBuilder.newBuilder().expireAfterWrite(OFFENCE_TTL).maximumSize(MAX_CLIENTS).build();
 
-  /** Knows which mail has been here. */
+  /** Looks up whether a delivery attempt has been seen before. */
   @FunctionalInterface
   interface GreylistLookup {
-    /** No mail is new, and so none is deferred. */
+    /** Disables greylisting: no message counts as new. */
     GreylistLookup NONE = (network, sender, recipients) -> CompletableFuture.completedStage(false);
 
-    /** Whether a mail is here for the first time. Comes soon, and never fails. */
+    /** Whether this is the first delivery attempt. Completes quickly, and never fails. */
     CompletionStage<Boolean> isNew(
         String network, Optional<MailAddress> sender, List<MailAddress> recipients);
   }
 
-  /** One that defers no mail. */
-  ClientBehaviorTracker(DnsResolver names, Duration longest, Consumer<InetAddress> others) {
-    this(names, longest, others, GreylistLookup.NONE);
+  /** Creates a tracker without greylisting. */
+  ClientBehaviorTracker(
+      DnsResolver dns, Duration maxDelay, Consumer<InetAddress> offenceBroadcaster) {
+    this(dns, maxDelay, offenceBroadcaster, GreylistLookup.NONE);
   }
 
   /**
-   * @param longest that anybody is let wait
-   * @param others nodes, which are told of each offence that counts
-   * @param newcomers whose mail has to come again
+   * Creates the tracker.
+   *
+   * @param maxDelay the maximum tarpit delay
+   * @param offenceBroadcaster tells the other nodes of each counted offence
+   * @param greylist decides which messages are greylisted
    */
   ClientBehaviorTracker(
-      DnsResolver names, Duration longest, Consumer<InetAddress> others, GreylistLookup newcomers) {
-    this.names = names;
-    this.longest = longest;
-    this.others = others;
-    this.newcomers = newcomers;
+      DnsResolver dns,
+      Duration maxDelay,
+      Consumer<InetAddress> offenceBroadcaster,
+      GreylistLookup greylist) {
+    this.dns = dns;
+    this.maxDelay = maxDelay;
+    this.offenceBroadcaster = offenceBroadcaster;
+    this.greylist = greylist;
   }
 
   /** How long a client waits for its greeting. */
   CompletionStage<Duration> greetingDelay(InetAddress client) {
-    // This machine itself has no name that others would know.
-    if (longest.isZero() || client.isLoopbackAddress()) {
+    // Loopback clients are exempt; they have no public reverse DNS name.
+    if (maxDelay.isZero() || client.isLoopbackAddress()) {
       return CompletableFuture.completedStage(Duration.ZERO);
     }
-    return isNameless(client)
+    return lacksReverseDns(client)
         .thenApply(
-            isNameless ->
-                shortened(pause(client).plus(isNameless ? NO_REVERSE_DNS_DELAY : Duration.ZERO)));
+            hasNoName ->
+                capDelay(
+                    offenceDelay(client).plus(hasNoName ? NO_REVERSE_DNS_DELAY : Duration.ZERO)));
   }
 
-  private CompletionStage<Boolean> isNameless(InetAddress client) {
-    return names
-        .ptrNames(client)
+  private CompletionStage<Boolean> lacksReverseDns(InetAddress client) {
+    return dns.ptrNames(client)
         .thenApply(answer -> answer instanceof DnsResolver.Answer.NoRecords<?>)
         .toCompletableFuture()
         .copy()
@@ -103,10 +112,13 @@ final class ClientBehaviorTracker {
         .exceptionally(failure -> false);
   }
 
-  /** Why a client has to come again with a mail; empty: it has not. Comes soon, and never fails. */
+  /**
+   * The greylisting rejection for a message; empty if it is not greylisted. Completes quickly, and
+   * never fails.
+   */
   CompletionStage<Optional<Rejection>> deferral(Arrival arrival, List<MailAddress> recipients) {
     InetAddress client = arrival.client();
-    if (newcomers == GreylistLookup.NONE || client.isLoopbackAddress()) {
+    if (greylist == GreylistLookup.NONE || client.isLoopbackAddress()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return misconduct(client)
@@ -114,81 +126,81 @@ final class ClientBehaviorTracker {
             offence ->
                 offence.isEmpty()
                     ? CompletableFuture.completedStage(Optional.empty())
-                    : newcomers
-                        .isNew(neighbourhood(client), arrival.sender(), recipients)
+                    : greylist
+                        .isNew(greylistNetwork(client), arrival.sender(), recipients)
                         .thenApply(
                             isNew ->
                                 isNew
-                                    ? offence.map(ClientBehaviorTracker::comeAgain)
+                                    ? offence.map(ClientBehaviorTracker::greylistRejection)
                                     : Optional.empty()));
   }
 
-  private static Rejection comeAgain(String offence) {
+  private static Rejection greylistRejection(String offence) {
     return new Rejection("4.7.1", "greylisted, try again in a few minutes: " + offence);
   }
 
-  /** What a client does that others do not, in words. */
+  /** Describes a client's misbehavior; empty if there is none. */
   private CompletionStage<Optional<String>> misconduct(InetAddress client) {
-    if (hasty.getIfPresent(network(client)) != null) {
+    if (earlyTalkers.getIfPresent(network(client)) != null) {
       return CompletableFuture.completedStage(
           Optional.of("your server sent data before the greeting"));
-    } else if (!pause(client).isZero()) {
+    } else if (!offenceDelay(client).isZero()) {
       return CompletableFuture.completedStage(
           Optional.of("your server tries many recipients that do not exist"));
     }
-    return isNameless(client)
+    return lacksReverseDns(client)
         .thenApply(
-            isNameless ->
-                isNameless
+            hasNoName ->
+                hasNoName
                     ? Optional.of("your server's address has no reverse DNS name")
                     : Optional.empty());
   }
 
-  /** Counts an offence; how long the client waits for it. */
+  /** Records an offence of a given kind, and returns the client's tarpit delay. */
   Duration recordOffence(InetAddress client, Offence offence) {
     if (offence == Offence.TALKS_BEFORE_GREETING) {
-      hasty.put(network(client), true);
+      earlyTalkers.put(network(client), true);
     }
     return recordOffence(client);
   }
 
-  /** Counts an offence; how long the client waits for it. */
+  /** Records an offence, and returns the client's tarpit delay. */
   Duration recordOffence(InetAddress client) {
-    boolean isOfNoInterest = longest.isZero() && newcomers == GreylistLookup.NONE;
-    if (isOfNoInterest || client.isLoopbackAddress()) {
+    boolean isDisabled = maxDelay.isZero() && greylist == GreylistLookup.NONE;
+    if (isDisabled || client.isLoopbackAddress()) {
       return Duration.ZERO;
     }
     if (count(client) < MAX_OFFENCES) {
-      others.accept(client);
+      offenceBroadcaster.accept(client);
     }
-    return shortened(pause(client));
+    return capDelay(offenceDelay(client));
   }
 
-  /** An offence here or on another node; how many there were. */
+  /** Counts an offence seen here or on another node, and returns the client's total. */
   int count(InetAddress client) {
-    return offences.asMap().merge(network(client), 1, Integer::sum);
+    return offenceCounts.asMap().merge(network(client), 1, Integer::sum);
   }
 
-  private Duration pause(InetAddress client) {
-    Integer counted = offences.getIfPresent(network(client));
+  private Duration offenceDelay(InetAddress client) {
+    Integer counted = offenceCounts.getIfPresent(network(client));
     return counted == null || counted <= TOLERATED_OFFENCES
         ? Duration.ZERO
         : DELAY_PER_OFFENCE.multipliedBy(counted - TOLERATED_OFFENCES);
   }
 
-  private Duration shortened(Duration time) {
-    return time.compareTo(longest) < 0 ? time : longest;
+  private Duration capDelay(Duration time) {
+    return time.compareTo(maxDelay) < 0 ? time : maxDelay;
   }
 
-  /** Large senders have many addresses side by side, and come back from another. */
-  private static String neighbourhood(InetAddress client) {
+  /** The client's /24 or /64 network. Large senders retry from a neighbouring address. */
+  private static String greylistNetwork(InetAddress client) {
     String address = InetAddresses.toAddrString(network(client));
     return client instanceof Inet6Address
         ? address
         : address.substring(0, address.lastIndexOf('.'));
   }
 
-  /** Who has one address of IPv6 has 2^64 of them. */
+  /** Reduces an IPv6 address to its /64 network, since one client controls all of it. */
   private static InetAddress network(InetAddress client) {
     if (!(client instanceof Inet6Address)) {
       return client;

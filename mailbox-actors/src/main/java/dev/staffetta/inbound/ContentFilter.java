@@ -10,22 +10,18 @@ import java.util.concurrent.CompletionStage;
 
 /** An external program that scans whole messages for spam or viruses. */
 interface ContentFilter {
-  /**
-   * What it says of a message. Comes in bounded time; fails when there is no answer of use.
-   *
-   * @param envelope in which the message came
-   */
+  /** Scans a message. Completes in bounded time; fails if the filter gives no usable response. */
   CompletionStage<FilterResult> scan(Arrival arrival, Envelope envelope, SpooledMessage message);
 
   /**
-   * What is to be done with a message.
+   * The filter's verdict on a message.
    *
-   * @param refusal why it is not taken; empty: it is
-   * @param junk why it goes to Junk, in words; empty: it does not
-   * @param fields that it wants in the header: whole ones, each a line that ends with CRLF
+   * @param refusal why the message is rejected; empty if it is accepted
+   * @param junk why it goes to Junk; empty if it does not
+   * @param fields header fields to add, each a single line that ends with CRLF
    */
   record FilterResult(Optional<Rejection> refusal, Optional<String> junk, List<String> fields) {
-    /** Of one who has nothing to say. */
+    /** The result of a filter that has no verdict. */
     static final FilterResult NONE =
         new FilterResult(Optional.empty(), Optional.empty(), List.of());
 

@@ -27,17 +27,17 @@ record FallbackContentFilter(ContentFilter filter, boolean isNeeded) implements 
   @Override
   public CompletionStage<FilterResult> scan(
       Arrival arrival, Envelope envelope, SpooledMessage message) {
-    // Inside a stage, so that whatever is thrown is a failed answer.
+    // Call the filter inside a stage, so that any exception becomes a failed result.
     return CompletableFuture.completedStage(message)
-        .thenCompose(whole -> filter.scan(arrival, envelope, whole))
+        .thenCompose(spooled -> filter.scan(arrival, envelope, spooled))
         .exceptionally(
             failure -> {
-              Throwable why = failure.getCause() == null ? failure : failure.getCause();
+              Throwable cause = failure.getCause() == null ? failure : failure.getCause();
               log.warn(
                   "{}: message {} without content filtering, the filter is unavailable: {}",
                   arrival.id(),
                   isNeeded ? "deferred" : "accepted",
-                  why.toString());
+                  cause.toString());
               return isNeeded ? TEMPORARY_FAILURE : FilterResult.NONE;
             });
   }

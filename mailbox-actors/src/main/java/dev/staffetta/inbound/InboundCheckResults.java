@@ -29,7 +29,7 @@ record InboundCheckResults(
     List<DkimResult> signatures,
     DmarcResult author,
     DnsListResult listings) {
-  /** Domains that are known to have sent or signed it. */
+  /** The domains that passed SPF or DKIM for the message. */
   List<String> authenticatedDomains() {
     return Stream.concat(
             Stream.of(spf).filter(v -> v.result() == SpfResult.PASS).map(SpfVerdict::domain),
@@ -37,7 +37,10 @@ record InboundCheckResults(
         .toList();
   }
 
-  /** As DMARC decides, and with relaxed alignment for a domain that publishes no policy. */
+  /**
+   * Whether the author is authenticated: as DMARC decides, or by relaxed alignment if the domain
+   * publishes no policy.
+   */
   AuthorAuthentication authorAuthentication(AuthorDomains authors) {
     if (!authors.isWhole() || authors.domains().size() != 1) {
       return AuthorAuthentication.NONE;
@@ -69,7 +72,7 @@ record InboundCheckResults(
     return isUndecided ? AuthorAuthentication.TEMPORARY_ERROR : AuthorAuthentication.NONE;
   }
 
-  /** Domains whose signatures are good. */
+  /** The domains with valid DKIM signatures. */
   static List<String> signers(List<DkimResult> signatures) {
     return signatures.stream()
         .filter(DkimResult::isPass)
@@ -79,9 +82,9 @@ record InboundCheckResults(
   }
 
   /**
-   * The same as is read from the message once it is kept.
+   * The message's origin, equal to what is later parsed from the stored message.
    *
-   * @param list what a mailing list calls itself in it
+   * @param list the id of the mailing list that sent it, if any
    */
   MessageOrigin origin(Optional<String> list) {
     Set<String> verified = new HashSet<>(authenticatedDomains());
@@ -92,16 +95,16 @@ record InboundCheckResults(
     return new MessageOrigin(Optional.of(arrival.client()), verified, list);
   }
 
-  /** The field that tells all who read the message (RFC 8601). */
+  /** The Authentication-Results header field (RFC 8601). */
   String authenticationResultsField(String hostName) {
     List<AuthMethodResult> results = new ArrayList<>();
-    results.add(sender());
+    results.add(spfMethodResult());
     results.addAll(AuthMethodResult.of(signatures));
     results.add(AuthMethodResult.of(author));
     return AuthenticationResultsWriter.field(hostName, results);
   }
 
-  private AuthMethodResult sender() {
+  private AuthMethodResult spfMethodResult() {
     return new AuthMethodResult(
         "spf",
         spf.result().toString(),

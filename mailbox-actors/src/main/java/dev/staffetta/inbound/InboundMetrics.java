@@ -9,19 +9,21 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 /** Counts the outcomes of inbound mail. */
 final class InboundMetrics {
-  private final Counter taken;
-  private final Counter junk;
-  private final Counter refused;
-  private final Counter deferred;
+  private final Counter acceptedCounter;
+  private final Counter junkCounter;
+  private final Counter refusedCounter;
+  private final Counter deferredCounter;
 
   /**
-   * @param lists of which it is told how many are of no use now
+   * Registers the meters.
+   *
+   * @param lists provides the number of suspended DNS lists
    */
   InboundMetrics(MeterRegistry meters, DnsListChecker lists) {
-    this.taken = counter(meters, "taken");
-    this.junk = counter(meters, "junk");
-    this.refused = counter(meters, "refused");
-    this.deferred = counter(meters, "deferred");
+    this.acceptedCounter = counter(meters, "taken");
+    this.junkCounter = counter(meters, "junk");
+    this.refusedCounter = counter(meters, "refused");
+    this.deferredCounter = counter(meters, "deferred");
     Gauge.builder("staffetta.incoming.dnsbl.suspended", lists, DnsListChecker::suspendedCount)
         .description("DNS lists that are not queried because their answers are invalid")
         .register(meters);
@@ -43,12 +45,15 @@ final class InboundMetrics {
     return counter;
   }
 
-  /** One that has to come again, as its client behaves badly. */
+  /** Counts a message that was deferred with a temporary failure. */
   void countDeferred() {
-    deferred.increment();
+    deferredCounter.increment();
   }
 
-  void count(CheckResult judgement) {
-    (judgement.refusal().isPresent() ? refused : judgement.isJunk() ? junk : taken).increment();
+  void count(CheckResult result) {
+    (result.refusal().isPresent()
+            ? refusedCounter
+            : result.isJunk() ? junkCounter : acceptedCounter)
+        .increment();
   }
 }

@@ -15,83 +15,89 @@ import java.util.stream.Collectors;
 
 /** Derives the action for an inbound message from its check results and the settings. */
 record InboundPolicy(IncomingSettings settings) {
-  /** That its author's domain wants such mail refused. */
-  Rejection dmarcRefusal(InboundCheckResults findings) {
+  /** The rejection for a DMARC failure under a reject policy. */
+  Rejection dmarcRefusal(InboundCheckResults results) {
     return new Rejection(
         "5.7.26",
         "the message fails DMARC for %s, whose policy is to reject it: %s"
             .formatted(
-                findings.author().authorDomain().orElse("its author's domain"),
-                findings.author().reason()));
+                results.author().authorDomain().orElse("its author's domain"),
+                results.author().reason()));
   }
 
-  /** That DMARC cannot be evaluated now (RFC 3463 3.5, directory server failure). */
-  Rejection undecided(InboundCheckResults findings) {
+  /**
+   * The temporary rejection when DMARC cannot be evaluated (RFC 3463 3.5, directory server
+   * failure).
+   */
+  Rejection undecided(InboundCheckResults results) {
     return new Rejection(
-        "4.4.3", "DMARC cannot be checked now, try again later: " + findings.author().reason());
+        "4.4.3", "DMARC cannot be checked now, try again later: " + results.author().reason());
   }
 
-  /** A DMARC failure as a reason to take a message for junk. */
-  String dmarcSpamReason(InboundCheckResults findings) {
-    return findings.author().authorDomain().orElse("its author's domain")
-        + " does not vouch for it";
+  /** The spam reason for a DMARC failure. */
+  String dmarcSpamReason(InboundCheckResults results) {
+    return results.author().authorDomain().orElse("its author's domain") + " does not vouch for it";
   }
 
-  /** Why a message is not taken, whoever wrote it; empty: it is. */
-  Optional<Rejection> refusal(InboundCheckResults findings) {
-    return findings.listings().weight() >= settings.refuseFrom()
-        ? Optional.of(new Rejection("5.7.1", "refused: " + listed(findings.listings())))
+  /** The rejection that the DNS blocklists call for, whoever the author is; empty if none. */
+  Optional<Rejection> refusal(InboundCheckResults results) {
+    return results.listings().weight() >= settings.refuseFrom()
+        ? Optional.of(new Rejection("5.7.1", "refused: " + describeListings(results.listings())))
         : Optional.empty();
   }
 
-  /** Why it is taken for junk, whoever wrote it, in words; empty: it is not. */
-  Optional<String> spamReason(InboundCheckResults findings) {
-    return findings.listings().weight() >= settings.junkFrom()
-        ? Optional.of(listed(findings.listings()))
+  /** The spam reason that the DNS blocklists call for, whoever the author is; empty if none. */
+  Optional<String> spamReason(InboundCheckResults results) {
+    return results.listings().weight() >= settings.junkFrom()
+        ? Optional.of(describeListings(results.listings()))
         : Optional.empty();
   }
 
   /**
-   * What was done for the author's policy.
+   * The action taken under the author domain's DMARC policy.
    *
-   * @param override why it is not what the domain wants
+   * @param override why it differs from the published policy
    */
   record DmarcAction(DmarcDisposition disposition, Optional<PolicyOverrideReason> override) {}
 
   /**
-   * What is told to the author's domain of it.
+   * The action to list in the DMARC report to the author's domain.
    *
-   * @param followed of its policy by these settings
-   * @param knowing recipients who know who passed it on
+   * @param appliedPolicy the policy that is applied under these settings
+   * @param trustingRecipients the recipients who trust the forwarder
    */
   DmarcAction dmarcAction(
-      InboundCheckResults findings,
-      DmarcPolicy followed,
-      Set<MailAddress> knowing,
+      InboundCheckResults results,
+      DmarcPolicy appliedPolicy,
+      Set<MailAddress> trustingRecipients,
       List<MailAddress> recipients) {
-    DmarcPolicy wanted = findings.author().policy();
-    if (findings.author().verdict() == DmarcVerdict.PASS) {
+    DmarcPolicy publishedPolicy = results.author().policy();
+    if (results.author().verdict() == DmarcVerdict.PASS) {
       return new DmarcAction(DmarcDisposition.PASS, Optional.empty());
-    } else if (wanted == DmarcPolicy.NONE) {
+    } else if (publishedPolicy == DmarcPolicy.NONE) {
       return new DmarcAction(DmarcDisposition.NONE, Optional.empty());
-    } else if (followed == DmarcPolicy.NONE) {
+    } else if (appliedPolicy == DmarcPolicy.NONE) {
       return new DmarcAction(
           DmarcDisposition.NONE,
           Optional.of(
               settings.dmarc() == IncomingSettings.Dmarc.FOLLOW
                   ? PolicyOverrideReason.TRUSTED_FORWARDER
                   : PolicyOverrideReason.LOCAL_POLICY));
-    } else if (knowing.isEmpty()) {
+    } else if (trustingRecipients.isEmpty()) {
       return new DmarcAction(
-          wanted == DmarcPolicy.REJECT ? DmarcDisposition.REJECT : DmarcDisposition.QUARANTINE,
+          publishedPolicy == DmarcPolicy.REJECT
+              ? DmarcDisposition.REJECT
+              : DmarcDisposition.QUARANTINE,
           Optional.empty());
     }
     return new DmarcAction(
-        knowing.containsAll(recipients) ? DmarcDisposition.NONE : DmarcDisposition.QUARANTINE,
+        trustingRecipients.containsAll(recipients)
+            ? DmarcDisposition.NONE
+            : DmarcDisposition.QUARANTINE,
         Optional.of(PolicyOverrideReason.TRUSTED_FORWARDER));
   }
 
-  private static String listed(DnsListResult listings) {
+  private static String describeListings(DnsListResult listings) {
     return listings.entries().stream()
         .filter(entry -> entry.list().weight() > 0)
         .map(entry -> entry.listed() + " is listed by " + entry.list().provider())
@@ -99,20 +105,25 @@ record InboundPolicy(IncomingSettings settings) {
         .collect(Collectors.joining(", "));
   }
 
-  /** What the author's domain wants, or after a temperror may want, if the settings follow it. */
-  DmarcPolicy policy(InboundCheckResults findings) {
-    return settings.dmarc() == IncomingSettings.Dmarc.FOLLOW && !isForwarded(findings)
-        ? findings.author().policyAtStake()
+  /**
+   * The DMARC policy to apply: the one that the author's domain has, or after a temperror may have.
+   * It is none if the settings ignore DMARC or trust the forwarder.
+   */
+  DmarcPolicy policy(InboundCheckResults results) {
+    return settings.dmarc() == IncomingSettings.Dmarc.FOLLOW && !isForwarded(results)
+        ? results.author().policyAtStake()
         : DmarcPolicy.NONE;
   }
 
-  /** A list or a forwarder changes mail, so that its author's domain cannot vouch any more. */
-  private boolean isForwarded(InboundCheckResults findings) {
-    return findings.authenticatedDomains().stream()
+  /**
+   * Whether a trusted forwarder is authenticated. Lists and forwarders modify mail, which breaks
+   * DMARC.
+   */
+  private boolean isForwarded(InboundCheckResults results) {
+    return results.authenticatedDomains().stream()
         .anyMatch(
-            voucher ->
+            domain ->
                 settings.forwarders().stream()
-                    .anyMatch(
-                        trusted -> voucher.equals(trusted) || voucher.endsWith("." + trusted)));
+                    .anyMatch(trusted -> domain.equals(trusted) || domain.endsWith("." + trusted)));
   }
 }

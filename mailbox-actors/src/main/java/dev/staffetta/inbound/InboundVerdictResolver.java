@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the final verdict on a message once all checks are done: the configured action, unless
- * its recipients' contacts override it. Mailing lists and forwarders modify messages and so break
+ * Decides the verdict on a message once all checks are done: the configured action, unless its
+ * recipients' contacts override it. Mailing lists and forwarders modify messages and so break
  * DMARC; a user who trusts the forwarder still receives them. Mail from someone the user writes to
  * is never spam for that user.
  *
- * @param reports get what is told to the author's domain
+ * @param reports collects results for DMARC aggregate reports
  */
 record InboundVerdictResolver(
     InboundPolicy consequences,
@@ -43,10 +43,13 @@ record InboundVerdictResolver(
     String hostName) {
   private static final Logger log = LoggerFactory.getLogger(InboundVerdictResolver.class);
 
-  /** Per second, so that a flood of refused messages does not fill the log. */
-  private static final RateLimiter refusalLines = RateLimiter.create(5);
+  /**
+   * Limits log lines about refusals per second, so that a flood of refused messages does not fill
+   * the log.
+   */
+  private static final RateLimiter REFUSAL_LOG_LIMITER = RateLimiter.create(5);
 
-  /** What was found out about a message, and what is known of its header. */
+  /** A message's check results, and what is known of its header. */
   record CheckedMessage(
       InboundCheckResults findings,
       AuthorDomains authors,
@@ -75,79 +78,86 @@ record InboundVerdictResolver(
     }
   }
 
-  /** What becomes of it; the settings of those who have no say in it decide. */
+  /** Decides the verdict. The settings apply unless the recipients' contacts override them. */
   CompletionStage<CheckResult> of(CheckedMessage message) {
-    DmarcPolicy wanted = consequences.policy(message.findings());
+    DmarcPolicy dmarcPolicy = consequences.policy(message.findings());
     CompletionStage<Set<MailAddress>> byForwarder =
-        wanted == DmarcPolicy.NONE
+        dmarcPolicy == DmarcPolicy.NONE
             ? CompletableFuture.completedStage(Set.of())
             : acquaintances.recipientsWhoKnow(
                 message.recipients(), message.mail().onlyForwarders());
-    return byForwarder.thenCompose(knowing -> judge(message, wanted, knowing));
+    return byForwarder.thenCompose(
+        trustingRecipients -> decide(message, dmarcPolicy, trustingRecipients));
   }
 
-  /** Of one that has to come again, whatever else may be said of it. */
-  CheckResult deferred(Arrival arrival, Rejection why) {
-    if (refusalLines.tryAcquire()) {
-      log.info("{}: deferred: {}", arrival.id(), why.text());
+  /** The result for a message that is deferred, regardless of its other checks. */
+  CheckResult deferred(Arrival arrival, Rejection rejection) {
+    if (REFUSAL_LOG_LIMITER.tryAcquire()) {
+      log.info("{}: deferred: {}", arrival.id(), rejection.text());
     }
     tally.countDeferred();
-    return new CheckResult(Optional.of(why), ByteString.emptyByteString(), false);
+    return new CheckResult(Optional.of(rejection), ByteString.emptyByteString(), false);
   }
 
   /**
-   * @param wanted by the author's domain
-   * @param knowing recipients who know who passed it on
+   * Applies the DMARC policy, blocklists and content filter.
+   *
+   * @param dmarcPolicy the DMARC policy to apply
+   * @param trustingRecipients the recipients who trust the forwarder
    */
-  private CompletionStage<CheckResult> judge(
-      CheckedMessage message, DmarcPolicy wanted, Set<MailAddress> knowing) {
+  private CompletionStage<CheckResult> decide(
+      CheckedMessage message, DmarcPolicy dmarcPolicy, Set<MailAddress> trustingRecipients) {
     InboundCheckResults findings = message.findings();
     if (findings.author().verdict() == DmarcVerdict.TEMPERROR
-        && wanted != DmarcPolicy.NONE
-        && !knowing.containsAll(message.recipients())) {
+        && dmarcPolicy != DmarcPolicy.NONE
+        && !trustingRecipients.containsAll(message.recipients())) {
       Optional<Rejection> listed = consequences.refusal(findings);
       return CompletableFuture.completedStage(
           listed.isPresent()
-              ? told(message, listed, Optional.empty(), Set.of())
+              ? buildResult(message, listed, Optional.empty(), Set.of())
               : deferred(findings.arrival(), consequences.undecided(findings)));
     }
     Optional<Rejection> refusal =
-        (wanted == DmarcPolicy.REJECT && knowing.isEmpty()
+        (dmarcPolicy == DmarcPolicy.REJECT && trustingRecipients.isEmpty()
                 ? Optional.of(consequences.dmarcRefusal(findings))
                 : consequences.refusal(findings))
             .or(() -> message.opinion().refusal());
     if (refusal.filter(refused -> refused.status().startsWith("4")).isEmpty()) {
-      report(message, consequences.dmarcAction(findings, wanted, knowing, message.recipients()));
+      report(
+          message,
+          consequences.dmarcAction(
+              findings, dmarcPolicy, trustingRecipients, message.recipients()));
     }
     if (refusal.isPresent()) {
-      return CompletableFuture.completedStage(told(message, refusal, Optional.empty(), Set.of()));
+      return CompletableFuture.completedStage(
+          buildResult(message, refusal, Optional.empty(), Set.of()));
     }
-    Optional<String> bySender =
+    Optional<String> spamReason =
         consequences.spamReason(findings).or(() -> message.opinion().junk());
-    Optional<String> byAuthor =
-        wanted == DmarcPolicy.NONE || knowing.containsAll(message.recipients())
+    Optional<String> dmarcReason =
+        dmarcPolicy == DmarcPolicy.NONE || trustingRecipients.containsAll(message.recipients())
             ? Optional.empty()
             : Optional.of(consequences.dmarcSpamReason(findings));
-    Optional<String> junk = byAuthor.or(() -> bySender);
+    Optional<String> junk = dmarcReason.or(() -> spamReason);
     if (junk.isEmpty()) {
-      return CompletableFuture.completedStage(told(message, refusal, junk, Set.of()));
+      return CompletableFuture.completedStage(buildResult(message, refusal, junk, Set.of()));
     }
     return acquaintances
         .recipientsWhoKnow(message.recipients(), message.mail().withoutForwarders())
         .thenApply(
-            friends -> {
-              Set<MailAddress> wantedBy = new HashSet<>(friends);
-              if (bySender.isEmpty()) {
-                wantedBy.addAll(knowing);
+            recipientsWithContact -> {
+              Set<MailAddress> inboxRecipients = new HashSet<>(recipientsWithContact);
+              if (spamReason.isEmpty()) {
+                inboxRecipients.addAll(trustingRecipients);
               }
-              return wantedBy.containsAll(message.recipients())
-                  ? told(message, refusal, Optional.empty(), Set.of())
-                  : told(message, refusal, junk, wantedBy);
+              return inboxRecipients.containsAll(message.recipients())
+                  ? buildResult(message, refusal, Optional.empty(), Set.of())
+                  : buildResult(message, refusal, junk, inboxRecipients);
             });
   }
 
-  /** What comes again is told then. */
-  private void report(CheckedMessage message, InboundPolicy.DmarcAction done) {
+  /** Records the result for DMARC reports. A deferred message is recorded when it is retried. */
+  private void report(CheckedMessage message, InboundPolicy.DmarcAction action) {
     InboundCheckResults findings = message.findings();
     findings
         .author()
@@ -158,20 +168,20 @@ record InboundVerdictResolver(
                     published,
                     DmarcReportedMessage.of(
                         findings.arrival().client(),
-                        done.disposition(),
-                        done.override(),
+                        action.disposition(),
+                        action.override(),
                         findings.arrival().sender().map(MailAddress::domain).orElse(""),
                         findings.spf(),
                         findings.signatures(),
                         findings.author())));
   }
 
-  private CheckResult told(
+  private CheckResult buildResult(
       CheckedMessage message,
       Optional<Rejection> refusal,
       Optional<String> junk,
-      Set<MailAddress> wantedBy) {
-    if (refusal.isEmpty() || refusalLines.tryAcquire()) {
+      Set<MailAddress> inboxRecipients) {
+    if (refusal.isEmpty() || REFUSAL_LOG_LIMITER.tryAcquire()) {
       log.info(
           "{}: {}{}",
           message.findings().arrival().id(),
@@ -182,15 +192,15 @@ record InboundVerdictResolver(
         message.findings().authenticationResultsField(hostName)
             + junk.map(why -> "X-Staffetta-Junk: " + why + "\r\n").orElse("")
             + String.join("", message.opinion().fields());
-    CheckResult judgement =
+    CheckResult result =
         new CheckResult(
             refusal,
             ByteString.fromString(fields, StandardCharsets.UTF_8),
             junk.isPresent(),
-            wantedBy,
+            inboxRecipients,
             message.dmarcFailure(),
             message.findings().authorAuthentication(message.authors()));
-    tally.count(judgement);
-    return judgement;
+    tally.count(result);
+    return result;
   }
 }

@@ -19,37 +19,40 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the recipients of a message whose contacts include its sender, thread or forwarder.
  *
- * @param accounts here that an address leads to
- * @param contacts whether an account's owner knows anything of a message
+ * @param accounts resolves an address to its local accounts
+ * @param contacts whether an account's contacts match any of a message's keys
  */
 public record KnownSenderLookup(
     Function<MailAddress, CompletionStage<Set<AccountId>>> accounts,
     BiFunction<AccountId, ContactLookupKeys, CompletionStage<Boolean>> contacts) {
-  /** Nobody knows anybody. */
+  /** A lookup that never finds a known sender. */
   static final KnownSenderLookup NONE =
       new KnownSenderLookup(
           address -> CompletableFuture.completedStage(Set.of()),
-          (account, mail) -> CompletableFuture.completedStage(false));
+          (account, keys) -> CompletableFuture.completedStage(false));
 
   private static final Logger log = LoggerFactory.getLogger(KnownSenderLookup.class);
 
-  /** Accounts that are asked for one message, whoever its recipients lead to. */
+  /** The maximum number of accounts queried for one message, however its recipients expand. */
   static final int MAX_ACCOUNTS_QUERIED = 100;
 
-  /** The recipients who know anything of a message. Comes in bounded time, and never fails. */
+  /**
+   * The recipients whose contacts match any of the message's keys. Completes in bounded time, and
+   * never fails.
+   */
   CompletionStage<Set<MailAddress>> recipientsWhoKnow(
-      List<MailAddress> recipients, ContactLookupKeys mail) {
-    if (mail.isEmpty()) {
+      List<MailAddress> recipients, ContactLookupKeys keys) {
+    if (keys.isEmpty()) {
       return CompletableFuture.completedStage(Set.of());
     }
-    AtomicInteger asked = new AtomicInteger();
-    List<CompletableFuture<Optional<MailAddress>>> all = new ArrayList<>();
+    AtomicInteger queriedCount = new AtomicInteger();
+    List<CompletableFuture<Optional<MailAddress>>> lookups = new ArrayList<>();
     for (MailAddress recipient :
         recipients.subList(0, Math.min(MAX_ACCOUNTS_QUERIED, recipients.size()))) {
-      all.add(
+      lookups.add(
           accounts
               .apply(recipient)
-              .thenCompose(found -> knowsAny(found, mail, asked))
+              .thenCompose(found -> knowsAny(found, keys, queriedCount))
               .exceptionally(
                   failure -> {
                     log.info("{}: cannot look up known senders: {}", recipient, failure.toString());
@@ -58,22 +61,22 @@ public record KnownSenderLookup(
               .thenApply(knows -> knows ? Optional.of(recipient) : Optional.<MailAddress>empty())
               .toCompletableFuture());
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done ->
-                all.stream()
+                lookups.stream()
                     .flatMap(one -> one.join().stream())
                     .collect(Collectors.toUnmodifiableSet()));
   }
 
   private CompletionStage<Boolean> knowsAny(
-      Set<AccountId> found, ContactLookupKeys mail, AtomicInteger asked) {
+      Set<AccountId> found, ContactLookupKeys keys, AtomicInteger queriedCount) {
     CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
     for (AccountId account : found) {
-      if (asked.incrementAndGet() > MAX_ACCOUNTS_QUERIED) {
+      if (queriedCount.incrementAndGet() > MAX_ACCOUNTS_QUERIED) {
         break;
       }
-      any = any.thenCombine(contacts.apply(account, mail), Boolean::logicalOr);
+      any = any.thenCombine(contacts.apply(account, keys), Boolean::logicalOr);
     }
     return any;
   }

@@ -41,24 +41,24 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
   private static final Logger log = LoggerFactory.getLogger(RspamdClient.class);
 
   private static final long MAX_RESPONSE_BYTES = 1 << 20;
-  private static final int CONNECTIONS = 32;
+  private static final int MAX_CONNECTIONS = 32;
   private static final Duration HOST_NAME_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A power of two, as the pool wants it. */
+  /** A power of two, as the connection pool requires. */
   private static final int MAX_OPEN_REQUESTS = 1024;
 
   private final ActorSystem<?> system;
   private final IncomingSettings.Rspamd settings;
-  private final DnsResolver names;
-  private final ConnectionPoolSettings pool;
+  private final DnsResolver dns;
+  private final ConnectionPoolSettings poolSettings;
 
-  RspamdClient(ActorSystem<?> system, IncomingSettings.Rspamd settings, DnsResolver names) {
-    this.names = names;
+  RspamdClient(ActorSystem<?> system, IncomingSettings.Rspamd settings, DnsResolver dns) {
+    this.dns = dns;
     this.system = system;
     this.settings = settings;
-    this.pool =
+    this.poolSettings =
         ConnectionPoolSettings.create(system.classicSystem())
-            .withMaxConnections(CONNECTIONS)
+            .withMaxConnections(MAX_CONNECTIONS)
             .withMaxOpenRequests(MAX_OPEN_REQUESTS)
             .withMaxRetries(0);
   }
@@ -77,7 +77,7 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
    * The client's forward-confirmed reverse DNS name. Rspamd before 3.10 penalizes mail without one.
    */
   private CompletionStage<Optional<String>> hostName(InetAddress client) {
-    return ValidatedPtrNames.of(client, names)
+    return ValidatedPtrNames.of(client, dns)
         .thenApply(found -> found.confirmed().stream().findFirst())
         .exceptionally(failure -> Optional.empty())
         .toCompletableFuture()
@@ -92,8 +92,8 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
             .withEntity(
                 HttpEntities.create(
                     ContentTypes.APPLICATION_OCTET_STREAM, message.size(), message.bytes()));
-    return ask(request)
-        .thenCompose(this::opinion)
+    return send(request)
+        .thenCompose(this::parseResponse)
         .toCompletableFuture()
         .orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -101,13 +101,14 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
   private List<HttpHeader> headers(Arrival arrival, Optional<String> hostName, Envelope envelope) {
     List<HttpHeader> headers = new ArrayList<>();
     headers.add(RawHeader.create("IP", arrival.client().getHostAddress()));
-    hostName.ifPresent(name -> headers.add(RawHeader.create("Hostname", visible(name))));
-    headers.add(RawHeader.create("Helo", visible(arrival.greeting())));
+    hostName.ifPresent(name -> headers.add(RawHeader.create("Hostname", headerSafe(name))));
+    headers.add(RawHeader.create("Helo", headerSafe(arrival.greeting())));
     headers.add(RawHeader.create("Queue-Id", arrival.id()));
     headers.add(
-        RawHeader.create("From", visible(arrival.sender().map(MailAddress::toString).orElse(""))));
+        RawHeader.create(
+            "From", headerSafe(arrival.sender().map(MailAddress::toString).orElse(""))));
     for (MailAddress recipient : envelope.recipients()) {
-      headers.add(RawHeader.create("Rcpt", visible(recipient.toString())));
+      headers.add(RawHeader.create("Rcpt", headerSafe(recipient.toString())));
     }
     if (!settings.password().isEmpty()) {
       headers.add(RawHeader.create("Password", settings.password()));
@@ -115,12 +116,12 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
     return headers;
   }
 
-  /** As it can stand in a header of HTTP. */
-  private static String visible(String text) {
+  /** Replaces the characters that are not allowed in an HTTP header. */
+  private static String headerSafe(String text) {
     return text.replaceAll("[^!-~]", "?");
   }
 
-  private CompletionStage<FilterResult> opinion(HttpResponse response) {
+  private CompletionStage<FilterResult> parseResponse(HttpResponse response) {
     if (response.status().intValue() != 200) {
       response.discardEntityBytes(system);
       return CompletableFuture.failedStage(
@@ -140,43 +141,46 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
             });
   }
 
-  /** What it does not take, such as because it learnt the same before, is lost to it alone. */
+  /**
+   * Sends a training sample. A failure, such as for a message that Rspamd has already learned, is
+   * only logged.
+   */
   @Override
   public void train(long size, Source<ByteString, NotUsed> bytes, boolean isJunk) {
     if (size > settings.maxBytes()) {
       return;
     }
-    String lesson = isJunk ? "/learnspam" : "/learnham";
+    String endpoint = isJunk ? "/learnspam" : "/learnham";
     List<HttpHeader> headers =
         settings.password().isEmpty()
             ? List.of()
             : List.of(RawHeader.create("Password", settings.password()));
     HttpRequest request =
-        HttpRequest.POST(settings.learnUrl().resolve(lesson).toString())
+        HttpRequest.POST(settings.learnUrl().resolve(endpoint).toString())
             .withHeaders(headers)
             .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, size, bytes));
-    ask(request)
+    send(request)
         .thenAccept(
             response -> {
               response.discardEntityBytes(system);
               int status = response.status().intValue();
               if (status >= 300) {
-                log.info("Rspamd training with {} failed: status {}", lesson, status);
+                log.info("Rspamd training with {} failed: status {}", endpoint, status);
               }
             })
         .exceptionally(
             failure -> {
-              log.info("Rspamd training with {} failed: {}", lesson, failure.toString());
+              log.info("Rspamd training with {} failed: {}", endpoint, failure.toString());
               return null;
             });
   }
 
-  private CompletionStage<HttpResponse> ask(HttpRequest request) {
+  private CompletionStage<HttpResponse> send(HttpRequest request) {
     return Http.get(system)
         .singleRequest(
             request,
             Http.get(system).defaultClientHttpsContext(),
-            pool,
+            poolSettings,
             system.classicSystem().log());
   }
 }

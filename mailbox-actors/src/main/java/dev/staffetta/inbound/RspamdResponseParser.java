@@ -16,27 +16,26 @@ final class RspamdResponseParser {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MAX_FIELDS = 50;
 
-  private static final Pattern NAME = Pattern.compile("[!-9;-~]{1,76}");
+  private static final Pattern FIELD_NAME = Pattern.compile("[!-9;-~]{1,76}");
 
-  /** Of one line of at most RFC 5322 2.1.1's length. */
-  private static final Pattern VALUE = Pattern.compile("[ -~]{0,900}");
+  /** A header field value that fits on one line (RFC 5322 2.1.1). */
+  private static final Pattern FIELD_VALUE = Pattern.compile("[ -~]{0,900}");
 
-  private static final Pattern TEXT = Pattern.compile("[ -~]{1,400}");
+  private static final Pattern REPLY_TEXT = Pattern.compile("[ -~]{1,400}");
 
   private RspamdResponseParser() {}
 
-  /** Reads it. */
   static FilterResult read(byte[] json) throws IOException {
-    JsonNode answer = JSON.readTree(json);
-    String action = answer.path("action").asText("");
-    String text = text(answer.path("messages").path("smtp_message").asText(""));
-    List<String> fields = fields(answer.path("milter").path("add_headers"));
+    JsonNode response = JSON.readTree(json);
+    String action = response.path("action").asText("");
+    String text = text(response.path("messages").path("smtp_message").asText(""));
+    List<String> fields = fields(response.path("milter").path("add_headers"));
     String score =
         String.format(
             Locale.ROOT,
             "Rspamd gives it %.1f of %.1f",
-            answer.path("score").asDouble(),
-            answer.path("required_score").asDouble());
+            response.path("score").asDouble(),
+            response.path("required_score").asDouble());
     return switch (action) {
       case "reject", "discard" -> refused("5.7.1", text, "rejected as spam", fields);
       case "soft reject" -> refused("4.7.1", text, "try again later", fields);
@@ -52,18 +51,21 @@ final class RspamdResponseParser {
   }
 
   private static FilterResult refused(
-      String status, String text, String other, List<String> fields) {
+      String status, String text, String defaultText, List<String> fields) {
     return new FilterResult(
-        Optional.of(new Rejection(status, text.isEmpty() ? other : text)),
+        Optional.of(new Rejection(status, text.isEmpty() ? defaultText : text)),
         Optional.empty(),
         fields);
   }
 
   private static String text(String text) {
-    return TEXT.matcher(text).matches() ? text : "";
+    return REPLY_TEXT.matcher(text).matches() ? text : "";
   }
 
-  /** A value is a text, an object with a {@code value}, or a list of these. */
+  /**
+   * Extracts the header fields to add. A value is a string, an object with a {@code value}, or a
+   * list of these.
+   */
   private static List<String> fields(JsonNode added) {
     List<String> fields = new ArrayList<>();
     added.properties().forEach(field -> addAll(field.getKey(), field.getValue(), fields));
@@ -82,8 +84,8 @@ final class RspamdResponseParser {
     String text = value.isObject() ? value.path("value").asText("") : value.asText("");
     String line = text.replaceAll("\\s+", " ").strip();
     if (fields.size() < MAX_FIELDS
-        && NAME.matcher(name).matches()
-        && VALUE.matcher(line).matches()) {
+        && FIELD_NAME.matcher(name).matches()
+        && FIELD_VALUE.matcher(line).matches()) {
       fields.add(name + ": " + line + "\r\n");
     }
   }

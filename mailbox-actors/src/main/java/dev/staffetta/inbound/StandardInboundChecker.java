@@ -37,72 +37,73 @@ public final class StandardInboundChecker implements InboundChecker {
   private static final List<IpNetwork> LOOPBACK =
       List.of(IpNetwork.parse("127.0.0.0/8"), IpNetwork.parse("::1"));
 
-  /** Where the settings name none. */
+  /** The filter used when none is configured. */
   static final ContentFilter NO_FILTER =
       (arrival, envelope, message) ->
           CompletableFuture.completedStage(ContentFilter.FilterResult.NONE);
 
   private final IncomingSettings settings;
-  private final List<IpNetwork> trusted;
+  private final List<IpNetwork> trustedNetworks;
   private final String hostName;
-  private final DnsResolver names;
+  private final DnsResolver resolver;
   private final Clock clock;
-  private final DkimVerifier signatures;
-  private final DnsListChecker lists;
-  private final ContentFilter filter;
-  private final InboundVerdictResolver verdicts;
-  private final ClientBehaviorTracker conduct;
+  private final DkimVerifier dkimVerifier;
+  private final DnsListChecker dnsListChecker;
+  private final ContentFilter contentFilter;
+  private final InboundVerdictResolver verdictResolver;
+  private final ClientBehaviorTracker behaviorTracker;
 
   /**
-   * Those that the settings ask for; none where they turn them off.
+   * Creates the checker; empty if the settings disable inbound checks.
    *
-   * @param hostName by which this node says what it checked
-   * @param acquaintances of those who get the mail
-   * @param comebacks of mail that had to come again, where the settings want that
-   * @param reports get what is told to the domains of authors
+   * @param hostName identifies this node in Authentication-Results
+   * @param knownSenders looks up the recipients' contacts
+   * @param greylist used if the settings enable greylisting
+   * @param dmarcReporter collects results for DMARC aggregate reports
    */
   public static Optional<InboundChecker> of(
       ActorSystem<?> system,
       IncomingSettings settings,
       RelayDnsSettings dns,
       String hostName,
-      DnsResolver names,
+      DnsResolver resolver,
       Clock clock,
-      KnownSenderLookup acquaintances,
-      Greylist comebacks,
-      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> reports,
+      KnownSenderLookup knownSenders,
+      Greylist greylist,
+      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
       MeterRegistry meters) {
-    ContentFilter filter =
+    ContentFilter contentFilter =
         settings
             .rspamd()
             .<ContentFilter>map(
-                there ->
+                rspamd ->
                     new FallbackContentFilter(
-                        new RspamdClient(system, there, names), there.isNeeded()))
+                        new RspamdClient(system, rspamd, resolver), rspamd.isNeeded()))
             .orElse(NO_FILTER);
     return of(
         settings,
         dns,
         hostName,
-        names,
+        resolver,
         clock,
-        filter,
-        acquaintances,
-        reports,
+        contentFilter,
+        knownSenders,
+        dmarcReporter,
         ClientBehaviorBroadcaster.of(
             system,
-            names,
+            resolver,
             settings.longestWait(),
-            settings.isDeferring() ? comebacks::isNew : ClientBehaviorTracker.GreylistLookup.NONE),
+            settings.isDeferring() ? greylist::isNew : ClientBehaviorTracker.GreylistLookup.NONE),
         meters);
   }
 
-  /** Who besides this cluster learns from what readers teach, by the settings. */
+  /** The external spam filter that users' training is passed on to, if one is configured. */
   public static SpamFilterService.ExternalTrainer externalTrainer(
-      ActorSystem<?> system, IncomingSettings settings, DnsResolver names) {
+      ActorSystem<?> system, IncomingSettings settings, DnsResolver resolver) {
     return settings
         .rspamd()
-        .<SpamFilterService.ExternalTrainer>map(there -> new RspamdClient(system, there, names))
+        .<SpamFilterService.ExternalTrainer>map(
+            rspamd -> new RspamdClient(system, rspamd, resolver))
         .orElse(SpamFilterService.ExternalTrainer.NONE);
   }
 
@@ -110,61 +111,62 @@ public final class StandardInboundChecker implements InboundChecker {
       IncomingSettings settings,
       RelayDnsSettings dns,
       String hostName,
-      DnsResolver names,
+      DnsResolver resolver,
       Clock clock,
-      ContentFilter filter,
-      KnownSenderLookup acquaintances,
-      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> reports,
-      ClientBehaviorTracker conduct,
+      ContentFilter contentFilter,
+      KnownSenderLookup knownSenders,
+      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
+      ClientBehaviorTracker behaviorTracker,
       MeterRegistry meters) {
-    // Whoever names name servers has some to test with, or means it.
-    List<IpNetwork> trusted =
+    // By default loopback is trusted, unless name servers are configured: that suggests a test
+    // setup, or a deliberate choice.
+    List<IpNetwork> trustedNetworks =
         settings.trusted().orElseGet(() -> dns.servers().isEmpty() ? LOOPBACK : List.of());
     return settings.isChecked()
         ? Optional.of(
             new StandardInboundChecker(
                 settings,
-                trusted,
+                trustedNetworks,
                 hostName,
-                names,
+                resolver,
                 clock,
-                filter,
-                acquaintances,
-                reports,
-                conduct,
+                contentFilter,
+                knownSenders,
+                dmarcReporter,
+                behaviorTracker,
                 meters))
         : Optional.empty();
   }
 
   private StandardInboundChecker(
       IncomingSettings settings,
-      List<IpNetwork> trusted,
+      List<IpNetwork> trustedNetworks,
       String hostName,
-      DnsResolver names,
+      DnsResolver resolver,
       Clock clock,
-      ContentFilter filter,
-      KnownSenderLookup acquaintances,
-      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> reports,
-      ClientBehaviorTracker conduct,
+      ContentFilter contentFilter,
+      KnownSenderLookup knownSenders,
+      BiConsumer<DmarcResult.PublishedRecord, DmarcReportedMessage> dmarcReporter,
+      ClientBehaviorTracker behaviorTracker,
       MeterRegistry meters) {
     this.settings = settings;
-    this.trusted = List.copyOf(trusted);
+    this.trustedNetworks = List.copyOf(trustedNetworks);
     this.hostName = hostName;
-    this.names = names;
+    this.resolver = resolver;
     this.clock = clock;
-    this.signatures =
-        new DkimVerifier(name -> names.txtRecords(name).thenApply(DnsResolver.Answer::known));
-    this.lists =
+    this.dkimVerifier =
+        new DkimVerifier(name -> resolver.txtRecords(name).thenApply(DnsResolver.Answer::known));
+    this.dnsListChecker =
         new DnsListChecker(
-            settings.lists().stream().map(StandardInboundChecker::list).toList(), names, clock);
-    this.filter = filter;
-    this.conduct = conduct;
-    this.verdicts =
+            settings.lists().stream().map(StandardInboundChecker::list).toList(), resolver, clock);
+    this.contentFilter = contentFilter;
+    this.behaviorTracker = behaviorTracker;
+    this.verdictResolver =
         new InboundVerdictResolver(
             new InboundPolicy(settings),
-            acquaintances,
-            reports,
-            new InboundMetrics(meters, lists),
+            knownSenders,
+            dmarcReporter,
+            new InboundMetrics(meters, dnsListChecker),
             hostName);
   }
 
@@ -181,35 +183,40 @@ public final class StandardInboundChecker implements InboundChecker {
   public CompletionStage<Duration> greetingDelay(InetAddress client) {
     return isTrusted(client)
         ? CompletableFuture.completedStage(Duration.ZERO)
-        : conduct.greetingDelay(client);
+        : behaviorTracker.greetingDelay(client);
   }
 
   @Override
   public Duration recordOffence(InetAddress client, Offence offence) {
-    return isTrusted(client) ? Duration.ZERO : conduct.recordOffence(client, offence);
+    return isTrusted(client) ? Duration.ZERO : behaviorTracker.recordOffence(client, offence);
   }
 
   private boolean isTrusted(InetAddress client) {
-    return trusted.stream().anyMatch(network -> network.contains(client));
+    return trustedNetworks.stream().anyMatch(network -> network.contains(client));
   }
 
   @Override
   public MessageCheck begin(Arrival arrival) {
-    ForgedResultsFilter cleaned = new ForgedResultsFilter(Set.of(hostName));
+    ForgedResultsFilter forgedResultsFilter = new ForgedResultsFilter(Set.of(hostName));
     if (isTrusted(arrival.client())) {
-      return new TrustedMessageCheck(cleaned);
+      return new TrustedMessageCheck(forgedResultsFilter);
     }
     return new UntrustedMessageCheck(
         arrival,
-        cleaned,
+        forgedResultsFilter,
         SpfCheck.of(
             new SpfRequest(arrival.client(), arrival.greeting(), arrival.sender()),
             hostName,
             clock.instant(),
-            names),
-        signatures.start(clock.instant()),
+            resolver),
+        dkimVerifier.start(clock.instant()),
         new AuthorDomainExtractor(),
         new UntrustedMessageCheck.CheckContext(
-            conduct, new DmarcCheck(names), lists, filter, verdicts, settings.timeout()));
+            behaviorTracker,
+            new DmarcCheck(resolver),
+            dnsListChecker,
+            contentFilter,
+            verdictResolver,
+            settings.timeout()));
   }
 }

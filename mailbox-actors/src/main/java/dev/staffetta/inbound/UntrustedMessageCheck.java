@@ -42,25 +42,25 @@ import org.slf4j.LoggerFactory;
  */
 final class UntrustedMessageCheck implements MessageCheck {
   private static final Logger log = LoggerFactory.getLogger(UntrustedMessageCheck.class);
-  private static final String LATE = "DNS did not answer in time";
+  private static final String DNS_TIMEOUT_REASON = "DNS did not answer in time";
 
-  private static final CheckResult UNJUDGED =
+  private static final CheckResult ACCEPTED_UNCHECKED =
       new CheckResult(Optional.empty(), ByteString.emptyByteString(), false);
 
   private final Arrival arrival;
-  private final ForgedResultsFilter cleaned;
+  private final ForgedResultsFilter forgedResultsFilter;
   private final CompletionStage<SpfVerdict> spf;
-  private final DkimMessageVerifier signatures;
-  private final AuthorDomainExtractor authors;
-  private final CheckContext later;
+  private final DkimMessageVerifier dkimVerifier;
+  private final AuthorDomainExtractor authorExtractor;
+  private final CheckContext context;
 
-  /** Set once a check has failed by a bug: it is given no more of the message. */
-  private boolean isBroken;
+  /** Set once a check has thrown because of a bug; the checks then get no more of the message. */
+  private boolean hasCheckFailed;
 
   /**
-   * What is needed once the message is whole.
+   * What is needed once the message is complete.
    *
-   * @param timeout of SPF, DKIM and the blocklists together, and again of DMARC
+   * @param timeout for SPF, DKIM and the blocklists together, and again for DMARC
    */
   record CheckContext(
       ClientBehaviorTracker conduct,
@@ -72,119 +72,127 @@ final class UntrustedMessageCheck implements MessageCheck {
 
   UntrustedMessageCheck(
       Arrival arrival,
-      ForgedResultsFilter cleaned,
+      ForgedResultsFilter forgedResultsFilter,
       CompletionStage<SpfVerdict> spf,
-      DkimMessageVerifier signatures,
-      AuthorDomainExtractor authors,
-      CheckContext later) {
+      DkimMessageVerifier dkimVerifier,
+      AuthorDomainExtractor authorExtractor,
+      CheckContext context) {
     this.arrival = arrival;
-    this.cleaned = cleaned;
+    this.forgedResultsFilter = forgedResultsFilter;
     this.spf = spf;
-    this.signatures = signatures;
-    this.authors = authors;
-    this.later = later;
+    this.dkimVerifier = dkimVerifier;
+    this.authorExtractor = authorExtractor;
+    this.context = context;
   }
 
   @Override
   public ByteString take(ByteString octets) {
-    if (!isBroken) {
+    if (!hasCheckFailed) {
       try {
-        signatures.offer(octets);
-        authors.offer(octets);
+        dkimVerifier.offer(octets);
+        authorExtractor.offer(octets);
       } catch (RuntimeException bug) {
-        isBroken = true;
+        hasCheckFailed = true;
         log.error("{}: a check failed", arrival.id(), bug);
       }
     }
-    return cleaned.filter(octets);
+    return forgedResultsFilter.filter(octets);
   }
 
   @Override
   public ByteString finish() {
-    return cleaned.finish();
+    return forgedResultsFilter.finish();
   }
 
-  /** A bug costs the checks, and not the mail. */
+  /** If a check fails because of a bug, the message is accepted unchecked. */
   @Override
   public CompletionStage<CheckResult> evaluate(Envelope envelope, SpooledMessage message) {
-    return isBroken
-        ? CompletableFuture.completedStage(UNJUDGED)
+    return hasCheckFailed
+        ? CompletableFuture.completedStage(ACCEPTED_UNCHECKED)
         : CompletableFuture.completedStage(message)
-            .thenCompose(whole -> later.conduct().deferral(arrival, envelope.recipients()))
+            .thenCompose(whole -> context.conduct().deferral(arrival, envelope.recipients()))
             .thenCompose(
                 deferral ->
                     deferral.isPresent()
                         ? CompletableFuture.completedStage(
-                            later.verdicts().deferred(arrival, deferral.get()))
-                        : judgeWhole(envelope, message))
+                            context.verdicts().deferred(arrival, deferral.get()))
+                        : runChecks(envelope, message))
             .exceptionally(
                 bug -> {
                   log.error("{}: a check failed", arrival.id(), bug);
-                  return UNJUDGED;
+                  return ACCEPTED_UNCHECKED;
                 });
   }
 
-  private CompletionStage<CheckResult> judgeWhole(Envelope envelope, SpooledMessage message) {
-    CompletionStage<FilterResult> filtered = later.filter().scan(arrival, envelope, message);
-    long end = System.nanoTime() + later.timeout().toNanos();
-    AuthorDomains writers = authors.finish();
-    CompletionStage<SpfVerdict> sender = inTime(spf, end, lateSpf());
-    CompletionStage<List<DkimResult>> signed =
-        unlessBroken(
-            signatures.finish(key -> inTime(key, end, Optional.empty())),
-            List.of(new DkimResult(DkimVerdict.TEMPERROR, LATE, Optional.empty())));
+  private CompletionStage<CheckResult> runChecks(Envelope envelope, SpooledMessage message) {
+    CompletionStage<FilterResult> filtered = context.filter().scan(arrival, envelope, message);
+    long deadlineNanos = System.nanoTime() + context.timeout().toNanos();
+    AuthorDomains authorDomains = authorExtractor.finish();
+    CompletionStage<SpfVerdict> sender = withDeadline(spf, deadlineNanos, timedOutSpf());
+    CompletionStage<List<DkimResult>> dkimResults =
+        orOnFailure(
+            dkimVerifier.finish(key -> withDeadline(key, deadlineNanos, Optional.empty())),
+            List.of(new DkimResult(DkimVerdict.TEMPERROR, DNS_TIMEOUT_REASON, Optional.empty())));
     CompletionStage<DnsListResult> listed =
-        inTime(
-            later.lists().lookUp(arrival.client(), domains(writers)),
-            end,
+        withDeadline(
+            context.lists().lookUp(arrival.client(), domains(authorDomains)),
+            deadlineNanos,
             new DnsListResult(List.of()));
     return sender
-        .thenCombine(signed, SpfAndDkimResults::new)
+        .thenCombine(dkimResults, SpfAndDkimResults::new)
         .thenCompose(
-            vouched ->
-                checkDmarc(writers, vouched)
+            spfAndDkim ->
+                checkDmarc(authorDomains, spfAndDkim)
                     .thenCombine(
                         listed,
                         (author, listings) ->
                             new InboundCheckResults(
-                                arrival, vouched.spf(), vouched.signed(), author, listings)))
+                                arrival,
+                                spfAndDkim.spf(),
+                                spfAndDkim.dkimResults(),
+                                author,
+                                listings)))
         .thenCombine(
             filtered,
-            (findings, opinion) ->
+            (results, filterResult) ->
                 new InboundVerdictResolver.CheckedMessage(
-                    findings,
-                    writers,
-                    opinion,
+                    results,
+                    authorDomains,
+                    filterResult,
                     envelope,
                     ContactLookupKeys.of(
-                        message.summary().envelope(), findings.origin(authors.listId()))))
-        .thenCompose(later.verdicts()::of);
+                        message.summary().envelope(), results.origin(authorExtractor.listId()))))
+        .thenCompose(context.verdicts()::of);
   }
 
-  /** Has a timeout of its own: a forger can make SPF and DKIM use up theirs. */
+  /** Checks DMARC with a timeout of its own, since a forger can make SPF and DKIM use up theirs. */
   private CompletionStage<DmarcResult> checkDmarc(
-      AuthorDomains writers, SpfAndDkimResults vouched) {
-    long end = System.nanoTime() + later.timeout().toNanos();
-    return unlessBroken(
-        later
+      AuthorDomains authorDomains, SpfAndDkimResults spfAndDkim) {
+    long deadlineNanos = System.nanoTime() + context.timeout().toNanos();
+    return orOnFailure(
+        context
             .dmarc()
             .check(
-                writers,
-                vouched.sender(SpfResult.PASS),
-                InboundCheckResults.signers(vouched.signed()),
-                vouched.sender(SpfResult.TEMPERROR),
-                vouched.undecidedSigners(),
-                lookup -> inTime(lookup, end, new DnsResolver.Answer.Failed<>(LATE))),
-        brokenDmarc(writers));
+                authorDomains,
+                spfAndDkim.sender(SpfResult.PASS),
+                InboundCheckResults.signers(spfAndDkim.dkimResults()),
+                spfAndDkim.sender(SpfResult.TEMPERROR),
+                spfAndDkim.undecidedSigners(),
+                lookup ->
+                    withDeadline(
+                        lookup,
+                        deadlineNanos,
+                        new DnsResolver.Answer.Failed<>(DNS_TIMEOUT_REASON))),
+        failedDmarc(authorDomains));
   }
 
-  private record SpfAndDkimResults(SpfVerdict spf, List<DkimResult> signed) {
+  private record SpfAndDkimResults(SpfVerdict spf, List<DkimResult> dkimResults) {
     Optional<String> sender(SpfResult result) {
       return spf.result() == result ? Optional.of(spf.domain()) : Optional.empty();
     }
 
     List<String> undecidedSigners() {
-      return signed.stream()
+      return dkimResults.stream()
           .filter(signature -> signature.verdict() == DkimVerdict.TEMPERROR)
           .flatMap(signature -> signature.signer().stream())
           .map(DkimResult.Signer::domain)
@@ -192,23 +200,26 @@ final class UntrustedMessageCheck implements MessageCheck {
     }
   }
 
-  /** Those that lists of domains are asked for. */
-  private Set<String> domains(AuthorDomains writers) {
+  /** The domains to look up in domain blocklists. */
+  private Set<String> domains(AuthorDomains authorDomains) {
     Set<String> domains = new LinkedHashSet<>();
     arrival.sender().map(MailAddress::domain).ifPresent(domains::add);
-    domains.addAll(writers.domains());
+    domains.addAll(authorDomains.domains());
     return domains;
   }
 
-  private static <T> CompletionStage<T> inTime(CompletionStage<T> answer, long end, T late) {
-    CompletableFuture<T> found = unlessBroken(answer, late).toCompletableFuture();
-    // Most answers are known already: a timer for each would cost more than they do.
+  private static <T> CompletionStage<T> withDeadline(
+      CompletionStage<T> answer, long deadlineNanos, T fallback) {
+    CompletableFuture<T> found = orOnFailure(answer, fallback).toCompletableFuture();
+    // Most answers are already known, and a timer for each would cost more than the lookup.
     return found.isDone()
         ? found
-        : found.copy().completeOnTimeout(late, end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        : found
+            .copy()
+            .completeOnTimeout(fallback, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
-  private static <T> CompletionStage<T> unlessBroken(CompletionStage<T> answer, T otherwise) {
+  private static <T> CompletionStage<T> orOnFailure(CompletionStage<T> answer, T otherwise) {
     return answer.exceptionally(
         bug -> {
           log.error("A check failed", bug);
@@ -216,20 +227,20 @@ final class UntrustedMessageCheck implements MessageCheck {
         });
   }
 
-  private SpfVerdict lateSpf() {
+  private SpfVerdict timedOutSpf() {
     return new SpfVerdict(
         SpfResult.TEMPERROR,
         arrival.sender().isPresent() ? SpfIdentity.MAIL_FROM : SpfIdentity.HELO,
         arrival.sender().map(MailAddress::domain).orElse(arrival.greeting()),
-        LATE,
+        DNS_TIMEOUT_REASON,
         Optional.empty());
   }
 
-  private static DmarcResult brokenDmarc(AuthorDomains writers) {
+  private static DmarcResult failedDmarc(AuthorDomains authorDomains) {
     return new DmarcResult(
         DmarcVerdict.TEMPERROR,
         DmarcPolicy.NONE,
-        writers.domains().stream().findFirst(),
+        authorDomains.domains().stream().findFirst(),
         Optional.empty(),
         false,
         false,

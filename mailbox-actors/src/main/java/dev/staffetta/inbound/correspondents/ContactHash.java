@@ -15,13 +15,13 @@ final class ContactHash {
     return Hashing.sha256().hashString(Unicode.toLowerCase(text), StandardCharsets.UTF_8).asLong();
   }
 
-  /** The same for one of many texts that are somebody's: it tells {@link #owner whose}. */
+  /** Hashes one of an owner's texts. The upper half of the hash identifies the {@link #owner}. */
   static long of(String owner, String text) {
     return ((long) owner(of(owner)) << Integer.SIZE) | (owner(of(text)) & 0xffff_ffffL);
   }
 
-  /** What all marks of one owner have in common; those of others hardly ever have it. */
-  static int owner(long mark) {
-    return (int) (mark >>> Integer.SIZE);
+  /** The part that all hashes of one owner share, and those of other owners almost never do. */
+  static int owner(long hash) {
+    return (int) (hash >>> Integer.SIZE);
   }
 }

@@ -18,90 +18,93 @@ import org.pcollections.TreePMap;
 final class ContactHashSet implements Iterable<Long> {
   static final ContactHashSet NONE = new ContactHashSet(HashTreePMap.empty(), TreePMap.empty());
 
-  private final PMap<Long, Long> numbers;
-  private final TreePMap<Long, Long> byNumber;
+  private final PMap<Long, Long> sequenceByHash;
+  private final TreePMap<Long, Long> hashBySequence;
 
-  private ContactHashSet(PMap<Long, Long> numbers, TreePMap<Long, Long> byNumber) {
-    this.numbers = numbers;
-    this.byNumber = byNumber;
+  private ContactHashSet(PMap<Long, Long> sequenceByHash, TreePMap<Long, Long> hashBySequence) {
+    this.sequenceByHash = sequenceByHash;
+    this.hashBySequence = hashBySequence;
   }
 
-  static ContactHashSet of(List<Long> marks) {
-    return NONE.with(marks, Integer.MAX_VALUE);
+  static ContactHashSet of(List<Long> hashes) {
+    return NONE.with(hashes, Integer.MAX_VALUE);
   }
 
   int size() {
-    return numbers.size();
+    return sequenceByHash.size();
   }
 
-  boolean contains(long mark) {
-    return numbers.containsKey(mark);
+  boolean contains(long hash) {
+    return sequenceByHash.containsKey(hash);
   }
 
   @Override
   public Iterator<Long> iterator() {
-    return byNumber.values().iterator();
+    return hashBySequence.values().iterator();
   }
 
-  /** With these behind its own, and at most so many of them all. */
-  ContactHashSet with(List<Long> more, int most) {
-    PMap<Long, Long> allNumbers = numbers;
-    TreePMap<Long, Long> all = byNumber;
-    long next = byNumber.isEmpty() ? 0 : byNumber.lastKey() + 1;
-    for (long mark : more) {
-      if (!allNumbers.containsKey(mark)) {
-        allNumbers = allNumbers.plus(mark, next);
-        all = all.plus(next, mark);
+  /** Appends hashes, and evicts entries if the set would exceed its maximum size. */
+  ContactHashSet with(List<Long> more, int maxSize) {
+    PMap<Long, Long> allNumbers = sequenceByHash;
+    TreePMap<Long, Long> all = hashBySequence;
+    long next = hashBySequence.isEmpty() ? 0 : hashBySequence.lastKey() + 1;
+    for (long hash : more) {
+      if (!allNumbers.containsKey(hash)) {
+        allNumbers = allNumbers.plus(hash, next);
+        all = all.plus(next, hash);
         next++;
       }
     }
-    ContactHashSet marks = new ContactHashSet(allNumbers, all);
-    return marks.size() > most ? marks.without(marks.size() - most + most / 8) : marks;
+    ContactHashSet hashes = new ContactHashSet(allNumbers, all);
+    return hashes.size() > maxSize ? hashes.without(hashes.size() - maxSize + maxSize / 8) : hashes;
   }
 
-  /** Without so many: one after the other the oldest of whoever has most at that time. */
+  /** Evicts this many entries, each time the oldest of the owner that has the most. */
   private ContactHashSet without(int count) {
-    Map<Integer, Integer> held = new HashMap<>();
-    forEach(mark -> held.merge(ContactHash.owner(mark), 1, Integer::sum));
-    // All who have more than this come down to it, and some of those who then have it lose one
+    Map<Integer, Integer> countByOwner = new HashMap<>();
+    forEach(hash -> countByOwner.merge(ContactHash.owner(hash), 1, Integer::sum));
+    // Every owner above this level is trimmed to it, and some of those at the level then lose one
     // more.
-    int level = held.values().stream().mapToInt(Integer::intValue).max().orElse(0);
-    while (above(level - 1, held) <= count) {
+    int level = countByOwner.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+    while (above(level - 1, countByOwner) <= count) {
       level--;
     }
-    int oneMore = count - above(level, held);
-    PMap<Long, Long> fewerNumbers = numbers;
-    TreePMap<Long, Long> fewer = byNumber;
-    for (Map.Entry<Long, Long> numbered : byNumber.entrySet()) {
-      long mark = numbered.getValue();
-      int has = held.get(ContactHash.owner(mark));
-      if (has > level || (has == level && oneMore-- > 0)) {
-        held.put(ContactHash.owner(mark), has - 1);
-        fewerNumbers = fewerNumbers.minus(mark);
+    int oneMore = count - above(level, countByOwner);
+    PMap<Long, Long> fewerNumbers = sequenceByHash;
+    TreePMap<Long, Long> fewer = hashBySequence;
+    for (Map.Entry<Long, Long> numbered : hashBySequence.entrySet()) {
+      long hash = numbered.getValue();
+      int ownerCount = countByOwner.get(ContactHash.owner(hash));
+      if (ownerCount > level || (ownerCount == level && oneMore-- > 0)) {
+        countByOwner.put(ContactHash.owner(hash), ownerCount - 1);
+        fewerNumbers = fewerNumbers.minus(hash);
         fewer = fewer.minus(numbered.getKey());
       }
     }
     return new ContactHashSet(fewerNumbers, fewer);
   }
 
-  /** What is held above a level. */
-  private static int above(int level, Map<Integer, Integer> held) {
-    return held.values().stream().mapToInt(has -> Math.max(0, has - level)).sum();
+  /** The total number of entries by which owners exceed a level. */
+  private static int above(int level, Map<Integer, Integer> countByOwner) {
+    return countByOwner.values().stream()
+        .mapToInt(ownerCount -> Math.max(0, ownerCount - level))
+        .sum();
   }
 
-  /** Whatever their order. */
+  /** Compares the hashes, ignoring their order. */
   @Override
   public boolean equals(Object other) {
-    return other instanceof ContactHashSet marks && numbers.keySet().equals(marks.numbers.keySet());
+    return other instanceof ContactHashSet hashes
+        && sequenceByHash.keySet().equals(hashes.sequenceByHash.keySet());
   }
 
   @Override
   public int hashCode() {
-    return numbers.keySet().hashCode();
+    return sequenceByHash.keySet().hashCode();
   }
 
   @Override
   public String toString() {
-    return byNumber.values().toString();
+    return hashBySequence.values().toString();
   }
 }

@@ -32,52 +32,63 @@ public final class ContactTracker {
 
   private static final Logger log = LoggerFactory.getLogger(ContactTracker.class);
 
-  /** Mail does not wait longer for it. */
+  /** How long delivery waits for a contact lookup. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** Of one mail: who writes to thousands has no talk with each. */
+  /**
+   * The maximum number of recipients recorded per message; the recipients of a bulk message are not
+   * real contacts.
+   */
   private static final int MAX_RECIPIENTS = 100;
 
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
 
-  /** On a node: each takes up to 2 MB, and one letter to all may want all of them. */
-  private static final int MAX_LISTS = 200;
+  /**
+   * The maximum number of contact lists in memory on a node. Each takes up to 2 MB, and one message
+   * to all accounts may need them all.
+   */
+  private static final int MAX_LOADED_CONTACT_LISTS = 200;
 
-  /** News of a node on their way: mail may be sent faster than they are written. */
+  /**
+   * The maximum number of updates in flight from this node; mail may be sent faster than they are
+   * written.
+   */
   private static final int MAX_PENDING_UPDATES = 1_000;
 
-  /** Between two writes of whom one owner wrote to. */
+  /** The minimum time between two writes to one account's contacts. */
   private static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
 
-  private final EntitySharding shards;
+  private final EntitySharding sharding;
 
-  private final LocalStateCache<ContactsState> atHand = new LocalStateCache<>(System::nanoTime);
-  private final AtomicInteger open = new AtomicInteger();
+  private final LocalStateCache<ContactsState> localCache = new LocalStateCache<>(System::nanoTime);
+  private final AtomicInteger pendingUpdateCount = new AtomicInteger();
 
-  private final ContactUpdateBatcher recent =
+  private final ContactUpdateBatcher updateBatcher =
       new ContactUpdateBatcher(
-          this::meet,
+          this::addContacts,
           CompletableFuture.delayedExecutor(WRITE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
 
-  private ContactTracker(EntitySharding shards) {
-    this.shards = shards;
+  private ContactTracker(EntitySharding sharding) {
+    this.sharding = sharding;
   }
 
-  /** Makes this node ready to remember them. */
-  public static ContactTracker start(EntitySharding shards, EntityHostFactory places) {
-    ContactTracker book = new ContactTracker(shards);
-    shards.start(
+  /** Starts hosting contacts entities on this node. */
+  public static ContactTracker start(EntitySharding sharding, EntityHostFactory hostFactory) {
+    ContactTracker tracker = new ContactTracker(sharding);
+    sharding.start(
         TYPE,
         ContactsCommand.Signal.STOP,
-        MAX_LISTS,
-        entity -> ContactsEntity.create(entity.getEntityId(), places.of(entity), book.atHand));
-    return book;
+        MAX_LOADED_CONTACT_LISTS,
+        entity ->
+            ContactsEntity.create(
+                entity.getEntityId(), hostFactory.of(entity), tracker.localCache));
+    return tracker;
   }
 
-  /** An account's owner sent a mail. */
+  /** Records the recipients and Message-IDs of a message that the account's owner sent. */
   public void recordSent(AccountId owner, List<MailAddress> recipients, MessageEnvelope header) {
-    recent.addContacts(
+    updateBatcher.addContacts(
         owner,
         recipients.stream().limit(MAX_RECIPIENTS).map(ContactLookupKeys::hash).distinct().toList(),
         Stream.of(header.messageId(), header.inReplyTo())
@@ -86,9 +97,9 @@ public final class ContactTracker {
             .toList());
   }
 
-  /** An account's owner answered a mail. */
+  /** Records the authors and Message-ID of a message that the account's owner answered. */
   public void recordAnswered(AccountId owner, MessageEnvelope header) {
-    recent.addContacts(
+    updateBatcher.addContacts(
         owner,
         Stream.concat(header.from().stream(), header.effectiveReplyTo().stream())
             .flatMap(author -> ContactLookupKeys.address(author).stream())
@@ -103,57 +114,59 @@ public final class ContactTracker {
    * The user moved a message out of Junk: DMARC failures of the lists and forwarders that passed it
    * on are excused from now on. Nothing that a sender can cause by itself may lead here.
    */
-  public CompletionStage<Done> trustForwarders(AccountId owner, ContactLookupKeys mail) {
-    return mail.forwarders().isEmpty()
+  public CompletionStage<Done> trustForwarders(AccountId owner, ContactLookupKeys keys) {
+    return keys.forwarders().isEmpty()
         ? DONE
-        : tell(owner, replyTo -> new AddContacts(List.of(), List.of(), trusted(mail), replyTo));
+        : update(
+            owner,
+            replyTo -> new AddContacts(List.of(), List.of(), trustedForwarderKeys(keys), replyTo));
   }
 
   /** The user moved a message to Junk, which takes back one {@link #trustForwarders}. */
-  public CompletionStage<Done> distrustForwarders(AccountId owner, ContactLookupKeys mail) {
-    return mail.forwarders().isEmpty()
+  public CompletionStage<Done> distrustForwarders(AccountId owner, ContactLookupKeys keys) {
+    return keys.forwarders().isEmpty()
         ? DONE
-        : tell(owner, replyTo -> new DistrustForwarders(trusted(mail), replyTo));
+        : update(owner, replyTo -> new DistrustForwarders(trustedForwarderKeys(keys), replyTo));
   }
 
-  private static List<String> trusted(ContactLookupKeys mail) {
-    return mail.forwarders().stream().map(domain -> ContactsState.TRUSTED + domain).toList();
+  private static List<String> trustedForwarderKeys(ContactLookupKeys keys) {
+    return keys.forwarders().stream().map(domain -> ContactsState.TRUSTED + domain).toList();
   }
 
-  private void meet(AccountId owner, List<Long> addresses, List<Long> mails) {
-    news(owner, replyTo -> new AddContacts(addresses, mails, List.of(), replyTo));
+  private void addContacts(AccountId owner, List<Long> addresses, List<Long> messageIds) {
+    submitUpdate(owner, replyTo -> new AddContacts(addresses, messageIds, List.of(), replyTo));
   }
 
-  /** Nobody of this address has contacts any more; who gets it next begins anew. */
+  /** Deletes an account's contacts, so that the next owner of its address starts with none. */
   public CompletionStage<Done> forget(AccountId owner) {
-    recent.forget(owner);
-    return tell(owner, Forget::new);
+    updateBatcher.forget(owner);
+    return update(owner, Forget::new);
   }
 
-  /** Which mail came back; known like contacts are. */
+  /** The greylist, which is stored like contacts. */
   public Greylist greylist() {
     return new Greylist(this);
   }
 
   <R> CompletionStage<R> ask(
-      String owner, Function<ActorRef<EntityReply<R>>, ContactsCommand> question) {
-    return shards.ask(shards.entity(TYPE, owner), question);
+      String owner, Function<ActorRef<EntityReply<R>>, ContactsCommand> command) {
+    return sharding.ask(sharding.entity(TYPE, owner), command);
   }
 
-  private void news(
+  private void submitUpdate(
       AccountId owner, Function<ActorRef<EntityReply<Done>>, ContactsCommand> command) {
-    if (open.incrementAndGet() <= MAX_PENDING_UPDATES) {
-      tell(owner, command).whenComplete((done, failure) -> open.decrementAndGet());
+    if (pendingUpdateCount.incrementAndGet() <= MAX_PENDING_UPDATES) {
+      update(owner, command).whenComplete((done, failure) -> pendingUpdateCount.decrementAndGet());
     } else {
-      open.decrementAndGet();
+      pendingUpdateCount.decrementAndGet();
       log.info("{}: contacts not updated, the backlog is full", owner);
     }
   }
 
-  private CompletionStage<Done> tell(
+  private CompletionStage<Done> update(
       AccountId owner, Function<ActorRef<EntityReply<Done>>, ContactsCommand> command) {
-    return shards
-        .<ContactsCommand, Done>ask(shards.entity(TYPE, owner.key()), command)
+    return sharding
+        .<ContactsCommand, Done>ask(sharding.entity(TYPE, owner.key()), command)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -162,27 +175,32 @@ public final class ContactTracker {
             });
   }
 
-  /** As {@link #knows}, for what is not refused by it: the answer may be some seconds old. */
-  public CompletionStage<Boolean> knowsCached(AccountId owner, ContactLookupKeys mail) {
-    return atHand
+  /**
+   * Like {@link #knows}, but the answer may be some seconds old; for decisions that reject no mail.
+   */
+  public CompletionStage<Boolean> knowsCached(AccountId owner, ContactLookupKeys keys) {
+    return localCache
         .of(owner.key())
-        .map(contacts -> contacts.knows(mail.authors(), mail.answered(), trusted(mail)))
+        .map(
+            contacts -> contacts.knows(keys.authors(), keys.answered(), trustedForwarderKeys(keys)))
         .map(CompletableFuture::completedStage)
-        .orElseGet(() -> knows(owner, mail));
+        .orElseGet(() -> knows(owner, keys));
   }
 
   /**
-   * Whether an account's owner knows anything of this. Comes soon, and never fails: nothing is
-   * known when nobody answers.
+   * Whether an account's contacts match any of a message's keys. Completes quickly and never fails:
+   * a timeout or error counts as no match.
    */
-  public CompletionStage<Boolean> knows(AccountId owner, ContactLookupKeys mail) {
-    if (mail.isEmpty()) {
+  public CompletionStage<Boolean> knows(AccountId owner, ContactLookupKeys keys) {
+    if (keys.isEmpty()) {
       return CompletableFuture.completedStage(false);
     }
-    return shards
+    return sharding
         .<ContactsCommand, Boolean>ask(
-            shards.entity(TYPE, owner.key()),
-            replyTo -> new ContainsAny(mail.authors(), mail.answered(), trusted(mail), replyTo))
+            sharding.entity(TYPE, owner.key()),
+            replyTo ->
+                new ContainsAny(
+                    keys.authors(), keys.answered(), trustedForwarderKeys(keys), replyTo))
         .toCompletableFuture()
         .copy()
         .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

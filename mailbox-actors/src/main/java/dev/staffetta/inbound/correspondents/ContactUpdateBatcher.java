@@ -13,88 +13,94 @@ import java.util.concurrent.Executor;
  * write each. A node that crashes loses one interval's updates. Thread-safe.
  */
 final class ContactUpdateBatcher {
-  /** Marks of one account: more say less than those before them. */
+  /** The maximum number of hashes in one account's pending update; further ones are dropped. */
   private static final int MAX_HASHES = ContactsState.MAX_MESSAGE_IDS;
 
   private static final int MAX_OWNERS = 1_000;
 
   private final Listener listener;
-  private final Executor afterPause;
+  private final Executor delayedExecutor;
 
-  /** Of those whom something was told of within the last pause. */
-  private final Map<AccountId, PendingUpdate> byOwner = new HashMap<>();
+  /** The pending update of each account that had an update within the last interval. */
+  private final Map<AccountId, PendingUpdate> pendingByOwner = new HashMap<>();
 
-  /** Hears whom an owner wrote to, and which mails he sent or answered, as marks. */
+  /**
+   * Receives hashes of the addresses that an account's owner wrote to, and of the messages they
+   * sent or answered.
+   */
   interface Listener {
-    void onContacts(AccountId owner, List<Long> addresses, List<Long> mails);
+    void onContacts(AccountId owner, List<Long> addresses, List<Long> messageIds);
   }
 
-  /** Guarded by the news that it belongs to. */
-  private record PendingUpdate(List<Long> addresses, List<Long> mails) {
+  /** One account's batched hashes; guarded by the batcher's lock. */
+  private record PendingUpdate(List<Long> addresses, List<Long> messageIds) {
     PendingUpdate() {
       this(new ArrayList<>(), new ArrayList<>());
     }
 
-    void add(List<Long> moreAddresses, List<Long> moreMails) {
-      if (addresses.size() + mails.size() < MAX_HASHES) {
+    void add(List<Long> moreAddresses, List<Long> moreMessageIds) {
+      if (addresses.size() + messageIds.size() < MAX_HASHES) {
         addresses.addAll(moreAddresses);
-        mails.addAll(moreMails);
+        messageIds.addAll(moreMessageIds);
       }
     }
   }
 
   /**
-   * @param afterPause carries out what it is given once a pause is over
+   * Creates the batcher.
+   *
+   * @param delayedExecutor runs a task after the batching interval
    */
-  ContactUpdateBatcher(Listener listener, Executor afterPause) {
+  ContactUpdateBatcher(Listener listener, Executor delayedExecutor) {
     this.listener = listener;
-    this.afterPause = afterPause;
+    this.delayedExecutor = delayedExecutor;
   }
 
-  void addContacts(AccountId owner, List<Long> addresses, List<Long> mails) {
-    if (!gathers(owner, addresses, mails)) {
-      listener.onContacts(owner, addresses, mails);
+  void addContacts(AccountId owner, List<Long> addresses, List<Long> messageIds) {
+    if (!addToBatch(owner, addresses, messageIds)) {
+      listener.onContacts(owner, addresses, messageIds);
     }
   }
 
-  private synchronized boolean gathers(AccountId owner, List<Long> addresses, List<Long> mails) {
-    PendingUpdate before = byOwner.get(owner);
+  private synchronized boolean addToBatch(
+      AccountId owner, List<Long> addresses, List<Long> messageIds) {
+    PendingUpdate before = pendingByOwner.get(owner);
     if (before != null) {
-      before.add(addresses, mails);
+      before.add(addresses, messageIds);
       return true;
     }
-    if (byOwner.size() < MAX_OWNERS) {
-      gather(owner);
+    if (pendingByOwner.size() < MAX_OWNERS) {
+      startBatch(owner);
     }
     return false;
   }
 
-  private void gather(AccountId owner) {
-    byOwner.put(owner, new PendingUpdate());
-    afterPause.execute(() -> tell(owner));
+  private void startBatch(AccountId owner) {
+    pendingByOwner.put(owner, new PendingUpdate());
+    delayedExecutor.execute(() -> flush(owner));
   }
 
-  private void tell(AccountId owner) {
-    PendingUpdate gathered = take(owner);
-    if (!gathered.addresses().isEmpty() || !gathered.mails().isEmpty()) {
-      listener.onContacts(owner, gathered.addresses(), gathered.mails());
+  private void flush(AccountId owner) {
+    PendingUpdate pending = take(owner);
+    if (!pending.addresses().isEmpty() || !pending.messageIds().isEmpty()) {
+      listener.onContacts(owner, pending.addresses(), pending.messageIds());
     }
   }
 
-  /** What was gathered; if there is something, what follows it gathers again. */
+  /** Removes an account's pending update; if it is not empty, a new batching interval starts. */
   private synchronized PendingUpdate take(AccountId owner) {
-    PendingUpdate gathered = byOwner.remove(owner);
-    if (gathered == null) {
+    PendingUpdate pending = pendingByOwner.remove(owner);
+    if (pending == null) {
       return new PendingUpdate();
     }
-    if (!gathered.addresses().isEmpty() || !gathered.mails().isEmpty()) {
-      gather(owner);
+    if (!pending.addresses().isEmpty() || !pending.messageIds().isEmpty()) {
+      startBatch(owner);
     }
-    return gathered;
+    return pending;
   }
 
-  /** The account is another's from now on. */
+  /** Drops an account's pending update, because the account is deleted. */
   synchronized void forget(AccountId owner) {
-    byOwner.remove(owner);
+    pendingByOwner.remove(owner);
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A persisted event of an account's contacts. */
 sealed interface ContactsChange extends StateChange<ContactsState> {
-  /** These are new, or one more time so. */
+  /** Contacts were added, or the trust count of forwarders was raised. */
   record ContactsAdded(List<Long> addresses, List<Long> mails, List<String> forwarders)
       implements ContactsChange {
     public ContactsAdded {
@@ -20,7 +20,7 @@ sealed interface ContactsChange extends StateChange<ContactsState> {
     }
   }
 
-  /** What these passed on was junk. */
+  /** The user moved a message from these forwarders to Junk. */
   record ForwardersDistrusted(List<String> forwarders) implements ContactsChange {
     public ForwardersDistrusted {
       forwarders = List.copyOf(forwarders);
@@ -32,7 +32,7 @@ sealed interface ContactsChange extends StateChange<ContactsState> {
     }
   }
 
-  /** All of it is forgotten. */
+  /** All contacts were deleted. */
   record Cleared() implements ContactsChange {
     @Override
     public ContactsState applyTo(ContactsState contacts) {

@@ -17,11 +17,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** A command or query for an account's contacts. */
 sealed interface ContactsCommand extends EntityMessage {
-  /** A command that may change them. */
+  /** A command that may change the contacts. */
   sealed interface Change
       extends ContactsCommand, EntityCommand<ContactsState, ContactsChange, Done, Done> {}
 
-  /** The owner wrote to these, sent or answered these mails, and trusts these forwarders. */
+  /**
+   * The owner wrote to these addresses, sent or answered these messages, and trusts these
+   * forwarders.
+   */
   @JsonTypeName("ContactsCommand.Meet")
   record AddContacts(
       List<Long> addresses,
@@ -36,11 +39,11 @@ sealed interface ContactsCommand extends EntityMessage {
     }
 
     @Override
-    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
-      ContactsAdded met =
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done unused) {
+      ContactsAdded added =
           new ContactsAdded(
-              addresses.stream().filter(mark -> !contacts.addresses().contains(mark)).toList(),
-              mails.stream().filter(mark -> !contacts.mails().contains(mark)).toList(),
+              addresses.stream().filter(hash -> !contacts.addresses().contains(hash)).toList(),
+              mails.stream().filter(hash -> !contacts.mails().contains(hash)).toList(),
               forwarders.stream()
                   .filter(
                       domain ->
@@ -48,12 +51,12 @@ sealed interface ContactsCommand extends EntityMessage {
                               < ContactsState.MAX_TRUST_COUNT)
                   .toList());
       boolean isNothingNew =
-          met.addresses().isEmpty() && met.mails().isEmpty() && met.forwarders().isEmpty();
-      return CommandDecision.answer(Done.getInstance(), isNothingNew ? List.of() : List.of(met));
+          added.addresses().isEmpty() && added.mails().isEmpty() && added.forwarders().isEmpty();
+      return CommandDecision.answer(Done.getInstance(), isNothingNew ? List.of() : List.of(added));
     }
   }
 
-  /** What these passed on was junk. */
+  /** The user moved a message from these forwarders to Junk. */
   @JsonTypeName("ContactsCommand.Part")
   record DistrustForwarders(List<String> forwarders, ActorRef<EntityReply<Done>> replyTo)
       implements Change {
@@ -62,7 +65,7 @@ sealed interface ContactsCommand extends EntityMessage {
     }
 
     @Override
-    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done unused) {
       List<String> known = forwarders.stream().filter(contacts.forwarders()::containsKey).toList();
       return CommandDecision.answer(
           Done.getInstance(),
@@ -70,16 +73,16 @@ sealed interface ContactsCommand extends EntityMessage {
     }
   }
 
-  /** The account is another's from now on. */
+  /** Deletes all contacts, so that the address's next owner starts with none. */
   record Forget(ActorRef<EntityReply<Done>> replyTo) implements Change {
     @Override
-    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done unused) {
       return CommandDecision.answer(
           Done.getInstance(), contacts.isEmpty() ? List.of() : List.of(new Cleared()));
     }
   }
 
-  /** Whether any of these is known. */
+  /** Asks whether any of these addresses, messages or forwarders is among the contacts. */
   @JsonTypeName("ContactsCommand.Knows")
   record ContainsAny(
       List<Long> addresses,
@@ -94,22 +97,22 @@ sealed interface ContactsCommand extends EntityMessage {
     }
 
     @Override
-    public Boolean answer(ContactsState contacts, Done nothingElse) {
+    public Boolean answer(ContactsState contacts, Done unused) {
       return contacts.knows(addresses, mails, forwarders);
     }
   }
 
-  /** What the store has of them. */
+  /** The result of checking the entity's sequence number in the store. */
   record StoreChecked(OptionalLong sequenceNumber)
       implements ContactsCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself. */
+  /** Messages that the entity sends to itself. */
   enum Signal implements ContactsCommand, LocalOnly {
-    /** Write what has been gathered. */
+    /** Write the batched changes. */
     FLUSH,
-    /** Nobody has asked for a while. */
+    /** No request has arrived for a while. */
     IDLE,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

@@ -21,27 +21,30 @@ final class ContactsEntity
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  private final String account;
-  private final LocalStateCache<ContactsState> atHand;
+  private final String accountKey;
+  private final LocalStateCache<ContactsState> localCache;
 
   static Behavior<ContactsCommand> create(
-      String account, EntityHost<ContactsCommand> place, LocalStateCache<ContactsState> atHand) {
-    return start(ContactsCommand.class, start -> new ContactsEntity(account, start, place, atHand));
+      String accountKey,
+      EntityHost<ContactsCommand> host,
+      LocalStateCache<ContactsState> localCache) {
+    return start(
+        ContactsCommand.class, start -> new ContactsEntity(accountKey, start, host, localCache));
   }
 
   private ContactsEntity(
-      String account,
+      String accountKey,
       StartContext<ContactsCommand> start,
-      EntityHost<ContactsCommand> place,
-      LocalStateCache<ContactsState> atHand) {
+      EntityHost<ContactsCommand> host,
+      LocalStateCache<ContactsState> localCache) {
     super(
-        ContactTracker.TYPE.name() + "|" + account,
+        ContactTracker.TYPE.name() + "|" + accountKey,
         start,
-        place,
+        host,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
-    this.account = account;
-    this.atHand = atHand;
+    this.accountKey = accountKey;
+    this.localCache = localCache;
     start.context().setReceiveTimeout(IDLE_TIMEOUT, Signal.IDLE);
   }
 
@@ -57,17 +60,17 @@ final class ContactsEntity
 
   @Override
   protected void written(ContactsState contacts) {
-    atHand.publish(account, this, contacts);
+    localCache.publish(accountKey, this, contacts);
   }
 
   @Override
   protected void confirmed(ContactsState contacts) {
-    atHand.publish(account, this, contacts);
+    localCache.publish(accountKey, this, contacts);
   }
 
   @Override
   protected void ended() {
-    atHand.withdraw(account, this);
+    localCache.withdraw(accountKey, this);
   }
 
   @Override

@@ -8,7 +8,7 @@ import org.pcollections.OrderedPMap;
 public final class ContactsSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7305;
 
-  /** Made by Pekko. */
+  /** Called by Pekko. */
   public ContactsSerializer() {
     super(IDENTIFIER);
     registerCodec(

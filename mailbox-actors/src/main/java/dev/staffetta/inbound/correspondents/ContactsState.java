@@ -10,11 +10,11 @@ import org.pcollections.OrderedPMap;
  * The contacts of an account. Each part is bounded and evicts its oldest entries first. Hashes are
  * evicted from the owner that has the most, so that no owner displaces the entries of others.
  *
- * @param addresses that its owner wrote to, as {@link ContactHash}s
- * @param mails that he sent or answered, as marks of their Message-IDs
- * @param forwarders domains that passed on what others wrote, each after {@link #TRUSTED}, with how
- *     many of their messages the user moved out of Junk; as many must be moved to Junk to end the
- *     trust
+ * @param addresses the addresses that the account's owner wrote to, as {@link ContactHash}es
+ * @param mails hashes of the Message-IDs that they sent or answered
+ * @param forwarders domains that relayed others' messages, each prefixed with {@link #TRUSTED},
+ *     with how many of their messages the user moved out of Junk; as many must be moved to Junk to
+ *     end the trust
  */
 record ContactsState(
     ContactHashSet addresses, ContactHashSet mails, OrderedPMap<String, Integer> forwarders) {
@@ -25,7 +25,7 @@ record ContactsState(
   static final int MAX_MESSAGE_IDS = 2_000;
   static final int MAX_FORWARDERS = 300;
 
-  /** More of them say nothing new, and so are not counted. */
+  /** The limit of a forwarder's trust count; further moves out of Junk are not counted. */
   static final int MAX_TRUST_COUNT = 3;
 
   /**
@@ -38,7 +38,7 @@ record ContactsState(
     return equals(NONE);
   }
 
-  /** Whether it knows any of these. */
+  /** Whether any of these addresses, messages or forwarder domains is known. */
   boolean knows(
       Collection<Long> someAddresses, Collection<Long> someMails, Collection<String> domains) {
     return someAddresses.stream().anyMatch(addresses::contains)
@@ -46,20 +46,25 @@ record ContactsState(
         || domains.stream().anyMatch(forwarders::containsKey);
   }
 
-  ContactsState after(List<Long> metAddresses, List<Long> metMails, List<String> metForwarders) {
+  ContactsState after(
+      List<Long> newAddresses, List<Long> newMessageIds, List<String> newForwarders) {
     OrderedPMap<String, Integer> counted = forwarders;
-    for (String domain : metForwarders) {
+    for (String domain : newForwarders) {
       counted =
           counted.plus(domain, Math.min(MAX_TRUST_COUNT, forwarders.getOrDefault(domain, 0) + 1));
     }
     return new ContactsState(
-        addresses.with(metAddresses, MAX_ADDRESSES),
-        mails.with(metMails, MAX_MESSAGE_IDS),
-        counted.size() > MAX_FORWARDERS ? withoutLeast(counted) : counted);
+        addresses.with(newAddresses, MAX_ADDRESSES),
+        mails.with(newMessageIds, MAX_MESSAGE_IDS),
+        counted.size() > MAX_FORWARDERS ? withoutLeastTrusted(counted) : counted);
   }
 
-  /** Nobody drives a list out by sending from many domains once. */
-  private static OrderedPMap<String, Integer> withoutLeast(OrderedPMap<String, Integer> counted) {
+  /**
+   * Evicts the least trusted forwarder, so that single messages from many domains cannot displace a
+   * mailing list.
+   */
+  private static OrderedPMap<String, Integer> withoutLeastTrusted(
+      OrderedPMap<String, Integer> counted) {
     String least =
         counted.entrySet().stream()
             .min(
@@ -71,12 +76,12 @@ record ContactsState(
     return counted.minus(least);
   }
 
-  ContactsState without(List<String> partedForwarders) {
-    OrderedPMap<String, Integer> left = forwarders;
-    for (String domain : partedForwarders) {
-      int kept = left.getOrDefault(domain, 0);
-      left = kept > 1 ? left.plus(domain, kept - 1) : left.minus(domain);
+  ContactsState without(List<String> distrusted) {
+    OrderedPMap<String, Integer> remaining = forwarders;
+    for (String domain : distrusted) {
+      int kept = remaining.getOrDefault(domain, 0);
+      remaining = kept > 1 ? remaining.plus(domain, kept - 1) : remaining.minus(domain);
     }
-    return new ContactsState(addresses, mails, left);
+    return new ContactsState(addresses, mails, remaining);
   }
 }

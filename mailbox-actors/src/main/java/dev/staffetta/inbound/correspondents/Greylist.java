@@ -25,10 +25,13 @@ public final class Greylist {
 
   private static final int BUCKETS = 16;
 
-  /** Some servers come back with a mail for each recipient. */
+  /**
+   * The number of recipients recorded per message; some servers retry with a separate message for
+   * each.
+   */
   private static final int MAX_RECIPIENTS = 3;
 
-  /** A mail does not wait longer, and is taken. */
+  /** The lookup timeout; after it, the message is accepted. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final ContactTracker contacts;
@@ -38,31 +41,34 @@ public final class Greylist {
   }
 
   /**
-   * Whether a mail has not been here before, nor come back any other of its sender. From then on it
-   * has been here, on all nodes. Comes soon, and never fails: where nobody can say, it has been.
+   * Whether this is a message's first attempt, from a sender that has never retried. Records the
+   * attempt for all nodes. Completes quickly and never fails: on an error, the message is not new.
    *
-   * @param network of its client: large senders come back from another address
+   * @param network the client's network, since large senders retry from another address
    */
   public CompletionStage<Boolean> isNew(
       String network, Optional<MailAddress> sender, List<MailAddress> recipients) {
-    String owner = "deferred-" + Math.floorMod(network.hashCode(), BUCKETS);
-    long who = ContactHash.of(network + " " + sender.map(MailAddress::domain).orElse(""));
-    List<Long> mails =
+    String bucket = "deferred-" + Math.floorMod(network.hashCode(), BUCKETS);
+    long senderHash = ContactHash.of(network + " " + sender.map(MailAddress::domain).orElse(""));
+    List<Long> attemptHashes =
         recipients.stream()
             .limit(MAX_RECIPIENTS)
             .map(to -> ContactHash.of(network, sender.map(Object::toString).orElse("") + " " + to))
             .toList();
     return contacts
-        .<Boolean>ask(owner, replyTo -> new ContainsAny(List.of(who), mails, List.of(), replyTo))
+        .<Boolean>ask(
+            bucket,
+            replyTo -> new ContainsAny(List.of(senderHash), attemptHashes, List.of(), replyTo))
         .thenCompose(
             isKnown ->
                 contacts
                     .<Done>ask(
-                        owner,
+                        bucket,
                         replyTo ->
                             isKnown
-                                ? new AddContacts(List.of(who), List.of(), List.of(), replyTo)
-                                : new AddContacts(List.of(), mails, List.of(), replyTo))
+                                ? new AddContacts(
+                                    List.of(senderHash), List.of(), List.of(), replyTo)
+                                : new AddContacts(List.of(), attemptHashes, List.of(), replyTo))
                     .thenApply(done -> !isKnown))
         .toCompletableFuture()
         .copy()

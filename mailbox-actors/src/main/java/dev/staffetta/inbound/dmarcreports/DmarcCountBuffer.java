@@ -17,16 +17,16 @@ import java.util.Map;
  * are bounded, because senders choose the domains. Thread-safe.
  */
 public final class DmarcCountBuffer {
-  /** Kinds of mails between two times that they are told. */
+  /** The maximum number of distinct report rows between two flushes. */
   static final int MAX_ROWS = 5_000;
 
-  /** Of all that is told at a time: it goes to another node in one message. */
+  /** The maximum size of one flush, which goes to another node in one message. */
   static final int MAX_BYTES = 512 * 1024;
 
   private final Clock clock;
-  private Map<DmarcDailyCounts.Key, Counts> days = new LinkedHashMap<>();
-  private int kinds;
-  private int bytes;
+  private Map<DmarcDailyCounts.Key, Counts> countsByKey = new LinkedHashMap<>();
+  private int rowCount;
+  private int sizeInBytes;
 
   private record Counts(
       DmarcResult.PublishedRecord published, Map<DmarcReportedMessage, Long> mails) {
@@ -45,30 +45,31 @@ public final class DmarcCountBuffer {
     this.clock = clock;
   }
 
-  /** A mail in a domain's name came in. */
+  /** Counts a message received in a domain's name. */
   synchronized void count(DmarcResult.PublishedRecord published, DmarcReportedMessage mail) {
     DmarcDailyCounts.Key key =
         new DmarcDailyCounts.Key(
             LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC), published.domain());
-    Counts counts = days.get(key);
+    Counts counts = countsByKey.get(key);
     boolean isKnown = counts != null && counts.mails().containsKey(mail);
-    int more =
-        (counts == null ? weight(published) : 0) + (isKnown ? 0 : ReportRowSizeEstimator.of(mail));
+    int addedBytes =
+        (counts == null ? estimatedBytes(published) : 0)
+            + (isKnown ? 0 : ReportRowSizeEstimator.of(mail));
     if (published.record().reportUris().isEmpty()
-        || (!isKnown && (kinds >= MAX_ROWS || ReportRowSizeEstimator.isTooLarge(mail)))
-        || bytes + more > MAX_BYTES) {
+        || (!isKnown && (rowCount >= MAX_ROWS || ReportRowSizeEstimator.isTooLarge(mail)))
+        || sizeInBytes + addedBytes > MAX_BYTES) {
       return;
     }
-    bytes += more;
+    sizeInBytes += addedBytes;
     if (counts == null) {
       counts = new Counts(published, new LinkedHashMap<>());
-      days.put(key, counts);
+      countsByKey.put(key, counts);
     }
     counts.mails().merge(mail, 1L, Long::sum);
-    kinds += isKnown ? 0 : 1;
+    rowCount += isKnown ? 0 : 1;
   }
 
-  private static int weight(DmarcResult.PublishedRecord published) {
+  private static int estimatedBytes(DmarcResult.PublishedRecord published) {
     return 100
         + published.domain().length()
         + published.record().failureOptions().length()
@@ -76,16 +77,16 @@ public final class DmarcCountBuffer {
   }
 
   synchronized boolean isEmpty() {
-    return days.isEmpty();
+    return countsByKey.isEmpty();
   }
 
-  /** All of it; the next count begins anew. */
+  /** Removes and returns all counts. */
   synchronized List<DmarcDailyCounts> drain() {
-    List<DmarcDailyCounts> taken = new ArrayList<>();
-    days.forEach((key, counts) -> taken.add(counts.of(key)));
-    days = new LinkedHashMap<>();
-    kinds = 0;
-    bytes = 0;
-    return taken;
+    List<DmarcDailyCounts> drained = new ArrayList<>();
+    countsByKey.forEach((key, counts) -> drained.add(counts.of(key)));
+    countsByKey = new LinkedHashMap<>();
+    rowCount = 0;
+    sizeInBytes = 0;
+    return drained;
   }
 }

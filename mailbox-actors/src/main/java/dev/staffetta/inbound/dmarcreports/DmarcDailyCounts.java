@@ -12,16 +12,19 @@ import java.util.Map;
 /**
  * The counts of mail received in a domain's name on one day (UTC).
  *
- * @param policy that the domain published last
- * @param uris where it wants its reports
+ * @param policy the domain's last published policy
+ * @param uris the addresses to which it wants reports sent
  */
 @JsonTypeName("DayOfDomain")
 record DmarcDailyCounts(
     LocalDate day, PublishedPolicy policy, List<DmarcReportRow> rows, List<String> uris) {
-  /** Whoever forges a domain chooses how many kinds of mail there are; the rest is not told. */
+  /**
+   * The maximum number of rows per domain and day, since a forger can create any number. Further
+   * rows are not reported.
+   */
   static final int MAX_ROWS = 500;
 
-  /** Of which domain and day it is. */
+  /** Identifies the counts by day and domain. */
   record Key(LocalDate day, String domain) {}
 
   DmarcDailyCounts {
@@ -33,7 +36,7 @@ record DmarcDailyCounts(
     return new Key(day, policy.domain());
   }
 
-  /** The same with no more rows than there may be. */
+  /** These counts, truncated to {@code MAX_ROWS}. */
   DmarcDailyCounts bounded() {
     return rows.size() <= MAX_ROWS
         ? this
@@ -41,16 +44,16 @@ record DmarcDailyCounts(
   }
 
   /**
-   * Both together; what the later says of the policy counts.
+   * Merges in later counts, whose policy and URIs replace these.
    *
-   * @param mayGrow whether there may be more rows than here
+   * @param mayGrow whether new rows may be added
    */
   DmarcDailyCounts plus(DmarcDailyCounts later, boolean mayGrow) {
-    int most = mayGrow ? MAX_ROWS : rows.size();
+    int maxRows = mayGrow ? MAX_ROWS : rows.size();
     Map<DmarcReportedMessage, Long> counts = new LinkedHashMap<>();
     rows.forEach(row -> counts.put(row.mail(), row.count()));
     for (DmarcReportRow row : later.rows) {
-      if (counts.size() < most || counts.containsKey(row.mail())) {
+      if (counts.size() < maxRows || counts.containsKey(row.mail())) {
         counts.merge(row.mail(), row.count(), Long::sum);
       }
     }

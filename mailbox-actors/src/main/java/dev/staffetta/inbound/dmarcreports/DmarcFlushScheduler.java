@@ -13,47 +13,53 @@ import java.util.function.Supplier;
  * second.
  */
 final class DmarcFlushScheduler {
-  /** What a busy node that is killed has counted in vain. */
+  /** The pause between flushes, and so the counts that a busy node loses if it is killed. */
   static final Duration FLUSH_INTERVAL = Duration.ofMillis(250);
 
-  /** Before a ledger is told again that does not answer. */
+  /** The delay before retrying a ledger that did not respond. */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Supplier<CompletionStage<Boolean>> tell;
-  private final BooleanSupplier hasUntold;
-  private final BiConsumer<Duration, Runnable> later;
+  private final Supplier<CompletionStage<Boolean>> flush;
+  private final BooleanSupplier hasUnflushed;
+  private final BiConsumer<Duration, Runnable> scheduler;
 
-  /** From the first count until the pause after the round is over. */
-  private final AtomicBoolean isUnderWay = new AtomicBoolean();
+  /** Set from the first count until the pause after its flush has ended. */
+  private final AtomicBoolean isFlushing = new AtomicBoolean();
 
   /**
-   * @param tell gives whether all that was counted is confirmed
-   * @param hasUntold whether something was counted since
-   * @param later runs something after a time
+   * Creates the scheduler.
+   *
+   * @param flush flushes, and returns whether all counts were confirmed
+   * @param hasUnflushed whether there are unflushed counts
+   * @param scheduler runs a task after a delay
    */
   DmarcFlushScheduler(
-      Supplier<CompletionStage<Boolean>> tell,
-      BooleanSupplier hasUntold,
-      BiConsumer<Duration, Runnable> later) {
-    this.tell = tell;
-    this.hasUntold = hasUntold;
-    this.later = later;
+      Supplier<CompletionStage<Boolean>> flush,
+      BooleanSupplier hasUnflushed,
+      BiConsumer<Duration, Runnable> scheduler) {
+    this.flush = flush;
+    this.hasUnflushed = hasUnflushed;
+    this.scheduler = scheduler;
   }
 
-  /** Something was counted. */
+  /** Schedules a flush, unless one is in progress. */
   void requestFlush() {
-    if (isUnderWay.compareAndSet(false, true)) {
-      later.accept(Duration.ZERO, this::round);
+    if (isFlushing.compareAndSet(false, true)) {
+      scheduler.accept(Duration.ZERO, this::runFlush);
     }
   }
 
-  private void round() {
-    tell.get().thenAccept(isTold -> later.accept(isTold ? FLUSH_INTERVAL : TIMEOUT, this::end));
+  private void runFlush() {
+    flush
+        .get()
+        .thenAccept(
+            isConfirmed ->
+                scheduler.accept(isConfirmed ? FLUSH_INTERVAL : TIMEOUT, this::endPause));
   }
 
-  private void end() {
-    isUnderWay.set(false);
-    if (hasUntold.getAsBoolean()) {
+  private void endPause() {
+    isFlushing.set(false);
+    if (hasUnflushed.getAsBoolean()) {
       requestFlush();
     }
   }

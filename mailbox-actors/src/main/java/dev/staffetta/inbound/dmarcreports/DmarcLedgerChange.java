@@ -6,7 +6,7 @@ import java.util.List;
 
 /** A persisted event of a DMARC report ledger. */
 sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
-  /** A node counted mails. */
+  /** A node flushed a batch of counts. */
   record Counted(String node, long number, List<DmarcDailyCounts> counts)
       implements DmarcLedgerChange {
     public Counted {
@@ -19,7 +19,7 @@ sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
     }
   }
 
-  /** Somebody sends a report until then. */
+  /** A node claimed a report for sending, until the given time. */
   record Claimed(DmarcDailyCounts.Key key, Instant until) implements DmarcLedgerChange {
     @Override
     public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
@@ -27,7 +27,7 @@ sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
     }
   }
 
-  /** A report is done with. */
+  /** A report was sent or discarded. */
   record Sent(DmarcDailyCounts.Key key) implements DmarcLedgerChange {
     @Override
     public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
@@ -40,7 +40,7 @@ sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
     }
   }
 
-  /** A domain of ours was told. */
+  /** One of our domains received a report. */
   record Received(ReceivedDmarcReport report) implements DmarcLedgerChange {
     @Override
     public DmarcLedgerState applyTo(DmarcLedgerState ledger) {

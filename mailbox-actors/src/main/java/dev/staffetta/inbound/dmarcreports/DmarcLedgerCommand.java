@@ -32,18 +32,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A command or query for a DMARC report ledger. */
 @JsonTypeName("LedgerCommand")
 sealed interface DmarcLedgerCommand extends EntityMessage {
-  /** About what a report of some hundred rows takes. */
+  /** The approximate size of one report row, in bytes. */
   int ROW_WEIGHT = 150;
 
-  /** A command that may change it. */
+  /** A command that may change the ledger. */
   sealed interface Change<R>
       extends DmarcLedgerCommand, EntityCommand<DmarcLedgerState, DmarcLedgerChange, Done, R> {}
 
   /**
-   * A node counted mails.
+   * Adds a node's batch of counts.
    *
-   * @param node names it while it runs
-   * @param number ascends with each count of the node: what is repeated counts once
+   * @param node a random id of the running node
+   * @param number the batch's sequence number on that node, so that a repeated batch counts once
    */
   record Count(
       String node, long number, List<DmarcDailyCounts> counts, ActorRef<EntityReply<Done>> replyTo)
@@ -53,8 +53,7 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
 
     @Override
-    public CommandDecision<DmarcLedgerChange, Done> decide(
-        DmarcLedgerState ledger, Done nothingElse) {
+    public CommandDecision<DmarcLedgerChange, Done> decide(DmarcLedgerState ledger, Done unused) {
       return CommandDecision.answer(
           Done.getInstance(),
           ledger.nodes().getOrDefault(node, -1L) >= number
@@ -68,15 +67,18 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
   }
 
-  /** A report that is due, for who asks to send it; nobody else gets it for a while. */
+  /**
+   * Claims a report that is due, for the requesting node to send; no other node gets it for a
+   * while.
+   */
   record ClaimDue(Instant now, ActorRef<EntityReply<DueReport>> replyTo)
       implements Change<DueReport> {
-    /** Whoever claimed it is dead by then, or has sent it. */
+    /** After this time, the claiming node has either sent the report or died. */
     private static final Duration CLAIM_DURATION = Duration.ofMinutes(10);
 
     @Override
     public CommandDecision<DmarcLedgerChange, DueReport> decide(
-        DmarcLedgerState ledger, Done nothingElse) {
+        DmarcLedgerState ledger, Done unused) {
       LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
       return ledger.days().values().stream()
           .filter(day -> day.day().isBefore(today))
@@ -94,29 +96,27 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
   /**
    * A report to be sent.
    *
-   * @param report empty: none is due
+   * @param report empty if none is due
    */
   @JsonTypeName("LedgerCommand.Due")
   record DueReport(Optional<DmarcDailyCounts> report) implements EntityMessage {}
 
-  /** A report is done with: sent, or nobody wants it. */
+  /** Removes a report that was sent, or that has no recipient. */
   record Finish(LocalDate day, String domain, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     @Override
-    public CommandDecision<DmarcLedgerChange, Done> decide(
-        DmarcLedgerState ledger, Done nothingElse) {
+    public CommandDecision<DmarcLedgerChange, Done> decide(DmarcLedgerState ledger, Done unused) {
       DmarcDailyCounts.Key key = new DmarcDailyCounts.Key(day, domain);
       return CommandDecision.answer(
           Done.getInstance(), ledger.days().containsKey(key) ? List.of(new Sent(key)) : List.of());
     }
   }
 
-  /** A domain of ours was told. */
+  /** Stores a report that one of our domains received. */
   record Receive(ReceivedDmarcReport report, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     @Override
-    public CommandDecision<DmarcLedgerChange, Done> decide(
-        DmarcLedgerState ledger, Done nothingElse) {
+    public CommandDecision<DmarcLedgerChange, Done> decide(DmarcLedgerState ledger, Done unused) {
       return CommandDecision.answer(Done.getInstance(), List.of(new Received(report)));
     }
 
@@ -126,14 +126,16 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
   }
 
-  /** What a domain of ours was told, the latest first. */
+  /** Lists the reports that one of our domains received, latest first. */
   record ListReceived(String domain, ActorRef<EntityReply<ReceivedReports>> replyTo)
       implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, ReceivedReports> {
-    /** What one message between nodes has room for; a month by the usual senders is less. */
+    /**
+     * What fits in one message between nodes; a month of reports from the usual senders is smaller.
+     */
     private static final int MAX_BYTES = 700 * 1024;
 
     @Override
-    public ReceivedReports answer(DmarcLedgerState ledger, Done nothingElse) {
+    public ReceivedReports answer(DmarcLedgerState ledger, Done unused) {
       List<ReceivedDmarcReport> latest =
           new ArrayList<>(
               ledger.received().stream()
@@ -144,22 +146,25 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
       latest.forEach(
           report -> sizes.put(report, DmarcReportProtoMapper.report(report).getSerializedSize()));
       ToIntFunction<List<ReceivedDmarcReport>> bytes =
-          some -> some.stream().mapToInt(sizes::get).sum();
-      Collection<List<ReceivedDmarcReport>> shares = ReceivedDmarcReport.bySender(latest);
-      // What does not fit is taken from the sender whose reports are largest together.
+          group -> group.stream().mapToInt(sizes::get).sum();
+      Collection<List<ReceivedDmarcReport>> bySender = ReceivedDmarcReport.bySender(latest);
+      // If they do not fit, drop reports of the sender whose reports are largest in total.
       while (bytes.applyAsInt(latest) > MAX_BYTES) {
-        List<ReceivedDmarcReport> largest = Collections.max(shares, Comparator.comparingInt(bytes));
+        List<ReceivedDmarcReport> largest =
+            Collections.max(bySender, Comparator.comparingInt(bytes));
         latest.remove(largest.remove(largest.size() - 1));
       }
       return new ReceivedReports(latest);
     }
   }
 
-  /** The domains that have received reports. The previous release does not know it. */
+  /**
+   * Lists the domains that have received reports. The previous release does not know this command.
+   */
   record ListReportedDomains(ActorRef<EntityReply<List<String>>> replyTo)
       implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, List<String>> {
     @Override
-    public List<String> answer(DmarcLedgerState ledger, Done nothingElse) {
+    public List<String> answer(DmarcLedgerState ledger, Done unused) {
       return ledger.received().stream().map(report -> report.policy().domain()).distinct().toList();
     }
 
@@ -170,7 +175,7 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
   }
 
-  /** Reports that came in. */
+  /** The reply to {@link ListReceived}. */
   @JsonTypeName("LedgerCommand.Reports")
   record ReceivedReports(List<ReceivedDmarcReport> reports) implements EntityMessage {
     public ReceivedReports {
@@ -178,17 +183,17 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
     }
   }
 
-  /** What the store has of it. */
+  /** The result of checking the entity's sequence number in the store. */
   record StoreChecked(OptionalLong sequenceNumber)
       implements DmarcLedgerCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself. */
+  /** Messages that the entity sends to itself. */
   enum Signal implements DmarcLedgerCommand, LocalOnly {
-    /** Write what has been gathered. */
+    /** Write the batched changes. */
     FLUSH,
-    /** Nobody has asked for a while. */
+    /** No request has arrived for a while. */
     IDLE,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

@@ -15,21 +15,21 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 final class DmarcLedgerEntity
     extends StoredEntity<DmarcLedgerCommand, DmarcLedgerChange, DmarcLedgerState, Done> {
-  /** Two minutes of a busy cluster; most changes are a few rows. */
+  /** Events between snapshots: about two minutes on a busy cluster. Most events are a few rows. */
   private static final int SNAPSHOT_EVERY = 500;
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  static Behavior<DmarcLedgerCommand> create(String id, EntityHost<DmarcLedgerCommand> place) {
-    return start(DmarcLedgerCommand.class, start -> new DmarcLedgerEntity(id, start, place));
+  static Behavior<DmarcLedgerCommand> create(String id, EntityHost<DmarcLedgerCommand> host) {
+    return start(DmarcLedgerCommand.class, start -> new DmarcLedgerEntity(id, start, host));
   }
 
   private DmarcLedgerEntity(
-      String id, StartContext<DmarcLedgerCommand> start, EntityHost<DmarcLedgerCommand> place) {
+      String id, StartContext<DmarcLedgerCommand> start, EntityHost<DmarcLedgerCommand> host) {
     super(
         DmarcReportService.TYPE.name() + "|" + id,
         start,
-        place,
+        host,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
     start.context().setReceiveTimeout(IDLE_TIMEOUT, Signal.IDLE);

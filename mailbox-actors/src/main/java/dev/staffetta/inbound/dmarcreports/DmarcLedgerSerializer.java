@@ -12,7 +12,7 @@ import org.pcollections.OrderedPMap;
 public final class DmarcLedgerSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7306;
 
-  /** Made by Pekko. */
+  /** Called by Pekko. */
   public DmarcLedgerSerializer() {
     super(IDENTIFIER);
     registerCodec(

@@ -16,10 +16,10 @@ import org.pcollections.TreePVector;
  * The state of a DMARC report ledger: the counts still to be reported, and the reports that our
  * domains have received.
  *
- * @param days what is to be told, oldest first
- * @param claims until when somebody sends a report
- * @param nodes the last count that each node brought
- * @param received oldest first
+ * @param days the counts still to be reported, oldest first
+ * @param claims when each claim on sending a report expires
+ * @param nodes the number of the last batch from each node
+ * @param received the received reports, oldest first
  */
 record DmarcLedgerState(
     OrderedPMap<DmarcDailyCounts.Key, DmarcDailyCounts> days,
@@ -31,16 +31,22 @@ record DmarcLedgerState(
       new DmarcLedgerState(
           OrderedPMap.empty(), HashTreePMap.empty(), OrderedPMap.empty(), TreePVector.empty());
 
-  /** Domains that come when it is full are not told. */
+  /** The maximum number of pending reports (domain and day); further domains get no report. */
   static final int MAX_DAYS = 1_000;
 
-  /** Of all days, of up to a kilobyte each: who forges mail has many domains and addresses. */
+  /**
+   * The maximum number of rows over all pending reports, each up to a kilobyte. A forger can use
+   * many domains and addresses.
+   */
   static final int MAX_ROWS = 20_000;
 
-  /** Whoever cannot be reached by then is not told: else he would take others' room for ever. */
+  /**
+   * A report that is still unsent after this many days is dropped, or it would take up space
+   * forever.
+   */
   static final int MAX_DAYS_LATE = 3;
 
-  /** Nodes that ran lately; a restarted one has another name. */
+  /** The maximum number of node ids remembered; a restarted node has a new id. */
   private static final int MAX_NODES = 200;
 
   static final int MAX_RECEIVED = 400;
@@ -50,7 +56,7 @@ record DmarcLedgerState(
 
   static final int MAX_RECEIVED_OF_DOMAIN = 3 * MAX_RECEIVED_FROM_SENDER;
 
-  /** All but the reports. */
+  /** The snapshot's root: everything but the daily counts and the received reports. */
   record Root(OrderedPMap<String, Long> nodes, HashPMap<DmarcDailyCounts.Key, Instant> claims)
       implements SegmentedSnapshot.Root {
     @Override
@@ -69,8 +75,8 @@ record DmarcLedgerState(
   }
 
   DmarcLedgerState counted(String node, long number, List<DmarcDailyCounts> counts) {
-    List<DmarcDailyCounts.Key> old = old(counts);
-    OrderedPMap<DmarcDailyCounts.Key, DmarcDailyCounts> all = days.minusAll(old);
+    List<DmarcDailyCounts.Key> expired = expiredKeys(counts);
+    OrderedPMap<DmarcDailyCounts.Key, DmarcDailyCounts> all = days.minusAll(expired);
     int rows = all.values().stream().mapToInt(day -> day.rows().size()).sum();
     for (DmarcDailyCounts count : counts) {
       boolean mayGrow = rows < MAX_ROWS;
@@ -84,12 +90,12 @@ record DmarcLedgerState(
     OrderedPMap<String, Long> known = nodes.minus(node).plus(node, number);
     return new DmarcLedgerState(
         all,
-        claims.minusAll(old),
+        claims.minusAll(expired),
         known.size() > MAX_NODES ? known.minus(known.keySet().iterator().next()) : known,
         received);
   }
 
-  private List<DmarcDailyCounts.Key> old(List<DmarcDailyCounts> counts) {
+  private List<DmarcDailyCounts.Key> expiredKeys(List<DmarcDailyCounts> counts) {
     LocalDate latest =
         counts.stream().map(DmarcDailyCounts::day).max(LocalDate::compareTo).orElse(LocalDate.MIN);
     return days.keySet().stream()
@@ -106,8 +112,8 @@ record DmarcLedgerState(
   }
 
   /**
-   * Adds a report, or replaces the same one. Anybody may send reports, so room is made at the cost
-   * of the sender that has most.
+   * Adds a report, or replaces the same one. Anybody may send reports, so eviction takes from the
+   * sender that has the most.
    */
   DmarcLedgerState received(ReceivedDmarcReport report) {
     PVector<ReceivedDmarcReport> all =

@@ -15,13 +15,16 @@ final class DmarcReportLocator {
   private static final Pattern SUBJECT =
       Pattern.compile("dmarc|report[\\s_-]{0,9}domain", Pattern.CASE_INSENSITIVE);
 
-  /** {@code receiver!domain!begin!end}. */
+  /** Matches a report's file name, {@code receiver!domain!begin!end}. */
   private static final Pattern REPORT_NAME = Pattern.compile("[^!]++![^!]++!\\d++!\\d++.*");
 
   private static final Pattern EXTENSION =
       Pattern.compile("\\.(?:xml|gz|gzip|zip)$", Pattern.CASE_INSENSITIVE);
 
-  /** Packed, a report of thousands of rows has some 100 KB. */
+  /**
+   * The maximum size of a report attachment. Compressed, a report of thousands of rows has a few
+   * hundred KB.
+   */
   private static final long MAX_BYTES = 2 << 20;
 
   private DmarcReportLocator() {}

@@ -36,50 +36,55 @@ import org.slf4j.LoggerFactory;
 public final class DmarcReportReceiver {
   private static final Logger log = LoggerFactory.getLogger(DmarcReportReceiver.class);
 
-  /** Several come at midnight; whoever sends thousands has no domain to report on. */
-  private static final int MAX_WAITING = 1_000;
+  /**
+   * The maximum number of queued reports. Several arrive at midnight, but no legitimate sender
+   * sends thousands.
+   */
+  private static final int MAX_QUEUED_REPORTS = 1_000;
 
   private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
 
-  private final DmarcReportService reports;
+  private final DmarcReportService reportService;
   private final ContentStore contents;
-  private final Function<String, CompletionStage<Boolean>> isOurs;
+  private final Function<String, CompletionStage<Boolean>> isLocalDomain;
   private final Materializer materializer;
-  private final Executor blocking;
-  private final SerialTaskQueue turns;
+  private final Executor blockingExecutor;
+  private final SerialTaskQueue taskQueue;
 
   /**
-   * @param isOurs whether a domain is of this cluster
-   * @param blocking where reports are read
+   * Creates the receiver.
+   *
+   * @param isLocalDomain whether a domain is hosted by this cluster
+   * @param blockingExecutor the executor that parses reports
    */
   public DmarcReportReceiver(
-      DmarcReportService reports,
+      DmarcReportService reportService,
       ContentStore contents,
-      Function<String, CompletionStage<Boolean>> isOurs,
+      Function<String, CompletionStage<Boolean>> isLocalDomain,
       Materializer materializer,
-      Executor blocking) {
-    this.reports = reports;
+      Executor blockingExecutor) {
+    this.reportService = reportService;
     this.contents = contents;
-    this.isOurs = isOurs;
+    this.isLocalDomain = isLocalDomain;
     this.materializer = materializer;
-    this.blocking = blocking;
-    this.turns = new SerialTaskQueue(MAX_WAITING, TASK_TIMEOUT, materializer);
+    this.blockingExecutor = blockingExecutor;
+    this.taskQueue = new SerialTaskQueue(MAX_QUEUED_REPORTS, TASK_TIMEOUT, materializer);
   }
 
-  /** A mail from outside was placed in an account. */
+  /** Called when an inbound message has been delivered to an account. */
   public void onDelivered(AccountId account, ContentId content, MessageSummary message) {
     DmarcReportLocator.find(message)
         .ifPresent(
             file -> {
-              if (!turns.submit(() -> look(account, content, message, file))) {
+              if (!taskQueue.submit(() -> tryImport(account, content, message, file))) {
                 log.info("{} not checked for a DMARC report: the backlog is full", content);
               }
             });
   }
 
-  private CompletionStage<Done> look(
+  private CompletionStage<Done> tryImport(
       AccountId account, ContentId content, MessageSummary message, BodyPart file) {
-    return take(account, content, message, file)
+    return importReport(account, content, message, file)
         .exceptionally(
             failure -> {
               log.info("{} is not a DMARC report: {}", content, failure.toString());
@@ -87,7 +92,7 @@ public final class DmarcReportReceiver {
             });
   }
 
-  private CompletionStage<Done> take(
+  private CompletionStage<Done> importReport(
       AccountId account, ContentId content, MessageSummary message, BodyPart file) {
     return contents
         .readSmall(
@@ -102,11 +107,12 @@ public final class DmarcReportReceiver {
                         .runWith(
                             Sink.fold(ByteString.emptyByteString(), ByteString::concat),
                             materializer)
-                        .thenApplyAsync(bytes -> read(file, bytes), blocking)
-                        .thenCompose(report -> keep(ReceivedDmarcReport.of(report, sender.get()))));
+                        .thenApplyAsync(bytes -> read(file, bytes), blockingExecutor)
+                        .thenCompose(
+                            report -> storeIfLocal(ReceivedDmarcReport.of(report, sender.get()))));
   }
 
-  /** Who vouches for the mail. */
+  /** An authenticated domain of the message, if it has one. */
   private static Optional<String> sender(ByteString header) {
     MessageOriginParser reader = new MessageOriginParser();
     HeaderFieldReader fields = new HeaderFieldReader(reader::field);
@@ -127,13 +133,13 @@ public final class DmarcReportReceiver {
     }
   }
 
-  private CompletionStage<Done> keep(ReceivedDmarcReport report) {
-    return isOurs
+  private CompletionStage<Done> storeIfLocal(ReceivedDmarcReport report) {
+    return isLocalDomain
         .apply(report.policy().domain())
         .thenCompose(
             ours ->
                 ours
-                    ? reports.receive(report)
+                    ? reportService.receive(report)
                     : CompletableFuture.completedStage(Done.getInstance()));
   }
 }

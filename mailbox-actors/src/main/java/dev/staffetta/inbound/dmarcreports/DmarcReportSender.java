@@ -45,49 +45,53 @@ public final class DmarcReportSender {
 
   private static final Duration SEND_INTERVAL = Duration.ofMinutes(10);
 
-  /** Of one round and ledger; the next goes on. */
+  /** The maximum number of reports sent per round and ledger; the next round continues. */
   private static final int MAX_REPORTS_PER_ROUND = 200;
 
-  private final DmarcReportService reports;
+  private final DmarcReportService reportService;
   private final Optional<RelayTlsSettings.Report> settings;
   private final ReportDestinationResolver destinations;
   private final DeliveryService deliveries;
-  private final DkimSigningService signatures;
+  private final DkimSigningService dkimSigner;
   private final Clock clock;
 
   /**
-   * @param settings in whose name it reports; empty: it does not
+   * Creates the sender.
+   *
+   * @param settings the identity under which reports are sent; empty to send none
    */
   public DmarcReportSender(
-      DmarcReportService reports,
+      DmarcReportService reportService,
       Optional<RelayTlsSettings.Report> settings,
-      DnsResolver names,
+      DnsResolver dns,
       DeliveryService deliveries,
-      DkimSigningService signatures,
+      DkimSigningService dkimSigner,
       Clock clock) {
-    this.reports = reports;
+    this.reportService = reportService;
     this.settings = settings;
-    this.destinations = new ReportDestinationResolver(names);
+    this.destinations = new ReportDestinationResolver(dns);
     this.deliveries = deliveries;
-    this.signatures = signatures;
+    this.dkimSigner = dkimSigner;
     this.clock = clock;
   }
 
-  /** Has a node do its share from now on. */
+  /** Starts flushing counts and sending reports on this node. */
   public void start(ActorSystem<?> system) {
     if (settings.isEmpty()) {
-      reports.disableCounting();
+      reportService.disableCounting();
       return;
     }
-    reports.onCount(
+    reportService.onCount(
         new DmarcFlushScheduler(
-                reports::flush, reports::hasUnflushed, (delay, task) -> later(system, delay, task))
+                reportService::flush,
+                reportService::hasUnflushed,
+                (delay, task) -> schedule(system, delay, task))
             ::requestFlush);
     system
         .scheduler()
         .scheduleWithFixedDelay(
             SEND_INTERVAL, SEND_INTERVAL, this::sendDue, system.executionContext());
-    // A node that stops in order loses nothing.
+    // Flush on an orderly shutdown, so that no counts are lost.
     ClusterMembership.of(system)
         .runInEach(
             member ->
@@ -95,18 +99,18 @@ public final class DmarcReportSender {
                     .addTask(
                         CoordinatedShutdown.PhaseServiceRequestsDone(),
                         "tell what was counted for reports",
-                        () -> reports.flush().thenApply(isTold -> Done.getInstance())));
+                        () -> reportService.flush().thenApply(isConfirmed -> Done.getInstance())));
   }
 
-  private static void later(ActorSystem<?> system, Duration delay, Runnable task) {
+  private static void schedule(ActorSystem<?> system, Duration delay, Runnable task) {
     try {
       system.scheduler().scheduleOnce(delay, task, system.executionContext());
     } catch (IllegalStateException e) {
-      // The system has ended, and with it who could be told.
+      // The actor system has terminated, so no ledger can be reached anyway.
     }
   }
 
-  /** Sends all that is due and nobody else sends. Never fails. */
+  /** Sends all due reports that no other node has claimed. Never fails. */
   public CompletionStage<Done> sendDue() {
     CompletionStage<Done> sent = CompletableFuture.completedStage(Done.getInstance());
     for (int ledger = 0; ledger < DmarcReportService.ledgers(); ledger++) {
@@ -116,14 +120,14 @@ public final class DmarcReportSender {
     return sent;
   }
 
-  private CompletionStage<Done> sendDue(int ledger, int most) {
-    return reports
+  private CompletionStage<Done> sendDue(int ledger, int remaining) {
+    return reportService
         .claimDue(ledger, clock.instant())
         .thenCompose(
             due ->
-                due.isEmpty() || most == 0
+                due.isEmpty() || remaining == 0
                     ? CompletableFuture.completedStage(Done.getInstance())
-                    : send(due.get()).thenCompose(done -> sendDue(ledger, most - 1)))
+                    : send(due.get()).thenCompose(done -> sendDue(ledger, remaining - 1)))
         .exceptionally(
             failure -> {
               log.info(
@@ -132,7 +136,7 @@ public final class DmarcReportSender {
             });
   }
 
-  /** One that cannot be sent now is claimed again when its claim is over. */
+  /** Sends one report. If that fails, it is claimed again when its claim expires. */
   private CompletionStage<Done> send(DmarcDailyCounts report) {
     return destinations
         .resolve(report.policy().domain(), report.uris())
@@ -144,7 +148,7 @@ public final class DmarcReportSender {
               }
               return sent;
             })
-        .thenCompose(done -> reports.finish(report))
+        .thenCompose(done -> reportService.finish(report))
         .exceptionally(
             failure -> {
               log.warn(
@@ -157,11 +161,11 @@ public final class DmarcReportSender {
   }
 
   private CompletionStage<Done> send(DmarcDailyCounts report, String to) {
-    RelayTlsSettings.Report own = settings.orElseThrow();
-    DmarcReportMetadata header = header(report, own);
-    ByteString text = text(report, header, own.from(), to);
-    MailAddress from = address(own.from());
-    return signatures
+    RelayTlsSettings.Report reporter = settings.orElseThrow();
+    DmarcReportMetadata header = header(report, reporter);
+    ByteString text = text(report, header, reporter.from(), to);
+    MailAddress from = address(reporter.from());
+    return dkimSigner
         .sign(from.domain(), Source.single(text))
         .thenCompose(
             signature ->
@@ -177,19 +181,20 @@ public final class DmarcReportSender {
             });
   }
 
-  private static DmarcReportMetadata header(DmarcDailyCounts report, RelayTlsSettings.Report own) {
+  private static DmarcReportMetadata header(
+      DmarcDailyCounts report, RelayTlsSettings.Report reporter) {
     Instant begin = report.day().atStartOfDay(ZoneOffset.UTC).toInstant();
     return new DmarcReportMetadata(
-        own.organization(),
-        own.contact(),
-        own.submitter(),
-        report.day() + "." + report.policy().domain() + "@" + own.submitter(),
+        reporter.organization(),
+        reporter.contact(),
+        reporter.submitter(),
+        report.day() + "." + report.policy().domain() + "@" + reporter.submitter(),
         begin,
         begin.plus(Duration.ofDays(1)).minusSeconds(1),
         report.policy());
   }
 
-  /** The same at each attempt, but for its date. */
+  /** Builds the report message, which is the same at each attempt except for its date. */
   private ByteString text(
       DmarcDailyCounts report, DmarcReportMetadata header, String from, String to) {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();

@@ -42,117 +42,122 @@ public final class DmarcReportService {
 
   private static final Logger log = LoggerFactory.getLogger(DmarcReportService.class);
 
-  /** Never to be changed: a domain's ledger is found by it. */
-  private static final int LEDGERS = 16;
+  /** The number of ledgers. It must never change, since it determines each domain's ledger. */
+  private static final int LEDGER_COUNT = 16;
 
-  private final EntitySharding shards;
-  private final DmarcCountBuffer counts;
+  private final EntitySharding sharding;
+  private final DmarcCountBuffer countBuffer;
 
-  /** Until it is known that no domain is told. */
+  /** True until it is known that this node sends no reports. */
   private volatile boolean isCounting = true;
 
-  /** Names this node while it runs. */
-  private final String node = UUID.randomUUID().toString();
+  /** A random id of this node, for as long as it runs. */
+  private final String nodeId = UUID.randomUUID().toString();
 
-  /** What each ledger has not confirmed yet; guarded by itself. Until then nothing new is told. */
-  private final Map<Integer, CountBatch> open = new HashMap<>();
+  /**
+   * The batch that each ledger has not confirmed yet; guarded by itself. No new batch is sent until
+   * it is empty.
+   */
+  private final Map<Integer, CountBatch> unconfirmed = new HashMap<>();
 
-  /** Guarded by the same. */
-  private long number;
+  /** The sequence number of the latest batch; guarded by {@code unconfirmed}. */
+  private long batchNumber;
 
   private record CountBatch(long number, List<DmarcDailyCounts> counts) {}
 
-  /** Hears of each count; there is nobody until the node does its share. */
-  private volatile Runnable onCount = () -> {};
+  /** Called after each count; does nothing until the report sender has started. */
+  private volatile Runnable countListener = () -> {};
 
-  private DmarcReportService(EntitySharding shards, Clock clock) {
-    this.shards = shards;
-    this.counts = new DmarcCountBuffer(clock);
+  private DmarcReportService(EntitySharding sharding, Clock clock) {
+    this.sharding = sharding;
+    this.countBuffer = new DmarcCountBuffer(clock);
   }
 
-  /** Makes this node ready to keep them. */
+  /** Starts hosting ledger entities on this node. */
   public static DmarcReportService start(
-      EntitySharding shards, Clock clock, EntityHostFactory places) {
-    shards.start(
+      EntitySharding sharding, Clock clock, EntityHostFactory hostFactory) {
+    sharding.start(
         TYPE,
         DmarcLedgerCommand.Signal.STOP,
-        entity -> DmarcLedgerEntity.create(entity.getEntityId(), places.of(entity)));
-    return new DmarcReportService(shards, clock);
+        entity -> DmarcLedgerEntity.create(entity.getEntityId(), hostFactory.of(entity)));
+    return new DmarcReportService(sharding, clock);
   }
 
-  /** A mail in a domain's name came in. */
+  /** Counts a message received in a domain's name. */
   public void count(DmarcResult.PublishedRecord published, DmarcReportedMessage mail) {
     if (isCounting) {
-      counts.count(published, mail);
-      onCount.run();
+      countBuffer.count(published, mail);
+      countListener.run();
     }
   }
 
-  /** Has somebody hear of each count from now on. */
+  /** Sets the listener that is called after each count. */
   void onCount(Runnable listener) {
-    onCount = listener;
+    countListener = listener;
   }
 
-  /** Nobody is told anything: nothing need be counted from now on. */
+  /** Stops counting, because no reports are sent. */
   void disableCounting() {
     isCounting = false;
   }
 
   /** Whether something was counted that the ledgers have not confirmed. */
   boolean hasUnflushed() {
-    synchronized (open) {
-      return !open.isEmpty() || !counts.isEmpty();
+    synchronized (unconfirmed) {
+      return !unconfirmed.isEmpty() || !countBuffer.isEmpty();
     }
   }
 
   /**
-   * Tells the ledgers what was counted until now. Never fails: what is not confirmed is told again.
+   * Sends the counts so far to the ledgers. Never fails: unconfirmed batches are sent again.
    *
-   * @return whether all is confirmed
+   * @return whether all batches are confirmed
    */
   CompletionStage<Boolean> flush() {
-    return tellOpen()
+    return sendUnconfirmed()
         .thenCompose(
             isConfirmed -> {
-              take();
-              return isConfirmed ? tellOpen() : CompletableFuture.completedStage(false);
+              startBatches();
+              return isConfirmed ? sendUnconfirmed() : CompletableFuture.completedStage(false);
             });
   }
 
-  private void take() {
-    synchronized (open) {
-      if (open.isEmpty()) {
+  private void startBatches() {
+    synchronized (unconfirmed) {
+      if (unconfirmed.isEmpty()) {
         Map<Integer, List<DmarcDailyCounts>> byLedger =
-            counts.drain().stream()
+            countBuffer.drain().stream()
                 .collect(Collectors.groupingBy(day -> ledgerOf(day.policy().domain())));
-        number++;
-        byLedger.forEach((ledger, days) -> open.put(ledger, new CountBatch(number, days)));
+        batchNumber++;
+        byLedger.forEach(
+            (ledger, days) -> unconfirmed.put(ledger, new CountBatch(batchNumber, days)));
       }
     }
   }
 
-  private CompletionStage<Boolean> tellOpen() {
-    List<CompletableFuture<Done>> told = new ArrayList<>();
-    synchronized (open) {
-      open.forEach((ledger, batch) -> told.add(flush(ledger, batch).toCompletableFuture()));
+  private CompletionStage<Boolean> sendUnconfirmed() {
+    List<CompletableFuture<Done>> requests = new ArrayList<>();
+    synchronized (unconfirmed) {
+      unconfirmed.forEach(
+          (ledger, batch) -> requests.add(flush(ledger, batch).toCompletableFuture()));
     }
-    return CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
+    return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done -> {
-              synchronized (open) {
-                return open.isEmpty();
+              synchronized (unconfirmed) {
+                return unconfirmed.isEmpty();
               }
             });
   }
 
   private CompletionStage<Done> flush(int ledger, CountBatch batch) {
     return this.<Done>ask(
-            ledger, replyTo -> new Count(node, batch.number(), batch.counts(), replyTo))
+            ledger, replyTo -> new Count(nodeId, batch.number(), batch.counts(), replyTo))
         .handle(
             (done, failure) -> {
               if (failure == null) {
-                synchronized (open) {
-                  open.remove(ledger, batch);
+                synchronized (unconfirmed) {
+                  unconfirmed.remove(ledger, batch);
                 }
               } else {
                 log.info("Cannot record DMARC report counts, will retry: {}", failure.toString());
@@ -161,14 +166,14 @@ public final class DmarcReportService {
             });
   }
 
-  /** Reports that are due, for this node to send. */
+  /** Claims a due report of a ledger, for this node to send. */
   CompletionStage<Optional<DmarcDailyCounts>> claimDue(int ledger, Instant now) {
     return this.<DueReport>ask(ledger, replyTo -> new ClaimDue(now, replyTo))
         .thenApply(DueReport::report);
   }
 
   static int ledgers() {
-    return LEDGERS;
+    return LEDGER_COUNT;
   }
 
   CompletionStage<Done> finish(DmarcDailyCounts report) {
@@ -176,12 +181,12 @@ public final class DmarcReportService {
     return ask(ledgerOf(domain), replyTo -> new Finish(report.day(), domain, replyTo));
   }
 
-  /** A domain of ours was told. */
+  /** Stores a report that one of our domains received. */
   CompletionStage<Done> receive(ReceivedDmarcReport report) {
     return ask(ledgerOf(report.policy().domain()), replyTo -> new Receive(report, replyTo));
   }
 
-  /** What a domain of ours was told, the latest first. */
+  /** The reports that one of our domains received, latest first. */
   public CompletionStage<List<ReceivedDmarcReport>> received(String domain) {
     return this.<DmarcLedgerCommand.ReceivedReports>ask(
             ledgerOf(domain), replyTo -> new ListReceived(domain, replyTo))
@@ -190,14 +195,14 @@ public final class DmarcReportService {
 
   /** The domains that have received reports, ascending. Refused during a rolling upgrade. */
   public CompletionStage<List<String>> reportedDomains() {
-    return shards
+    return sharding
         .upgrade()
         .orRefuse(
             Feature.DMARC_REPORT_LISTING,
             () -> {
               CompletionStage<Stream<String>> all =
                   CompletableFuture.completedStage(Stream.empty());
-              for (int ledger = 0; ledger < LEDGERS; ledger++) {
+              for (int ledger = 0; ledger < LEDGER_COUNT; ledger++) {
                 all =
                     all.thenCombine(
                         this.<List<String>>ask(ledger, DmarcLedgerCommand.ListReportedDomains::new),
@@ -208,11 +213,11 @@ public final class DmarcReportService {
   }
 
   private static int ledgerOf(String domain) {
-    return Math.floorMod(domain.hashCode(), LEDGERS);
+    return Math.floorMod(domain.hashCode(), LEDGER_COUNT);
   }
 
   private <R> CompletionStage<R> ask(
       int ledger, Function<ActorRef<EntityReply<R>>, DmarcLedgerCommand> command) {
-    return shards.ask(shards.entity(TYPE, "reports-" + ledger), command);
+    return sharding.ask(sharding.entity(TYPE, "reports-" + ledger), command);
   }
 }

@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
 /**
  * A DMARC report that one of our domains received, reduced to what its table displays.
  *
- * @param sender the domain that vouches for the mail that brought it: anybody may say anything
- * @param organization as it calls itself
- * @param policy that it found
- * @param rows those of most messages
- * @param omitted messages of other rows
+ * @param sender the authenticated domain of the message that carried it; the report's own claims
+ *     are unverified
+ * @param organization the reporter's name for itself
+ * @param policy the policy that the reporter found
+ * @param rows the rows with the most messages
+ * @param omitted the number of messages in other rows
  */
 @JsonTypeName("ReceivedReport")
 public record ReceivedDmarcReport(
@@ -32,7 +33,7 @@ public record ReceivedDmarcReport(
     PublishedPolicy policy,
     List<DmarcReportRow> rows,
     long omitted) {
-  /** A table of more is read by nobody. */
+  /** The maximum number of rows kept; nobody reads a longer table. */
   static final int MAX_ROWS = 50;
 
   public ReceivedDmarcReport {

@@ -7,7 +7,7 @@ import dev.staffetta.dmarc.report.DmarcReportedMessage;
  * mail or reports.
  */
 final class ReportRowSizeEstimator {
-  /** Of one that says what it should. */
+  /** The maximum size of a legitimate row. */
   private static final int MAX_ROW_BYTES = 1_000;
 
   private ReportRowSizeEstimator() {}
@@ -23,7 +23,7 @@ final class ReportRowSizeEstimator {
         + mail.sender().map(s -> s.domain().length() + s.result().length()).orElse(0);
   }
 
-  /** Whether it is not worth its place. */
+  /** Whether a row is too large to be kept. */
   static boolean isTooLarge(DmarcReportedMessage mail) {
     return of(mail) > MAX_ROW_BYTES;
   }

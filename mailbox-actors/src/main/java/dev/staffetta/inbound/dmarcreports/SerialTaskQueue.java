@@ -17,27 +17,29 @@ import org.slf4j.LoggerFactory;
 final class SerialTaskQueue {
   private static final Logger log = LoggerFactory.getLogger(SerialTaskQueue.class);
 
-  private final BoundedSourceQueue<Supplier<CompletionStage<Done>>> waiting;
+  private final BoundedSourceQueue<Supplier<CompletionStage<Done>>> queue;
 
   /**
-   * @param most that may wait
-   * @param longest that one may take; then the next begins
+   * Starts the queue.
+   *
+   * @param capacity the maximum number of waiting tasks
+   * @param timeout how long a task may run before the next one starts
    */
-  SerialTaskQueue(int most, Duration longest, Materializer materializer) {
-    this.waiting =
-        Source.<Supplier<CompletionStage<Done>>>queue(most)
-            .mapAsync(1, work -> done(work, longest))
+  SerialTaskQueue(int capacity, Duration timeout, Materializer materializer) {
+    this.queue =
+        Source.<Supplier<CompletionStage<Done>>>queue(capacity)
+            .mapAsync(1, task -> runWithTimeout(task, timeout))
             .to(Sink.ignore())
             .run(materializer);
   }
 
-  private static CompletionStage<Done> done(
-      Supplier<CompletionStage<Done>> work, Duration longest) {
+  private static CompletionStage<Done> runWithTimeout(
+      Supplier<CompletionStage<Done>> task, Duration timeout) {
     return CompletableFuture.completedStage(Done.getInstance())
-        .thenCompose(begin -> work.get())
+        .thenCompose(begin -> task.get())
         .toCompletableFuture()
         .copy()
-        .orTimeout(longest.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
               log.info("Task abandoned: {}", failure.toString());
@@ -45,8 +47,8 @@ final class SerialTaskQueue {
             });
   }
 
-  /** Has something done when its turn comes; false: too much waits already. */
-  boolean submit(Supplier<CompletionStage<Done>> work) {
-    return waiting.offer(work).isEnqueued();
+  /** Queues a task; returns false if the queue is full. */
+  boolean submit(Supplier<CompletionStage<Done>> task) {
+    return queue.offer(task).isEnqueued();
   }
 }
