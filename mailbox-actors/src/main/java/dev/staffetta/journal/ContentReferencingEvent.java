@@ -16,19 +16,22 @@ public interface ContentReferencingEvent extends SpaceFreeingEvent {
   }
 
   /**
-   * References that begin. Their contents must be there, or be among {@link #contents}; else the
-   * write fails.
+   * The references that the event adds. Their contents must be stored already or be among {@link
+   * #contents}, or the write fails.
    */
   default List<ContentReference> starts() {
     return List.of();
   }
 
-  /** References that end. A content that loses its last one stays for the grace time. */
+  /**
+   * The references that the event removes. A content that loses its last one stays for the grace
+   * period.
+   */
   default List<ContentReference> stops() {
     return List.of();
   }
 
-  /** Unless told otherwise: an event that adds nothing. */
+  /** By default, true for an event that adds no contents and no references. */
   @Override
   default boolean freesSpace() {
     return contents().isEmpty() && starts().isEmpty();

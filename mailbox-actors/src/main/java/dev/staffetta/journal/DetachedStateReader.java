@@ -17,7 +17,11 @@ public final class DetachedStateReader {
   private final ReplicaReader records;
   private final SerializerWithStringManifest serializer;
 
-  /** The serializer is that of the entity's events and snapshots. */
+  /**
+   * Creates a reader.
+   *
+   * @param serializer the serializer of the entity's events and snapshots
+   */
   public DetachedStateReader(ReplicaReader records, SerializerWithStringManifest serializer) {
     this.records = records;
     this.serializer = serializer;

@@ -18,24 +18,25 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Converts events to a write batch of the store, and back. */
 final class EventCodec {
-  private final PayloadCodec payloads;
-  private final Duration grace;
+  private final PayloadCodec payloadCodec;
+  private final Duration contentGracePeriod;
 
-  EventCodec(PayloadCodec payloads, Duration grace) {
-    this.payloads = payloads;
-    this.grace = grace;
+  EventCodec(PayloadCodec payloadCodec, Duration contentGracePeriod) {
+    this.payloadCodec = payloadCodec;
+    this.contentGracePeriod = contentGracePeriod;
   }
 
   /**
-   * The batch that writes events which go together. It is refused unless the first of them is the
-   * next one of its entity.
+   * The batch for an atomic write of events. The store rejects it unless its first event has the
+   * entity's next sequence number.
    */
   WriteBatch batch(AtomicWrite write, Instant now) {
     String persistenceId = write.persistenceId();
     WriteBatch.Builder batch = WriteBatch.builder();
-    follow(batch, persistenceId, write.lowestSequenceNr(), write.highestSequenceNr());
-    ContentBatchWriter contents = new ContentBatchWriter(batch, now, grace);
-    boolean makesRoom = true;
+    advanceSequenceNumber(
+        batch, persistenceId, write.lowestSequenceNr(), write.highestSequenceNr());
+    ContentBatchWriter contents = new ContentBatchWriter(batch, now, contentGracePeriod);
+    boolean freesSpace = true;
     for (PersistentRepr event : events(write)) {
       Object payload = untagged(event.payload());
       batch.put(
@@ -48,22 +49,23 @@ final class EventCodec {
       if (payload instanceof KeyChangingEvent changes) {
         changes.keys(persistenceId).forEach(change -> change.writeTo(batch));
       }
-      makesRoom &= payload instanceof SpaceFreeingEvent room && room.freesSpace();
+      freesSpace &= payload instanceof SpaceFreeingEvent freeing && freeing.freesSpace();
     }
-    return makesRoom ? batch.markFreesSpace().build() : batch.build();
+    return freesSpace ? batch.markFreesSpace().build() : batch.build();
   }
 
   /**
-   * The batch of events that could not be serialised: their numbers are used up, so that the next
-   * event is the next one here too.
+   * The batch for events that could not be serialized. It uses up their sequence numbers, so that
+   * the entity's next event is accepted.
    */
   WriteBatch rejected(AtomicWrite write) {
     WriteBatch.Builder batch = WriteBatch.builder();
-    follow(batch, write.persistenceId(), write.lowestSequenceNr(), write.highestSequenceNr());
+    advanceSequenceNumber(
+        batch, write.persistenceId(), write.lowestSequenceNr(), write.highestSequenceNr());
     return batch.build();
   }
 
-  /** The record of an event. */
+  /** Parses the stored record of an event. */
   static StoredEvent parse(String persistenceId, KeyValueScan.Pair pair) {
     try {
       return StoredEvent.parseFrom(pair.value());
@@ -78,12 +80,12 @@ final class EventCodec {
     }
   }
 
-  /** An event as it was written. */
+  /** Decodes a stored event. */
   PersistentRepr event(String persistenceId, KeyValueScan.Pair pair) {
     StoredEvent stored = parse(persistenceId, pair);
     PersistentRepr event =
         PersistentRepr.apply(
-                payloads.read(stored.getPayload()),
+                payloadCodec.read(stored.getPayload()),
                 StoreKeys.sequenceNumber(pair.key()),
                 persistenceId,
                 stored.getAdapterManifest(),
@@ -91,15 +93,17 @@ final class EventCodec {
                 Actor.noSender(),
                 stored.getWriter())
             .withTimestamp(stored.getTimestamp());
-    return stored.hasMetadata() ? event.withMetadata(payloads.read(stored.getMetadata())) : event;
+    return stored.hasMetadata()
+        ? event.withMetadata(payloadCodec.read(stored.getMetadata()))
+        : event;
   }
 
-  /** A sequence number as {@link StoreKeys#highest} has it. */
+  /** Encodes a sequence number as it is stored under {@link StoreKeys#highest}. */
   static byte[] sequenceNumber(long number) {
     return ByteBuffer.wrap(new byte[Long.BYTES]).putLong(number).array();
   }
 
-  private static void follow(
+  private static void advanceSequenceNumber(
       WriteBatch.Builder batch, String persistenceId, long first, long last) {
     byte[] highest = StoreKeys.highest(persistenceId);
     if (first == 1) {
@@ -113,12 +117,12 @@ final class EventCodec {
   private StoredEvent stored(PersistentRepr event, Object payload) {
     StoredEvent.Builder stored =
         StoredEvent.newBuilder()
-            .setPayload(payloads.write(payload))
+            .setPayload(payloadCodec.write(payload))
             .setWriter(event.writerUuid())
             .setTimestamp(event.timestamp())
             .setAdapterManifest(event.manifest());
     if (event.metadata().isDefined()) {
-      stored.setMetadata(payloads.write(event.metadata().get()));
+      stored.setMetadata(payloadCodec.write(event.metadata().get()));
     }
     return stored.build();
   }

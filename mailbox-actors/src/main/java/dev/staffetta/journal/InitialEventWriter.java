@@ -19,23 +19,23 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public final class InitialEventWriter {
   private final Store store;
-  private final EventCodec format;
-  private final String writer = UUID.randomUUID().toString();
+  private final EventCodec eventCodec;
+  private final String writerUuid = UUID.randomUUID().toString();
 
-  /** Writes for a system that has its store. */
+  /** Creates a writer. The store must be installed in the actor system. */
   public InitialEventWriter(ClassicActorSystemProvider system) {
     StoreExtension extension = StoreExtension.of(system);
     this.store = extension.store();
-    this.format =
+    this.eventCodec =
         new EventCodec(
             new PayloadCodec(system.classicSystem()), extension.settings().contents().grace());
   }
 
   /**
-   * Writes an entity's first events, all or none.
+   * Atomically writes an entity's first events.
    *
-   * @return whether they are written; if not, the entity has some, or it could not be found out,
-   *     and they may be there yet: the entity itself can tell
+   * @return whether they were written; false if the entity has events already or the outcome is
+   *     unknown, in which case the entity itself must be asked
    */
   public CompletionStage<Boolean> write(String persistenceId, List<?> events) {
     Instant now = Instant.now();
@@ -43,12 +43,18 @@ public final class InitialEventWriter {
     for (Object event : events) {
       numbered.add(
           PersistentRepr.apply(
-                  event, numbered.size() + 1L, persistenceId, "", false, Actor.noSender(), writer)
+                  event,
+                  numbered.size() + 1L,
+                  persistenceId,
+                  "",
+                  false,
+                  Actor.noSender(),
+                  writerUuid)
               .withTimestamp(now.toEpochMilli()));
     }
     AtomicWrite write = AtomicWrite.apply(CollectionConverters.asScala(numbered).toList());
     return store
-        .writeAtLeader(EntityPartitioner.of(store, persistenceId), format.batch(write, now))
+        .writeAtLeader(EntityPartitioner.of(store, persistenceId), eventCodec.batch(write, now))
         .handle((done, failure) -> failure == null);
   }
 }

@@ -18,51 +18,57 @@ final class LazySnapshotReader {
   record Recovered(long sequenceNumber, Object state) {}
 
   private final Store store;
-  private final PayloadCodec payloads;
+  private final PayloadCodec payloadCodec;
   private final String persistenceId;
 
-  LazySnapshotReader(Store store, PayloadCodec payloads, String persistenceId) {
+  LazySnapshotReader(Store store, PayloadCodec payloadCodec, String persistenceId) {
     this.store = store;
-    this.payloads = payloads;
+    this.payloadCodec = payloadCodec;
     this.persistenceId = persistenceId;
   }
 
   /**
-   * @param sequenceNumber of the snapshot
-   * @param located is told each segment or placeholder, and where it lies
+   * Recovers the state.
+   *
+   * @param sequenceNumber the snapshot's sequence number
+   * @param onSegment receives each segment or placeholder with its address
    */
   Recovered recover(
       ReplicaReader reader,
       long sequenceNumber,
       StoredSnapshot stored,
       LazySnapshotRoot root,
-      BiConsumer<Object, SegmentAddress> located) {
+      BiConsumer<Object, SegmentAddress> onSegment) {
     Optional<List<Object>> placeholders = root.placeholders(new Segments(stored.getSegmentsList()));
     List<Object> segments;
     if (placeholders.isPresent()) {
       segments = placeholders.get();
       for (int i = 0; i < segments.size(); i++) {
-        located.accept(segments.get(i), stored.getSegments(i));
+        onSegment.accept(segments.get(i), stored.getSegments(i));
       }
     } else {
-      segments = SegmentedSnapshotReader.segments(payloads, reader, persistenceId, stored, located);
+      segments =
+          SegmentedSnapshotReader.segments(payloadCodec, reader, persistenceId, stored, onSegment);
     }
     try (KeyValueScan scan =
         reader.scan(StoreKeys.events(persistenceId, sequenceNumber + 1, Long.MAX_VALUE))) {
       Events events = new Events(scan, sequenceNumber);
       Object state = root.recover(segments, events);
-      return new Recovered(events.last, state);
+      return new Recovered(events.lastSequenceNumber, state);
     }
   }
 
-  /** Ends at a gap in the numbers, which is left to the journal's replay. */
+  /**
+   * The events after the snapshot. Ends at a gap in the sequence numbers, which is left to the
+   * journal's replay.
+   */
   private final class Events extends AbstractIterator<Object> {
     private final KeyValueScan scan;
-    private long last;
+    private long lastSequenceNumber;
 
-    Events(KeyValueScan scan, long last) {
+    Events(KeyValueScan scan, long lastSequenceNumber) {
       this.scan = scan;
-      this.last = last;
+      this.lastSequenceNumber = lastSequenceNumber;
     }
 
     @Override
@@ -71,15 +77,18 @@ final class LazySnapshotReader {
         return endOfData();
       }
       KeyValueScan.Pair pair = scan.next();
-      if (StoreKeys.sequenceNumber(pair.key()) != last + 1) {
+      if (StoreKeys.sequenceNumber(pair.key()) != lastSequenceNumber + 1) {
         return endOfData();
       }
-      last++;
-      return payloads.read(EventCodec.parse(persistenceId, pair).getPayload());
+      lastSequenceNumber++;
+      return payloadCodec.read(EventCodec.parse(persistenceId, pair).getPayload());
     }
   }
 
-  /** Asks for the partition at each read, because a split may have changed it. */
+  /**
+   * Reads stored segments. Looks up the partition at each read, because a split may have changed
+   * it.
+   */
   private final class Segments implements StoredSegments {
     private final List<SegmentAddress> addresses;
 
@@ -95,7 +104,7 @@ final class LazySnapshotReader {
     @Override
     public Object read(int number) {
       ReplicaReader replica = store.reader(EntityPartitioner.of(store, persistenceId));
-      return payloads.read(
+      return payloadCodec.read(
           SegmentedSnapshotReader.segment(replica, persistenceId, addresses.get(number)));
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public interface LazySnapshotRoot extends SegmentedSnapshot.Root {
   /**
-   * One object for each stored segment, which reads it when it is needed.
+   * One placeholder for each stored segment, which reads the segment on first use.
    *
    * @return empty if all segments are to be read now
    */
@@ -22,7 +22,7 @@ public interface LazySnapshotRoot extends SegmentedSnapshot.Root {
    * The state after the events. May block.
    *
    * @param segments the placeholders, or else the segments as they were read
-   * @param events those after the snapshot, in order; all must be taken
+   * @param events the events after the snapshot, in order; all must be consumed
    */
   Object recover(List<Object> segments, Iterator<Object> events);
 }

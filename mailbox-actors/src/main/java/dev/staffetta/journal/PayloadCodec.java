@@ -19,7 +19,7 @@ final class PayloadCodec {
     this.serialization = SerializationExtension.get(system);
   }
 
-  /** Throws whatever the serializer throws when it cannot. */
+  /** Serializes an object; the serializer's exceptions propagate. */
   Payload write(Object object) {
     Serializer serializer = serialization.findSerializerFor(object);
     return Payload.newBuilder()
@@ -29,7 +29,7 @@ final class PayloadCodec {
         .build();
   }
 
-  /** Throws whatever the serializer throws when it cannot. */
+  /** Deserializes an object; the serializer's exceptions propagate. */
   Object read(Payload payload) {
     return serialization
         .deserialize(

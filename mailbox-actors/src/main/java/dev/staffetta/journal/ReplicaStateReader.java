@@ -15,21 +15,21 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  * Reads the states of entities that run on other nodes from this node's replicas, without
  * contacting their actors.
  *
- * @param <S> the state, which is what their snapshots are
+ * @param <S> the state type, which is also the snapshot type
  */
 public final class ReplicaStateReader<S> {
   private final Store store;
-  private final PayloadCodec payloads;
-  private final EventCodec format;
-  private final BiFunction<Object, List<Object>, S> ofSnapshot;
-  private final BiFunction<S, Object, S> afterEvent;
+  private final PayloadCodec payloadCodec;
+  private final EventCodec eventCodec;
+  private final BiFunction<Object, List<Object>, S> fromSnapshot;
+  private final BiFunction<S, Object, S> applyEvent;
 
-  /** A state after the event with this number; 0: before the first. */
+  /** A state and the sequence number of its last event; 0 before the first event. */
   public record VersionedState<S>(long sequenceNumber, S state) {}
 
-  /** Reads for a system that has its store. */
+  /** Creates a reader of whole states. The store must be installed in the actor system. */
   public ReplicaStateReader(
-      ClassicActorSystemProvider system, Class<S> type, BiFunction<S, Object, S> afterEvent) {
+      ClassicActorSystemProvider system, Class<S> type, BiFunction<S, Object, S> applyEvent) {
     this(
         system,
         (root, segments) ->
@@ -37,35 +37,35 @@ public final class ReplicaStateReader<S> {
                 root instanceof SegmentedSnapshot.Root segmented
                     ? segmented.withSegments(segments)
                     : root),
-        afterEvent);
+        applyEvent);
   }
 
   /**
-   * Reads only a part of a state.
+   * Creates a reader of only a part of a state.
    *
-   * @param ofSnapshot gets that part from a snapshot's root and segments
+   * @param fromSnapshot extracts that part from a snapshot's root and segments
    */
   public ReplicaStateReader(
       ClassicActorSystemProvider system,
-      BiFunction<Object, List<Object>, S> ofSnapshot,
-      BiFunction<S, Object, S> afterEvent) {
+      BiFunction<Object, List<Object>, S> fromSnapshot,
+      BiFunction<S, Object, S> applyEvent) {
     StoreExtension extension = StoreExtension.of(system);
     this.store = extension.store();
-    this.payloads = new PayloadCodec(system.classicSystem());
-    this.format = new EventCodec(payloads, extension.settings().contents().grace());
-    this.ofSnapshot = ofSnapshot;
-    this.afterEvent = afterEvent;
+    this.payloadCodec = new PayloadCodec(system.classicSystem());
+    this.eventCodec = new EventCodec(payloadCodec, extension.settings().contents().grace());
+    this.fromSnapshot = fromSnapshot;
+    this.applyEvent = applyEvent;
   }
 
-  /** Whether this node has a replica of the entity's partition, and another leads it. */
+  /** Whether this node has a follower replica of the entity's partition. */
   public boolean follows(String persistenceId) {
     int partition = EntityPartitioner.of(store, persistenceId);
     return store.hasReplica(partition) && !store.leads(partition);
   }
 
   /**
-   * The state with all that was acknowledged before the call. Costs what has changed since an
-   * earlier one. May fail while a snapshot takes the place of what is being read.
+   * The state with all changes acknowledged before the call. Reads only what has changed since an
+   * earlier state. May fail while a snapshot replaces the events being read.
    */
   public CompletionStage<VersionedState<S>> since(String persistenceId, VersionedState<S> earlier) {
     int partition = EntityPartitioner.of(store, persistenceId);
@@ -101,12 +101,13 @@ public final class ReplicaStateReader<S> {
     }
     List<Object> segments =
         SegmentedSnapshotReader.segments(
-            payloads, reader, persistenceId, newest.getValue(), (segment, address) -> {});
+            payloadCodec, reader, persistenceId, newest.getValue(), (segment, address) -> {});
     return new VersionedState<>(
-        newest.getKey(), ofSnapshot.apply(payloads.read(newest.getValue().getRoot()), segments));
+        newest.getKey(),
+        fromSnapshot.apply(payloadCodec.read(newest.getValue().getRoot()), segments));
   }
 
-  /** As far as no event is missing. */
+  /** Applies the events after a state, up to the first gap. */
   private VersionedState<S> replay(
       ReplicaReader reader, String persistenceId, VersionedState<S> from, long highest) {
     if (from.sequenceNumber() >= highest) {
@@ -120,7 +121,7 @@ public final class ReplicaStateReader<S> {
         if (StoreKeys.sequenceNumber(event.key()) != number + 1) {
           break;
         }
-        state = afterEvent.apply(state, format.event(persistenceId, event).payload());
+        state = applyEvent.apply(state, eventCodec.event(persistenceId, event).payload());
         number++;
       }
     }

@@ -10,39 +10,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Puts a stored snapshot together from its root and its segments. Blocks on the disk. */
+/** Assembles a stored snapshot from its root and its segments. Blocks on the disk. */
 final class SegmentedSnapshotReader {
   private SegmentedSnapshotReader() {}
 
   /**
-   * The state that a snapshot is of.
+   * Assembles the state of a snapshot.
    *
-   * @param read is told each segment, and where it lies
+   * @param onSegment receives each segment with its address
    */
   static Object assemble(
       Object root,
-      PayloadCodec payloads,
+      PayloadCodec payloadCodec,
       ReplicaReader reader,
       String persistenceId,
       StoredSnapshot stored,
-      BiConsumer<Object, SegmentAddress> read) {
+      BiConsumer<Object, SegmentAddress> onSegment) {
     return stored.getSegmented()
         ? ((SegmentedSnapshot.Root) root)
-            .withSegments(segments(payloads, reader, persistenceId, stored, read))
+            .withSegments(segments(payloadCodec, reader, persistenceId, stored, onSegment))
         : root;
   }
 
   /** The segments of a snapshot, in order. */
   static List<Object> segments(
-      PayloadCodec payloads,
+      PayloadCodec payloadCodec,
       ReplicaReader reader,
       String persistenceId,
       StoredSnapshot stored,
-      BiConsumer<Object, SegmentAddress> read) {
+      BiConsumer<Object, SegmentAddress> onSegment) {
     List<Object> segments = new ArrayList<>(stored.getSegmentsCount());
     for (SegmentAddress address : stored.getSegmentsList()) {
-      Object segment = payloads.read(segment(reader, persistenceId, address));
-      read.accept(segment, address);
+      Object segment = payloadCodec.read(segment(reader, persistenceId, address));
+      onSegment.accept(segment, address);
       segments.add(segment);
     }
     return segments;

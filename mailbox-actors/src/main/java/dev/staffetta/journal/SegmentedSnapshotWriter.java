@@ -22,24 +22,30 @@ import org.apache.pekko.persistence.SnapshotMetadata;
  * does not count; the next snapshot deletes whatever a crash left of it.
  */
 final class SegmentedSnapshotWriter {
-  /** Bytes of segments in one batch: a part of a log entry, so that others find room in it. */
+  /**
+   * The size of the segments in one batch: a fraction of a log entry, so that other writes fit too.
+   */
   private static final int BATCH_BYTES = 256 << 10;
 
   private final Store store;
-  private final PayloadCodec payloads;
+  private final PayloadCodec payloadCodec;
 
-  /** Where segments lie that this process saved or loaded; by identity, and only while in use. */
-  private final Map<Object, KnownSegment> known;
+  /**
+   * The addresses of segments that this process saved or loaded; by identity, and only while they
+   * are in use.
+   */
+  private final Map<Object, KnownSegment> knownSegments;
 
-  /** Where a segment lies. */
+  /** The stored location of a segment. */
   record KnownSegment(String persistenceId, SegmentAddress address) {}
 
   private record NewSegment(Object segment, SegmentAddress address) {}
 
-  SegmentedSnapshotWriter(Store store, PayloadCodec payloads, Map<Object, KnownSegment> known) {
+  SegmentedSnapshotWriter(
+      Store store, PayloadCodec payloadCodec, Map<Object, KnownSegment> knownSegments) {
     this.store = store;
-    this.payloads = payloads;
-    this.known = known;
+    this.payloadCodec = payloadCodec;
+    this.knownSegments = knownSegments;
   }
 
   CompletionStage<Void> save(int partition, SnapshotMetadata metadata, Object snapshot) {
@@ -52,14 +58,14 @@ final class SegmentedSnapshotWriter {
       int partition, SnapshotMetadata metadata, Object snapshot, SnapshotRecords records) {
     StoredSnapshot.Builder root = StoredSnapshot.newBuilder().setTimestamp(metadata.timestamp());
     if (metadata.metadata().isDefined()) {
-      root.setMetadata(payloads.write(metadata.metadata().get()));
+      root.setMetadata(payloadCodec.write(metadata.metadata().get()));
     }
     List<NewSegment> added = new ArrayList<>();
     if (snapshot instanceof SegmentedSnapshot segmented) {
-      root.setSegmented(true).setRoot(payloads.write(segmented.root()));
+      root.setSegmented(true).setRoot(payloadCodec.write(segmented.root()));
       addSegments(root, segmented, records, added);
     } else {
-      root.setRoot(payloads.write(snapshot));
+      root.setRoot(payloadCodec.write(snapshot));
     }
     Generation generation = records.next(added.size());
     WriteBatch.Builder first = records.change(generation);
@@ -74,7 +80,7 @@ final class SegmentedSnapshotWriter {
             done ->
                 added.forEach(
                     n ->
-                        known.put(
+                        knownSegments.put(
                             n.segment(), new KnownSegment(metadata.persistenceId(), n.address()))));
   }
 
@@ -83,13 +89,13 @@ final class SegmentedSnapshotWriter {
       SegmentedSnapshot snapshot,
       SnapshotRecords records,
       List<NewSegment> added) {
-    Set<SegmentAddress> there = records.referencedSegments();
+    Set<SegmentAddress> referenced = records.referencedSegments();
     long generation = records.next(0).getNumber();
     for (Object segment : snapshot.segments()) {
-      KnownSegment old = known.get(segment);
+      KnownSegment old = knownSegments.get(segment);
       if (old != null
           && old.persistenceId().equals(records.persistenceId())
-          && there.contains(old.address())) {
+          && referenced.contains(old.address())) {
         root.addSegments(old.address());
       } else {
         SegmentAddress address = SnapshotRecords.address(generation, added.size());
@@ -108,7 +114,7 @@ final class SegmentedSnapshotWriter {
     if (from == segments.size()) {
       return CompletableFuture.completedFuture(null);
     }
-    // Serialising takes its time: not on the store's writing thread.
+    // Serializing is slow, so it runs on a reader thread, not on the store's write thread.
     return store
         .read(partition, reader -> batch(records, generation, segments, from))
         .thenCompose(
@@ -120,7 +126,7 @@ final class SegmentedSnapshotWriter {
                             writeSegments(partition, records, generation, segments, next.end())));
   }
 
-  /** Some segments, and the number of the first that is not among them. */
+  /** A batch of segments, and the index of the first segment after them. */
   private record SegmentBatch(WriteBatch batch, int end) {}
 
   private SegmentBatch batch(
@@ -130,7 +136,7 @@ final class SegmentedSnapshotWriter {
     int next = from;
     while (next < segments.size() && (next == from || bytes < BATCH_BYTES)) {
       NewSegment segment = segments.get(next++);
-      byte[] value = payloads.write(segment.segment()).toByteArray();
+      byte[] value = payloadCodec.write(segment.segment()).toByteArray();
       batch.put(
           StoreKeys.segment(
               records.persistenceId(),

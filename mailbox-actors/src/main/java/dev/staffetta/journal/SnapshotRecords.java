@@ -23,8 +23,8 @@ import java.util.TreeMap;
  * read therefore still holds when the change is applied, and no segment that a snapshot needs is
  * deleted.
  *
- * @param generation as it is stored; empty: none yet
- * @param roots by sequence number
+ * @param generation the stored generation; empty if there is none yet
+ * @param roots the snapshot roots by sequence number
  */
 record SnapshotRecords(
     String persistenceId,
@@ -33,7 +33,7 @@ record SnapshotRecords(
 
   static SnapshotRecords read(ReplicaReader reader, String persistenceId) {
     try {
-      // The generation first: whoever changes the roots after it makes ours stale.
+      // Read the generation first: any later change to the roots then makes it stale.
       Optional<byte[]> stored = reader.get(StoreKeys.generation(persistenceId));
       NavigableMap<Long, StoredSnapshot> roots = new TreeMap<>();
       if (stored.isEmpty()) {
@@ -53,12 +53,12 @@ record SnapshotRecords(
     }
   }
 
-  /** The segments that snapshots need. */
+  /** The segments that the snapshots refer to. */
   Set<SegmentAddress> referencedSegments() {
     return referencedSegments(roots);
   }
 
-  /** The next generation, which sets out to write so many segments. */
+  /** The next generation, announcing how many segments it will write. */
   Generation next(int segments) {
     return Generation.newBuilder()
         .setNumber(generation.map(Generation::getNumber).orElse(0L) + 1)
@@ -66,14 +66,14 @@ record SnapshotRecords(
         .build();
   }
 
-  /** Starts a batch that carries the generation on. */
+  /** Starts a batch that advances the generation. */
   WriteBatch.Builder change(Generation next) {
     byte[] key = StoreKeys.generation(persistenceId);
     WriteBatch.Builder batch = require(generation);
     return batch.put(key, next.toByteArray());
   }
 
-  /** Starts a batch that needs the generation to be this. */
+  /** Starts a batch that requires this generation. */
   WriteBatch.Builder require(Optional<Generation> current) {
     byte[] key = StoreKeys.generation(persistenceId);
     return current.isPresent()
@@ -81,7 +81,10 @@ record SnapshotRecords(
         : WriteBatch.builder().requireAbsent(key);
   }
 
-  /** Deletes what the last generation wrote and no snapshot needs: it did not come to its end. */
+  /**
+   * Deletes the segments that the last generation wrote and no snapshot refers to, left over from
+   * an interrupted save.
+   */
   void deleteLeftovers(WriteBatch.Builder batch) {
     Set<SegmentAddress> needed = referencedSegments();
     generation.ifPresent(
@@ -95,7 +98,7 @@ record SnapshotRecords(
         });
   }
 
-  /** Deletes the segments that were needed and are not with these roots. */
+  /** Deletes the segments that the current roots refer to and the new roots do not. */
   void deleteUnneeded(WriteBatch.Builder batch, Map<Long, StoredSnapshot> newRoots) {
     Set<SegmentAddress> kept = referencedSegments(newRoots);
     for (SegmentAddress address : referencedSegments()) {

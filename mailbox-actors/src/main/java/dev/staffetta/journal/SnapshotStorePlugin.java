@@ -38,20 +38,26 @@ public final class SnapshotStorePlugin extends SnapshotStore {
   private static final Logger log = LoggerFactory.getLogger(SnapshotStorePlugin.class);
 
   private final Store store;
-  private final PayloadCodec payloads;
-  private final SegmentedSnapshotWriter write;
+  private final PayloadCodec payloadCodec;
+  private final SegmentedSnapshotWriter snapshotWriter;
 
-  /** By identity; forgets a segment that nobody holds any more. */
-  private final ConcurrentMap<Object, SegmentedSnapshotWriter.KnownSegment> known =
+  /**
+   * The addresses of saved and loaded segments, by identity. Entries go when their segment is
+   * garbage collected.
+   */
+  private final ConcurrentMap<Object, SegmentedSnapshotWriter.KnownSegment> knownSegments =
       new MapMaker().weakKeys().makeMap();
 
-  /** The last change of each entity that is under way. Used by the actor and when changes end. */
-  private final Map<String, CompletableFuture<Void>> changing = new HashMap<>();
+  /**
+   * The last change in progress for each entity. Used by the actor and by completion callbacks, so
+   * guarded by itself.
+   */
+  private final Map<String, CompletableFuture<Void>> pendingChanges = new HashMap<>();
 
   public SnapshotStorePlugin() {
     this.store = StoreExtension.of(context().system()).store();
-    this.payloads = new PayloadCodec(context().system());
-    this.write = new SegmentedSnapshotWriter(store, payloads, known);
+    this.payloadCodec = new PayloadCodec(context().system());
+    this.snapshotWriter = new SegmentedSnapshotWriter(store, payloadCodec, knownSegments);
   }
 
   @Override
@@ -68,13 +74,14 @@ public final class SnapshotStorePlugin extends SnapshotStore {
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     int partition = EntityPartitioner.of(store, metadata.persistenceId());
-    return inTurn(metadata.persistenceId(), () -> write.save(partition, metadata, snapshot));
+    return runSerially(
+        metadata.persistenceId(), () -> snapshotWriter.save(partition, metadata, snapshot));
   }
 
-  /** Deletes one; a timestamp of 0 means whatever it has. */
+  /** Deletes one snapshot; a timestamp of 0 matches any. */
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-    return inTurn(
+    return runSerially(
         metadata.persistenceId(),
         () ->
             delete(
@@ -87,10 +94,10 @@ public final class SnapshotStorePlugin extends SnapshotStore {
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return inTurn(persistenceId, () -> delete(persistenceId, criteria::matches));
+    return runSerially(persistenceId, () -> delete(persistenceId, criteria::matches));
   }
 
-  private CompletionStage<Void> delete(String persistenceId, Predicate<SnapshotMetadata> which) {
+  private CompletionStage<Void> delete(String persistenceId, Predicate<SnapshotMetadata> filter) {
     int partition = EntityPartitioner.of(store, persistenceId);
     return store
         .read(partition, reader -> SnapshotRecords.read(reader, persistenceId))
@@ -98,7 +105,7 @@ public final class SnapshotStorePlugin extends SnapshotStore {
             records -> {
               Map<Long, StoredSnapshot> kept = new TreeMap<>(records.roots());
               kept.entrySet()
-                  .removeIf(e -> which.test(metadata(persistenceId, e.getKey(), e.getValue())));
+                  .removeIf(e -> filter.test(metadata(persistenceId, e.getKey(), e.getValue())));
               if (kept.size() == records.roots().size()) {
                 return CompletableFuture.completedFuture(null);
               }
@@ -136,53 +143,57 @@ public final class SnapshotStorePlugin extends SnapshotStore {
   }
 
   /**
+   * Loads one snapshot.
+   *
    * @param isForLatest whether the entity recovers up to its last event
    */
   private SelectedSnapshot load(
       ReplicaReader reader, SnapshotMetadata metadata, StoredSnapshot stored, boolean isForLatest) {
     String persistenceId = metadata.persistenceId();
-    BiConsumer<Object, SegmentAddress> located =
+    BiConsumer<Object, SegmentAddress> onSegment =
         (segment, address) ->
-            known.put(segment, new SegmentedSnapshotWriter.KnownSegment(persistenceId, address));
-    Object root = payloads.read(stored.getRoot());
+            knownSegments.put(
+                segment, new SegmentedSnapshotWriter.KnownSegment(persistenceId, address));
+    Object root = payloadCodec.read(stored.getRoot());
     if (isForLatest && root instanceof LazySnapshotRoot lazy) {
       LazySnapshotReader.Recovered recovered =
-          new LazySnapshotReader(store, payloads, persistenceId)
-              .recover(reader, metadata.sequenceNr(), stored, lazy, located);
+          new LazySnapshotReader(store, payloadCodec, persistenceId)
+              .recover(reader, metadata.sequenceNr(), stored, lazy, onSegment);
       return SelectedSnapshot.create(
           metadata(persistenceId, recovered.sequenceNumber(), stored), recovered.state());
     }
     return SelectedSnapshot.create(
         metadata,
-        SegmentedSnapshotReader.assemble(root, payloads, reader, persistenceId, stored, located));
+        SegmentedSnapshotReader.assemble(
+            root, payloadCodec, reader, persistenceId, stored, onSegment));
   }
 
   private SnapshotMetadata metadata(String persistenceId, long number, StoredSnapshot stored) {
     SnapshotMetadata metadata =
         SnapshotMetadata.apply(persistenceId, number, stored.getTimestamp());
     return stored.hasMetadata()
-        ? metadata.withMetadata(payloads.read(stored.getMetadata()))
+        ? metadata.withMetadata(payloadCodec.read(stored.getMetadata()))
         : metadata;
   }
 
-  private Future<Void> inTurn(String persistenceId, Supplier<CompletionStage<Void>> change) {
+  private Future<Void> runSerially(String persistenceId, Supplier<CompletionStage<Void>> change) {
     CompletableFuture<Void> done;
-    synchronized (changing) {
+    synchronized (pendingChanges) {
       CompletableFuture<Void> before =
-          changing.getOrDefault(persistenceId, CompletableFuture.completedFuture(null));
+          pendingChanges.getOrDefault(persistenceId, CompletableFuture.completedFuture(null));
       done =
           before
               .handle((ok, failed) -> null)
               .thenCompose(ended -> change.get())
               .toCompletableFuture();
-      changing.put(persistenceId, done);
+      pendingChanges.put(persistenceId, done);
     }
     CompletableFuture<Void> mine = done;
     return FutureConverters.asScala(
         mine.whenComplete(
             (ok, failed) -> {
-              synchronized (changing) {
-                changing.remove(persistenceId, mine);
+              synchronized (pendingChanges) {
+                pendingChanges.remove(persistenceId, mine);
               }
             }));
   }

@@ -1,10 +1,7 @@
 package dev.staffetta.journal;
 
-/** An event that may ask to be written even when the disk is nearly full. */
+/** An event that may be allowed even when the disk is nearly full. */
 public interface SpaceFreeingEvent {
-  /**
-   * Whether it leaves the disk emptier, sooner or later, or is on the way to that: a removal, or
-   * the mark that leads to one.
-   */
+  /** Whether the event frees disk space, now or later: a removal, or a step that leads to one. */
   boolean freesSpace();
 }

@@ -23,12 +23,12 @@ public final class StoreExtension implements Extension {
 
   private final AtomicReference<Installed> installed = new AtomicReference<>();
 
-  /** Who wants to hear of writes, by the name that the entities' partition hangs on. */
+  /** The write listeners, by the name that determines the entities' partition. */
   private final Map<String, Set<Runnable>> listeners = new ConcurrentHashMap<>();
 
   private StoreExtension() {}
 
-  /** The one of a node, by its own actor system or a member system. */
+  /** The node's extension, given its own actor system or a member system. */
   public static StoreExtension of(ClassicActorSystemProvider system) {
     return Id.INSTANCE.get(ClusterMembership.ownerOf(system));
   }
@@ -40,40 +40,40 @@ public final class StoreExtension implements Extension {
     }
   }
 
-  /** The store. */
   public Store store() {
     return get().store();
   }
 
-  /** What it was opened with. */
+  /** The settings that the store was opened with. */
   public StoreSettings settings() {
     return get().settings();
   }
 
   /**
-   * Has something run after each write of an entity of this name on this node; it must be quick.
+   * Registers a listener that runs after each write on this node by an entity of this name. It must
+   * be quick.
    *
-   * @param name an account's address, for all that is its
-   * @return what ends that
+   * @param name an account's address, which covers all entities of that account
+   * @return removes the listener
    */
-  public Runnable onWrite(String name, Runnable written) {
+  public Runnable onWrite(String name, Runnable listener) {
     listeners.compute(
         name,
         (same, all) -> {
           Set<Runnable> set = all == null ? ConcurrentHashMap.newKeySet() : all;
-          set.add(written);
+          set.add(listener);
           return set;
         });
     return () ->
         listeners.computeIfPresent(
             name,
             (same, all) -> {
-              all.remove(written);
+              all.remove(listener);
               return all.isEmpty() ? null : all;
             });
   }
 
-  /** An entity has written. */
+  /** Notifies the listeners of an entity's write. */
   void notifyWritten(String persistenceId) {
     if (!listeners.isEmpty()) {
       listeners
@@ -83,11 +83,11 @@ public final class StoreExtension implements Extension {
   }
 
   private Installed get() {
-    Installed there = installed.get();
-    if (there == null) {
+    Installed current = installed.get();
+    if (current == null) {
       throw new IllegalStateException("no store was installed in the actor system");
     }
-    return there;
+    return current;
   }
 
   private static final class Id extends AbstractExtensionId<StoreExtension>
