@@ -20,55 +20,55 @@ import java.util.concurrent.CompletionStage;
 public final class DomainQuotas implements Quotas {
   private static final int MAX_CACHED = 50_000;
 
-  private final StoredQuotas accounts;
+  private final StoredQuotas accountQuotas;
   private final DomainSettingsStore settings;
-  private final DomainStorageMeter meter;
+  private final DomainStorageMeter storageMeter;
   private final QuotaWarnings warnings;
 
   /** The quotas that RCPT has just read, so that the delivery need not read them again. */
-  private final Cache<AccountId, Quotas.Quota> recent =
+  private final Cache<AccountId, Quotas.Quota> recentQuotas =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_CACHED)
           .expireAfterWrite(Duration.ofSeconds(10))
           .build();
 
   public DomainQuotas(
-      StoredQuotas accounts,
+      StoredQuotas accountQuotas,
       DomainSettingsStore settings,
       StoredUsageReport usage,
       QuotaWarnings warnings) {
-    this.accounts = accounts;
+    this.accountQuotas = accountQuotas;
     this.settings = settings;
-    this.meter = new DomainStorageMeter(usage);
+    this.storageMeter = new DomainStorageMeter(usage);
     this.warnings = warnings;
   }
 
   @Override
   public CompletionStage<Quotas.Quota> quota(AccountId account) {
-    return accounts.quota(account);
+    return accountQuotas.quota(account);
   }
 
   @Override
   public CompletionStage<Void> setQuota(AccountId account, OptionalLong octets) {
-    return accounts
+    return accountQuotas
         .quota(account)
-        .thenCompose(before -> accounts.setQuota(account, octets).thenApply(done -> before))
+        .thenCompose(before -> accountQuotas.setQuota(account, octets).thenApply(done -> before))
         .thenAccept(
             before -> {
-              recent.invalidate(account);
+              recentQuotas.invalidate(account);
               warnings.onQuotaSet(account, before);
             });
   }
 
   @Override
   public CompletionStage<Boolean> hasRoom(AccountId account, long octets) {
-    return accounts
+    return accountQuotas
         .quotaIfLimited(account)
         .thenCompose(
             quota -> {
               quota.ifPresent(
                   limited -> {
-                    recent.put(account, limited);
+                    recentQuotas.put(account, limited);
                     warnings.observe(account, limited, octets);
                   });
               return quota.filter(limited -> !limited.hasRoom(octets)).isPresent()
@@ -77,7 +77,7 @@ public final class DomainQuotas implements Quotas {
             });
   }
 
-  /** Whether a domain has room for so many octets more. If so, they count as used. */
+  /** Whether a domain has room for this many more octets. If so, they count as used. */
   public CompletionStage<Boolean> hasRoomInDomain(String domain, long octets) {
     return hasRoomInDomain(domain, octets, true);
   }
@@ -91,7 +91,7 @@ public final class DomainQuotas implements Quotas {
    * The octets that a domain has room for, or {@link #UNLIMITED}. Counts nothing, and sends no
    * warning.
    *
-   * @param wanted an estimate that leaves less is checked by measuring
+   * @param wanted if the estimate leaves less room than this, the usage is measured again
    */
   public CompletionStage<Long> roomInDomain(String domain, long wanted) {
     return settings
@@ -102,7 +102,9 @@ public final class DomainQuotas implements Quotas {
                     .get(DomainSettings.MAX_STORAGE)
                     .map(
                         limit ->
-                            meter.usedBytes(domain, limit - wanted).thenApply(used -> limit - used))
+                            storageMeter
+                                .usedBytes(domain, limit - wanted)
+                                .thenApply(used -> limit - used))
                     .orElseGet(() -> CompletableFuture.completedStage(UNLIMITED)));
   }
 
@@ -119,16 +121,16 @@ public final class DomainQuotas implements Quotas {
 
   /** Notes that a message was delivered to an account. Does not wait for anything. */
   public void onDelivered(AccountId account, long octets) {
-    meter.add(account.domain(), octets);
-    Optional.ofNullable(recent.getIfPresent(account))
+    storageMeter.add(account.domain(), octets);
+    Optional.ofNullable(recentQuotas.getIfPresent(account))
         .map(quota -> CompletableFuture.completedStage(Optional.of(quota)))
-        .orElseGet(() -> accounts.quotaIfLimited(account))
+        .orElseGet(() -> accountQuotas.quotaIfLimited(account))
         .thenAccept(
             quota -> quota.ifPresent(limited -> warnings.observeGrowth(account, limited, octets)));
   }
 
   private CompletionStage<Boolean> admit(String domain, long limit, long octets, boolean mayWarn) {
-    return meter
+    return storageMeter
         .usedBytes(domain, limit - octets)
         .thenApply(
             used -> {
@@ -137,10 +139,12 @@ public final class DomainQuotas implements Quotas {
                 warnings.observeDomain(
                     domain,
                     () ->
-                        meter.usedBytes(domain, 0).thenApply(now -> new Quotas.Quota(now, limit)));
+                        storageMeter
+                            .usedBytes(domain, 0)
+                            .thenApply(now -> new Quotas.Quota(now, limit)));
               }
               if (quota.hasRoom(octets)) {
-                meter.add(domain, octets);
+                storageMeter.add(domain, octets);
               }
               return quota.hasRoom(octets);
             });

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Estimates the storage of domains that have a limit. A domain's accounts are in different
  * partitions, so no batch can keep their sum. Each node adds up their counters from time to time,
- * and in between adds what it has let in itself. Thread-safe.
+ * and in between adds the bytes that it has accepted itself. Thread-safe.
  */
 final class DomainStorageMeter {
   private static final Duration MIN_AGE = Duration.ofSeconds(2);
@@ -23,8 +23,8 @@ final class DomainStorageMeter {
   /** A large domain is measured less often, so that the cost per second stays the same. */
   private static final Duration AGE_PER_ACCOUNT = Duration.ofMillis(2);
 
-  /** Up to so many accounts take one page, which a request can wait for. */
-  private static final int SMALL_DOMAIN = DirectoryListing.MAX_LIMIT;
+  /** A domain with up to this many accounts is listed in one page, which a request can wait for. */
+  private static final int SMALL_DOMAIN_ACCOUNTS = DirectoryListing.MAX_LIMIT;
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
   private static final int MAX_DOMAINS = 20_000;
@@ -35,7 +35,7 @@ final class DomainStorageMeter {
     }
 
     boolean isSmall() {
-      return totals.accounts() <= SMALL_DOMAIN;
+      return totals.accounts() <= SMALL_DOMAIN_ACCOUNTS;
     }
 
     boolean isFresh() {
@@ -44,26 +44,27 @@ final class DomainStorageMeter {
     }
   }
 
-  private final StoredUsageReport usage;
-  private final Cache<String, Measurement> measured =
+  private final StoredUsageReport usageReport;
+  private final Cache<String, Measurement> measurements =
       CacheBuilder.newBuilder()
           .maximumSize(MAX_DOMAINS)
           .expireAfterWrite(Duration.ofHours(1))
           .build();
-  private final Map<String, CompletableFuture<Measurement>> running = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Measurement>> measurementsInFlight =
+      new ConcurrentHashMap<>();
 
-  DomainStorageMeter(StoredUsageReport usage) {
-    this.usage = usage;
+  DomainStorageMeter(StoredUsageReport usageReport) {
+    this.usageReport = usageReport;
   }
 
   /**
    * The bytes that a domain uses.
    *
-   * @param doubtAbove a higher estimate of a small domain is measured again, since something that
-   *     was let in may never have been stored
+   * @param remeasureAbove a small domain with a higher estimate is measured again, since accepted
+   *     bytes may never have been stored
    */
-  CompletionStage<Long> usedBytes(String domain, long doubtAbove) {
-    Optional<Measurement> last = Optional.ofNullable(measured.getIfPresent(domain));
+  CompletionStage<Long> usedBytes(String domain, long remeasureAbove) {
+    Optional<Measurement> last = Optional.ofNullable(measurements.getIfPresent(domain));
     if (last.isPresent() && !last.get().isSmall()) {
       if (!last.get().isFresh()) {
         var unused = measure(domain);
@@ -71,7 +72,7 @@ final class DomainStorageMeter {
       return CompletableFuture.completedStage(last.get().estimate());
     }
     return last.filter(Measurement::isFresh)
-        .filter(m -> m.addedBytes().get() == 0 || m.estimate() <= doubtAbove)
+        .filter(m -> m.addedBytes().get() == 0 || m.estimate() <= remeasureAbove)
         .map(m -> CompletableFuture.completedStage(m.estimate()))
         .orElseGet(
             () ->
@@ -80,30 +81,30 @@ final class DomainStorageMeter {
                     .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /** Counts bytes that this node has let in. */
+  /** Counts bytes that this node has accepted. */
   void add(String domain, long bytes) {
-    Optional.ofNullable(measured.getIfPresent(domain))
+    Optional.ofNullable(measurements.getIfPresent(domain))
         .ifPresent(m -> m.addedBytes().addAndGet(bytes));
   }
 
   private CompletableFuture<Measurement> measure(String domain) {
     CompletableFuture<Measurement> result = new CompletableFuture<>();
-    CompletableFuture<Measurement> other = running.putIfAbsent(domain, result);
+    CompletableFuture<Measurement> other = measurementsInFlight.putIfAbsent(domain, result);
     if (other != null) {
       return other;
     }
     long begin = System.nanoTime();
     CompletableFuture.completedStage(domain)
-        .thenCompose(usage::totals)
+        .thenCompose(usageReport::totals)
         .whenComplete(
             (totals, failure) -> {
               if (failure == null) {
                 Measurement measurement = new Measurement(totals, begin, new AtomicLong());
-                measured.put(domain, measurement);
-                running.remove(domain);
+                measurements.put(domain, measurement);
+                measurementsInFlight.remove(domain);
                 result.complete(measurement);
               } else {
-                running.remove(domain);
+                measurementsInFlight.remove(domain);
                 result.completeExceptionally(failure);
               }
             });

@@ -20,7 +20,7 @@ import org.apache.pekko.util.ByteString;
  */
 record QuotaWarning(
     ContentId id, Instant time, long usedBytes, long limitBytes, boolean isDelivered) {
-  private static final int BYTES = 5 * Long.BYTES + 1;
+  private static final int ENCODED_BYTES = 5 * Long.BYTES + 1;
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
   static AccountDataCodec<Optional<QuotaWarning>> codec(AccountDataType type) {
@@ -39,7 +39,7 @@ record QuotaWarning(
 
   private ByteString encode() {
     return ByteString.fromByteBuffer(
-        ByteBuffer.allocate(BYTES)
+        ByteBuffer.allocate(ENCODED_BYTES)
             .putLong(id.high())
             .putLong(id.low())
             .putLong(time.getEpochSecond())
@@ -54,7 +54,7 @@ record QuotaWarning(
   }
 
   /**
-   * The message.
+   * Builds the warning message.
    *
    * @param isOfDomain whether it is about the storage of the account's domain
    */

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the warnings that {@link QuotaWarnings} has stored. It runs on the leader of the
- * account's partition, again after a crash, and the INBOX takes each warning once. A warning
+ * account's partition and retries after a crash; the INBOX deduplicates each warning. A warning
  * bypasses the quota and Sieve.
  */
 public final class QuotaWarningSender {

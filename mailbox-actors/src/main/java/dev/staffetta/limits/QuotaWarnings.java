@@ -40,41 +40,45 @@ public final class QuotaWarnings {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
   private static final int DEFAULT_PERCENT = 90;
 
-  /** Usage must fall to this part of the threshold, so that hovering around it warns once. */
+  /** Usage must fall to this fraction of the threshold, so that hovering around it warns once. */
   private static final double REARM_FACTOR = 0.95;
 
-  /** Lets the message that was admitted be stored, and joins the checks of a busy account. */
-  private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+  /**
+   * Delays checks, so that the admitted message is stored first and a busy account's checks are
+   * coalesced.
+   */
+  private static final Executor DELAYED_EXECUTOR =
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
 
   private final RecentAccountData accountData;
   private final Quotas quotas;
   private final DomainSettingsStore settings;
-  private final RecipientResolver recipients;
+  private final RecipientResolver recipientResolver;
   private final BooleanSupplier isUpgraded;
 
   /** The account keys and domains whose check is waiting. */
-  private final Set<String> scheduled = ConcurrentHashMap.newKeySet();
+  private final Set<String> scheduledChecks = ConcurrentHashMap.newKeySet();
 
   public QuotaWarnings(
       RecentAccountData accountData,
       Quotas quotas,
       DomainSettingsStore settings,
-      RecipientResolver recipients,
+      RecipientResolver recipientResolver,
       BooleanSupplier isUpgraded) {
     this.accountData = accountData;
     this.quotas = quotas;
     this.settings = settings;
-    this.recipients = recipients;
+    this.recipientResolver = recipientResolver;
     this.isUpgraded = isUpgraded;
   }
 
-  /** An account's quota has just been read, and so many octets may be added. */
+  /** Notes that an account's quota was just read, and that this many octets may be added. */
   void observe(AccountId account, Quotas.Quota quota, long octets) {
     var unused = rearmIfLow(account, quota);
     observeGrowth(account, quota, octets);
   }
 
-  /** So many octets come on top of a quota that was read a while ago. */
+  /** Schedules a check if these octets bring a previously read usage near the threshold. */
   void observeGrowth(AccountId account, Quotas.Quota quota, long octets) {
     settings
         .cached(account.domain())
@@ -117,12 +121,12 @@ public final class QuotaWarnings {
         () -> quotas.quota(account).thenCompose(quota -> check(account, QUOTA_WARNING, quota)));
   }
 
-  /** A domain with a storage limit is in use. */
+  /** Schedules a check of a domain that has a storage limit. */
   void observeDomain(String domain, Supplier<CompletionStage<Quotas.Quota>> usage) {
     schedule(
         domain,
         () ->
-            recipients
+            recipientResolver
                 .destinations(List.of(new MailAddress("postmaster", domain)))
                 .thenCompose(
                     found ->
@@ -140,9 +144,9 @@ public final class QuotaWarnings {
   }
 
   private void schedule(String subject, Supplier<CompletionStage<Void>> check) {
-    if (scheduled.add(subject)) {
+    if (scheduledChecks.add(subject)) {
       var unused =
-          CompletableFuture.runAsync(() -> scheduled.remove(subject), SOON)
+          CompletableFuture.runAsync(() -> scheduledChecks.remove(subject), DELAYED_EXECUTOR)
               .thenCompose(due -> isUpgraded.getAsBoolean() ? check.get() : DONE)
               .exceptionally(
                   failure -> {

@@ -30,7 +30,7 @@ public final class SendingRateLimiter implements SendingLimits {
   private final DomainSettingsStore settings;
   private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
 
-  private final DomainRecipientCounter domains;
+  private final DomainRecipientCounter domainCounter;
 
   public SendingRateLimiter(
       EntitySharding shards,
@@ -43,7 +43,7 @@ public final class SendingRateLimiter implements SendingLimits {
     this.settings = settings;
     this.currentAddress = currentAddress;
 
-    this.domains = new DomainRecipientCounter(accountData.store(), clock);
+    this.domainCounter = new DomainRecipientCounter(accountData.store(), clock);
   }
 
   /** See {@link dev.staffetta.ports.Accounts#countRecipient}. */
@@ -58,12 +58,13 @@ public final class SendingRateLimiter implements SendingLimits {
                         domain ->
                             accountData
                                 .read(current, CODEC)
-                                .thenCompose(own -> count(current, own, domain))));
+                                .thenCompose(
+                                    accountLimits -> count(current, accountLimits, domain))));
   }
 
   /** Forgets the counts of a domain that is removed. */
   public CompletionStage<Void> forgetDomain(String domain) {
-    return domains.forget(domain);
+    return domainCounter.forget(domain);
   }
 
   @Override
@@ -76,14 +77,20 @@ public final class SendingRateLimiter implements SendingLimits {
     return accountData.all().update(account, CODEC, before -> limits);
   }
 
-  /** The account comes first, so that one over its own limit cannot use up its domain's. */
+  /**
+   * Counts against the account first, so that an account over its own limit cannot use up its
+   * domain's.
+   */
   private CompletionStage<Void> count(
-      AccountId account, SendingLimits.Limits own, DomainSettings domain) {
+      AccountId account, SendingLimits.Limits accountLimits, DomainSettings domain) {
     SendingLimits.Limits limits =
         new SendingLimits.Limits(
-            own.recipientsPerHour()
+            accountLimits
+                .recipientsPerHour()
                 .or(() -> domain.get(DomainSettings.ACCOUNT_RECIPIENTS_PER_HOUR)),
-            own.recipientsPerDay().or(() -> domain.get(DomainSettings.ACCOUNT_RECIPIENTS_PER_DAY)));
+            accountLimits
+                .recipientsPerDay()
+                .or(() -> domain.get(DomainSettings.ACCOUNT_RECIPIENTS_PER_DAY)));
     Optional<Integer> perHour = domain.get(DomainSettings.RECIPIENTS_PER_HOUR);
     Optional<Integer> perDay = domain.get(DomainSettings.RECIPIENTS_PER_DAY);
     CompletionStage<Void> counted = addToAccount(account, 1, limits);
@@ -92,7 +99,7 @@ public final class SendingRateLimiter implements SendingLimits {
     }
     return counted.thenCompose(
         done ->
-            domains
+            domainCounter
                 .count(
                     account.domain(),
                     perHour.orElse(Integer.MAX_VALUE),

@@ -20,11 +20,13 @@ public final class StoredUsageReport implements UsageReport {
   private final DomainSettingsStore settings;
   private final Materializer materializer;
 
-  /** The accounts of a domain together. */
+  /** The totals over all accounts of a domain. */
   record Totals(long accounts, long usedBytes) {}
 
   /**
-   * @param listing is not asked for before the first report
+   * Creates the report.
+   *
+   * @param listing not called before the first report
    */
   public StoredUsageReport(
       Supplier<DirectoryListing> listing,
@@ -70,7 +72,8 @@ public final class StoredUsageReport implements UsageReport {
     return DirectoryListing.all(DirectoryListing.Query.ALL.withDomain(domain), this::accounts)
         .runFold(
             new Totals(0, 0),
-            (sum, one) -> new Totals(sum.accounts() + 1, sum.usedBytes() + one.quota().used()),
+            (sum, accountUsage) ->
+                new Totals(sum.accounts() + 1, sum.usedBytes() + accountUsage.quota().used()),
             materializer);
   }
 
