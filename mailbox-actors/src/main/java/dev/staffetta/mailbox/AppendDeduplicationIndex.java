@@ -17,18 +17,18 @@ import java.util.function.Supplier;
  * from recovery is built when it is first looked at.
  */
 final class AppendDeduplicationIndex {
-  /** Ids in a full chunk. */
+  /** The number of ids in a full chunk. */
   static final int CHUNK_SIZE = 256;
 
-  /** Chunks kept, so that some 8,000 ids are remembered: seconds of a very busy mailbox. */
+  /** The number of chunks kept. That is some 8,000 ids: a few seconds of a very busy mailbox. */
   static final int MAX_CHUNKS = 32;
 
   static final AppendDeduplicationIndex NONE = new AppendDeduplicationIndex(List.of());
 
-  /** A content, and the UID that it got. */
+  /** A content id and the UID that was assigned to it. */
   record Entry(ContentId id, long uid) {}
 
-  /** Oldest first; all but the last are full. */
+  /** The chunks, oldest first; all but the last are full. */
   private final List<Chunk> chunks;
 
   private AppendDeduplicationIndex(List<Chunk> chunks) {
@@ -36,7 +36,7 @@ final class AppendDeduplicationIndex {
         List.copyOf(chunks.subList(Math.max(0, chunks.size() - MAX_CHUNKS), chunks.size()));
   }
 
-  /** The UID that a content got. */
+  /** The UID that was assigned to a content id, if it is still remembered. */
   OptionalLong uid(ContentId id) {
     for (int i = chunks.size() - 1; i >= 0; i--) {
       OptionalLong uid = chunks.get(i).uid(id);
@@ -47,7 +47,7 @@ final class AppendDeduplicationIndex {
     return OptionalLong.empty();
   }
 
-  /** With one more; the oldest are forgotten. */
+  /** Adds an entry, evicting the oldest chunk if necessary. */
   AppendDeduplicationIndex plus(ContentId id, long uid) {
     AppendDeduplicationIndex result = plusAll(List.of(new Entry(id, uid)));
     // Built now, so that no chain of earlier versions stays in memory.
@@ -55,7 +55,7 @@ final class AppendDeduplicationIndex {
     return result;
   }
 
-  /** The same as adding them one by one. The list must not change afterwards. */
+  /** Adds entries in order. The list must not change afterwards. */
   AppendDeduplicationIndex plusAll(List<Entry> entries) {
     List<Chunk> result = new ArrayList<>(chunks);
     for (int done = 0; done < entries.size(); ) {
@@ -72,19 +72,19 @@ final class AppendDeduplicationIndex {
     return new AppendDeduplicationIndex(result);
   }
 
-  /** With a chunk of so many entries. The chunks before it must be full. */
+  /** Adds a lazily built chunk of the given size. The chunks before it must be full. */
   AppendDeduplicationIndex plusChunk(int size, Supplier<List<Entry>> entries) {
     List<Chunk> result = new ArrayList<>(chunks);
     result.add(new Chunk(size, Suppliers.memoize(() -> SortedIds.EMPTY.plus(entries.get()))));
     return new AppendDeduplicationIndex(result);
   }
 
-  /** All, those of the oldest chunk first. */
+  /** Visits all entries, oldest chunk first. */
   void forEach(ObjLongConsumer<ContentId> action) {
     for (Chunk chunk : chunks) {
       SortedIds ids = chunk.ids().get();
       for (int i = 0; i < chunk.size(); i++) {
-        action.accept(new ContentId(ids.high[i], ids.low[i]), ids.uids[i]);
+        action.accept(new ContentId(ids.highBits[i], ids.lowBits[i]), ids.uids[i]);
       }
     }
   }
@@ -101,39 +101,41 @@ final class AppendDeduplicationIndex {
   private static final class SortedIds {
     static final SortedIds EMPTY = new SortedIds(new long[0], new long[0], new long[0]);
 
-    private final long[] high;
-    private final long[] low;
+    private final long[] highBits;
+    private final long[] lowBits;
     private final long[] uids;
 
-    SortedIds(long[] high, long[] low, long[] uids) {
-      this.high = high;
-      this.low = low;
+    SortedIds(long[] highBits, long[] lowBits, long[] uids) {
+      this.highBits = highBits;
+      this.lowBits = lowBits;
       this.uids = uids;
     }
 
     OptionalLong uid(ContentId id) {
-      int at = find(id, high.length);
+      int at = find(id, highBits.length);
       return at < 0 ? OptionalLong.empty() : OptionalLong.of(uids[at]);
     }
 
     SortedIds plus(List<Entry> entries) {
-      int size = high.length;
-      int all = size + entries.size();
+      int size = highBits.length;
+      int newSize = size + entries.size();
       SortedIds result =
           new SortedIds(
-              Arrays.copyOf(high, all), Arrays.copyOf(low, all), Arrays.copyOf(uids, all));
+              Arrays.copyOf(highBits, newSize),
+              Arrays.copyOf(lowBits, newSize),
+              Arrays.copyOf(uids, newSize));
       for (Entry entry : entries) {
         result.insert(entry, size++);
       }
       return result;
     }
 
-    /** Only the first {@code size} elements are in use. */
+    /** Inserts an entry in order. Only the first {@code size} elements are in use. */
     private void insert(Entry entry, int size) {
       int found = find(entry.id(), size);
       int at = found < 0 ? -found - 1 : found;
-      insert(high, size, at, entry.id().high());
-      insert(low, size, at, entry.id().low());
+      insert(highBits, size, at, entry.id().high());
+      insert(lowBits, size, at, entry.id().low());
       insert(uids, size, at, entry.uid());
     }
 
@@ -142,15 +144,15 @@ final class AppendDeduplicationIndex {
       values[at] = value;
     }
 
-    /** The index of an id; {@code -(where it would be) - 1} when it is not here. */
+    /** The index of an id; {@code -(insertion point) - 1} if it is absent. */
     private int find(ContentId id, int size) {
       int from = 0;
       int to = size - 1;
       while (from <= to) {
         int middle = (from + to) >>> 1;
-        int order = Long.compare(high[middle], id.high());
+        int order = Long.compare(highBits[middle], id.high());
         if (order == 0) {
-          order = Long.compare(low[middle], id.low());
+          order = Long.compare(lowBits[middle], id.low());
         }
         if (order < 0) {
           from = middle + 1;

@@ -13,19 +13,19 @@ import java.util.List;
  */
 final class CommandStash<M extends MailboxCommand> {
   private final List<M> commands = new ArrayList<>();
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
 
-  /** Has a command wait. */
+  /** Stashes a command, if the backlog limiter admits it. */
   void hold(M command) {
-    if (room.tryAdmit(command)) {
+    if (backlogLimiter.tryAdmit(command)) {
       commands.add(command);
     }
   }
 
-  /** All of them, in the order in which they came: they wait no more. */
+  /** Removes and returns all commands, in arrival order. */
   List<M> release() {
     List<M> released = List.copyOf(commands);
-    released.forEach(room::release);
+    released.forEach(backlogLimiter::release);
     commands.clear();
     return released;
   }
@@ -34,7 +34,7 @@ final class CommandStash<M extends MailboxCommand> {
     return commands.isEmpty();
   }
 
-  /** The actor ends. */
+  /** Fails all stashed commands as unavailable; called when the actor stops. */
   void refuseAll() {
     release()
         .forEach(

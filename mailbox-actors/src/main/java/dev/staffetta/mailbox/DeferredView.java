@@ -29,20 +29,21 @@ final class DeferredView implements SegmentLoader.Source {
   private record Fetched(MessageTable table, Map<Long, MessageSegment> byFirstUid) {}
 
   private final List<SegmentSummary> summaries;
-  private final Supplier<CompletableFuture<Fetched>> fetched;
+  private final Supplier<CompletableFuture<Fetched>> fetchedTable;
 
   private DeferredView(
       List<SegmentSummary> summaries, Supplier<CompletionStage<MessageTable>> table) {
     this.summaries = summaries;
-    this.fetched =
+    this.fetchedTable =
         Suppliers.memoize(() -> table.get().thenApply(DeferredView::index).toCompletableFuture());
   }
 
   /**
-   * A view that is not loaded. Nothing is fetched before its table's {@code load} is called.
+   * Creates a view that is not loaded. Nothing is fetched before its table's {@code load} is
+   * called.
    *
    * @param head the view without its messages
-   * @param outlined fetches the table that the outline is of
+   * @param outlined fetches the table that the outline describes
    * @param current fetches the mailbox as it is now
    */
   static MailboxView of(
@@ -57,7 +58,8 @@ final class DeferredView implements SegmentLoader.Source {
                 outlined
                     .get()
                     .exceptionallyCompose(
-                        lost -> current.get().thenApply(now -> messagesOf(now, head))));
+                        failure ->
+                            current.get().thenApply(currentView -> messagesOf(currentView, head))));
     List<MessageSegment> segments =
         new ArrayList<>(SegmentLoader.unloaded(outline.summaries(), source));
     for (MessageSegment included : outline.segments()) {
@@ -73,12 +75,12 @@ final class DeferredView implements SegmentLoader.Source {
   @Override
   public MessageSegment read(int number) {
     SegmentSummary wanted = summaries.get(number);
-    Fetched all = fetched.get().join();
+    Fetched all = fetchedTable.get().join();
     MessageSegment same = all.byFirstUid().get(wanted.firstUid());
     if (same != null && same.summary().equals(wanted)) {
       return same;
     }
-    // Segments grow and are joined.
+    // The segment may have grown or been merged, so rebuild it from its UID range.
     UidSet uids = new UidSet(List.of(new UidSet.Range(wanted.firstUid(), wanted.lastUid())));
     List<Message> messages = all.table().stream(uids).toList();
     if (messages.size() != wanted.messages()) {
@@ -93,14 +95,15 @@ final class DeferredView implements SegmentLoader.Source {
 
   @Override
   public CompletionStage<Void> run(Runnable reads) {
-    return fetched.get().thenRun(reads);
+    return fetchedTable.get().thenRun(reads);
   }
 
-  private static MessageTable messagesOf(MailboxView now, MailboxView head) {
-    if (now.uidValidity() != head.uidValidity() || now.incarnation() != head.incarnation()) {
+  private static MessageTable messagesOf(MailboxView currentView, MailboxView head) {
+    if (currentView.uidValidity() != head.uidValidity()
+        || currentView.incarnation() != head.incarnation()) {
       throw changed();
     }
-    return now.messages();
+    return currentView.messages();
   }
 
   private static Fetched index(MessageTable table) {

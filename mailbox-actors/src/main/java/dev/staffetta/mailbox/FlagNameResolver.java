@@ -25,25 +25,28 @@ final class FlagNameResolver {
   /** Longest keyword, in characters; RFC 9051 sets no limit. */
   static final int MAX_KEYWORD_LENGTH = 200;
 
-  /** After so many new ones it looks which are in use: at every message, so not each time. */
+  /**
+   * Unused keywords are looked for only once per this many new ones, because that scans all
+   * messages.
+   */
   private static final int USAGE_SCAN_THRESHOLD = 64;
 
-  /** As all mail comes that is delivered. */
+  /** The result for a message without flags, such as all delivered mail. */
   private static final AssignedFlags WITHOUT_FLAGS = new AssignedFlags(FlagSet.NONE, List.of());
 
   private final MailboxState state;
   private final Map<String, String> spellings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final Map<Keywords, Keywords> met = new HashMap<>();
-  private final List<String> added = new ArrayList<>();
+  private final Map<Keywords, Keywords> normalizedSets = new HashMap<>();
+  private final List<String> newKeywords = new ArrayList<>();
 
   FlagNameResolver(MailboxState state) {
     this.state = state;
   }
 
   /**
-   * The flags with these names.
+   * Resolves flag names.
    *
-   * @throws Refusal for a {@code \name} that is no flag
+   * @throws Refusal for a {@code \name} that is not a system flag, or a keyword of invalid length
    */
   FlagSet flags(Set<String> names) {
     for (String name : names) {
@@ -59,8 +62,8 @@ final class FlagNameResolver {
   }
 
   /**
-   * What a new message gets of these names: all, or what the mailbox has room for. A message is
-   * never refused for its keywords.
+   * Resolves the flags of a new message, dropping keywords that the mailbox has no room for. A
+   * message is never refused for its keywords.
    */
   static AssignedFlags forNewMessage(MailboxState state, Set<String> names) {
     if (names.isEmpty()) {
@@ -68,39 +71,40 @@ final class FlagNameResolver {
     }
     Set<String> known = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     known.addAll(state.keywords());
-    return tried(state, names)
-        .or(() -> tried(state, only(names, known::contains)))
-        .orElseGet(() -> tried(state, only(names, name -> false)).orElseThrow());
+    return tryResolve(state, names)
+        .or(() -> tryResolve(state, filterKeywords(names, known::contains)))
+        .orElseGet(() -> tryResolve(state, filterKeywords(names, name -> false)).orElseThrow());
   }
 
-  private static Set<String> only(Set<String> names, Predicate<String> keywords) {
+  private static Set<String> filterKeywords(Set<String> names, Predicate<String> keywords) {
     return names.stream()
         .filter(name -> name.startsWith("\\") || keywords.test(name))
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Empty: the mailbox has no room for them. */
-  private static Optional<AssignedFlags> tried(MailboxState state, Set<String> names) {
-    FlagNameResolver named = new FlagNameResolver(state);
-    FlagSet flags = named.flags(names);
+  /** Resolves the names; empty if that would exceed the mailbox's keyword limits. */
+  private static Optional<AssignedFlags> tryResolve(MailboxState state, Set<String> names) {
+    FlagNameResolver resolver = new FlagNameResolver(state);
+    FlagSet flags = resolver.flags(names);
     try {
-      return Optional.of(new AssignedFlags(flags, named.changes()));
+      return Optional.of(new AssignedFlags(flags, resolver.changes()));
     } catch (Refusal refusal) {
       return Optional.empty();
     }
   }
 
   /**
-   * Flags of a message that comes.
+   * The flags of a new message.
    *
-   * @param changes to be written before
+   * @param changes the events to persist before the message
    */
   record AssignedFlags(FlagSet flags, List<MailboxChange> changes) {}
 
-  /** These flags, which may be another mailbox's. */
+  /** Converts flags, which may come from another mailbox, to this mailbox's spelling. */
   FlagSet normalize(FlagSet flags) {
     return new FlagSet(
-        flags.system(), met.computeIfAbsent(flags.keywords(), keywords -> normalize(keywords)));
+        flags.system(),
+        normalizedSets.computeIfAbsent(flags.keywords(), keywords -> normalize(keywords)));
   }
 
   private Keywords normalize(Keywords keywords) {
@@ -113,36 +117,36 @@ final class FlagNameResolver {
   private String normalize(String name) {
     String known = spellings.putIfAbsent(name, name);
     if (known == null) {
-      added.add(name);
+      newKeywords.add(name);
     }
     return known == null ? name : known;
   }
 
   /**
-   * What is to be written before messages get these flags. Keywords that no message has any more
-   * make room.
+   * The events to persist before messages get the resolved flags. Keywords that no message uses any
+   * more are dropped to make room.
    *
-   * @throws Refusal for more keywords than a mailbox can have, or more different sets of them
+   * @throws Refusal if the mailbox would have too many keywords, or too many distinct sets of them
    */
   List<MailboxChange> changes() {
     if (state.messages().keywordBytes() > Keywords.MAX_BYTES_IN_MAILBOX
-        && met.values().stream().anyMatch(keywords -> !keywords.isEmpty())) {
+        && normalizedSets.values().stream().anyMatch(keywords -> !keywords.isEmpty())) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "the messages of the mailbox have too many different sets of keywords");
     }
-    if (added.isEmpty()) {
+    if (newKeywords.isEmpty()) {
       return List.of();
     }
     int known = state.keywords().size();
-    int more = known + added.size();
-    if (more <= Keywords.MAX_IN_MAILBOX
-        && known / USAGE_SCAN_THRESHOLD == more / USAGE_SCAN_THRESHOLD) {
-      return List.of(new MailboxChange.KeywordsAdded(added, List.of()));
+    int newCount = known + newKeywords.size();
+    if (newCount <= Keywords.MAX_IN_MAILBOX
+        && known / USAGE_SCAN_THRESHOLD == newCount / USAGE_SCAN_THRESHOLD) {
+      return List.of(new MailboxChange.KeywordsAdded(newKeywords, List.of()));
     }
     Keywords inUse =
         Keywords.of(
-            Stream.concat(Stream.of(state.messages().keywords()), met.values().stream())
+            Stream.concat(Stream.of(state.messages().keywords()), normalizedSets.values().stream())
                 .flatMap(keywords -> keywords.names().stream())
                 .toList());
     List<String> dropped = state.keywords().stream().filter(name -> !inUse.contains(name)).toList();
@@ -151,6 +155,6 @@ final class FlagNameResolver {
           Refusal.Code.LIMIT,
           "the messages of a mailbox have at most " + Keywords.MAX_IN_MAILBOX + " keywords");
     }
-    return List.of(new MailboxChange.KeywordsAdded(added, dropped));
+    return List.of(new MailboxChange.KeywordsAdded(newKeywords, dropped));
   }
 }

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Passes every call on, so that a decorator overrides only what it changes. */
+/** Forwards every call to a delegate, so that a decorator overrides only what it changes. */
 public interface ForwardingMailboxes extends Mailboxes {
-  /** Where the calls go. */
+  /** The delegate. */
   Mailboxes mailboxes();
 
   @Override
@@ -40,8 +40,8 @@ public interface ForwardingMailboxes extends Mailboxes {
   }
 
   @Override
-  default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int most) {
-    return mailboxes().contents(id, uids, most);
+  default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int limit) {
+    return mailboxes().contents(id, uids, limit);
   }
 
   @Override

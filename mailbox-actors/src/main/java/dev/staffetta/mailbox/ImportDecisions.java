@@ -90,7 +90,8 @@ final class ImportDecisions {
       throw new Refusal(Refusal.Code.CANNOT, "a change names a UID that the folder never had");
     }
     MailboxDecisions.requireRoom(state, batch.messages().size(), limits);
-    // A message is never refused for its keywords.
+    // A message is never refused for its keywords: retry with only the known keywords, then with
+    // none.
     Keywords known = Keywords.of(state.keywords());
     return tryAppend(state, batch, keyword -> true)
         .or(() -> tryAppend(state, batch, known::contains))
@@ -104,11 +105,11 @@ final class ImportDecisions {
     }
   }
 
-  /** Empty: the mailbox has no room for the keywords. */
+  /** Decides the append; empty if it would exceed the mailbox's keyword limits. */
   private static Optional<CommandDecision<MailboxChange, Status>> tryAppend(
       MailboxState state, MailboxCommand.ImportBatch batch, Predicate<String> keepsKeyword) {
     ImportState imports = state.imports();
-    FlagNameResolver names = new FlagNameResolver(state);
+    FlagNameResolver flagResolver = new FlagNameResolver(state);
     List<Message> messages = new ArrayList<>();
     List<ImportRecord> records = new ArrayList<>(batch.records());
     long uidNext = state.uidNext();
@@ -123,7 +124,7 @@ final class ImportDecisions {
               .filter(name -> name.startsWith("\\") || keepsKeyword.test(name))
               .toList();
       lacksKeywords |= kept.size() < original.flags().size();
-      FlagSet flags = names.normalize(FlagSet.of(kept));
+      FlagSet flags = flagResolver.normalize(FlagSet.of(kept));
       messages.add(
           new Message(
               uid,
@@ -137,7 +138,7 @@ final class ImportDecisions {
     }
     List<MailboxChange> changes = new ArrayList<>();
     try {
-      changes.addAll(names.changes());
+      changes.addAll(flagResolver.changes());
     } catch (Refusal tooManyKeywords) {
       return Optional.empty();
     }
@@ -159,15 +160,16 @@ final class ImportDecisions {
   private static ImportRecordUsage usageAfter(
       MailboxState state, MailboxCommand.ImportBatch batch, List<ImportRecord> records) {
     ImportRecordUsage before = state.imports().usage();
-    long held = (long) state.messages().size() + batch.messages().size();
+    long messageCount = (long) state.messages().size() + batch.messages().size();
     ImportRecordUsage after =
-        before.plus(ImportCodec.records(records).length, batch.messages().size(), held);
+        before.plus(ImportCodec.records(records).length, batch.messages().size(), messageCount);
     if (batch.roomInBytes().isEmpty()) {
       return after;
     }
     long addedBytes =
         batch.messages().stream().mapToLong(MailboxCommand.ImportedMessage::size).sum();
-    ImportRecordUsage charged = after.chargedFor(held, state.messages().totalSize() + addedBytes);
+    ImportRecordUsage charged =
+        after.chargedFor(messageCount, state.messages().totalSize() + addedBytes);
     if (charged.chargedBytes() - before.chargedBytes() > batch.roomInBytes().getAsLong()) {
       throw new Refusal(
           Refusal.Code.OVERQUOTA,

@@ -11,35 +11,38 @@ import java.util.Optional;
  * that no quota counts them. Thread-safe.
  */
 final class ImportReservations {
-  private final Map<String, Long> byAccount = new HashMap<>();
-  private final Map<String, Long> byDomain = new HashMap<>();
+  private final Map<String, Long> bytesByAccount = new HashMap<>();
+  private final Map<String, Long> bytesByDomain = new HashMap<>();
 
   synchronized long reservedInDomain(String domain) {
-    return byDomain.getOrDefault(domain, 0L);
+    return bytesByDomain.getOrDefault(domain, 0L);
   }
 
-  /** The reservations of one request, which must be closed. */
+  /** Starts the reservations of one request. The result must be closed. */
   Request open(AccountId account) {
     return new Request(account);
   }
 
   final class Request {
     private final AccountId account;
-    private final Map<ContentId, Long> sizes = new HashMap<>();
+    private final Map<ContentId, Long> reservedSizes = new HashMap<>();
     private boolean isClosed;
 
     private Request(AccountId account) {
       this.account = account;
     }
 
-    /** Reserves a message's size if it fits, with all other reservations, into both rooms. */
-    boolean tryReserve(ContentId message, long size, long accountRoom, long domainRoom) {
+    /**
+     * Reserves a message's size if it fits, together with all other reservations, into the free
+     * quota of both the account and the domain.
+     */
+    boolean tryReserve(ContentId message, long size, long accountFreeBytes, long domainFreeBytes) {
       synchronized (ImportReservations.this) {
         boolean fits =
             !isClosed
-                && byAccount.getOrDefault(account.key(), 0L) + size <= accountRoom
-                && reservedInDomain(account.domain()) + size <= domainRoom;
-        if (fits && sizes.putIfAbsent(message, size) == null) {
+                && bytesByAccount.getOrDefault(account.key(), 0L) + size <= accountFreeBytes
+                && reservedInDomain(account.domain()) + size <= domainFreeBytes;
+        if (fits && reservedSizes.putIfAbsent(message, size) == null) {
           add(size);
         }
         return fits;
@@ -48,23 +51,23 @@ final class ImportReservations {
 
     void release(ContentId message) {
       synchronized (ImportReservations.this) {
-        Optional.ofNullable(sizes.remove(message)).ifPresent(size -> add(-size));
+        Optional.ofNullable(reservedSizes.remove(message)).ifPresent(size -> add(-size));
       }
     }
 
     void close() {
       synchronized (ImportReservations.this) {
         isClosed = true;
-        sizes.values().forEach(size -> add(-size));
-        sizes.clear();
+        reservedSizes.values().forEach(size -> add(-size));
+        reservedSizes.clear();
       }
     }
 
     private void add(long bytes) {
-      byAccount.merge(account.key(), bytes, Long::sum);
-      byAccount.remove(account.key(), 0L);
-      byDomain.merge(account.domain(), bytes, Long::sum);
-      byDomain.remove(account.domain(), 0L);
+      bytesByAccount.merge(account.key(), bytes, Long::sum);
+      bytesByAccount.remove(account.key(), 0L);
+      bytesByDomain.merge(account.domain(), bytes, Long::sum);
+      bytesByDomain.remove(account.domain(), 0L);
     }
   }
 }

@@ -5,11 +5,11 @@ import dev.staffetta.model.ContentId;
 /**
  * What imports have changed in a mailbox apart from its messages (decision 0105).
  *
- * @param uidValidity taken from a source, and shown to clients in place of the mailbox's own; 0:
- *     none
+ * @param uidValidity adopted from a source, and shown to clients in place of the mailbox's own; 0
+ *     if none
  * @param reservedBelow lower UIDs are left to that source, which may still be assigning them
  * @param position the number of record batches in the store
- * @param lastOperation wrote the last of them
+ * @param lastOperation the operation that wrote the last batch
  * @param hasUidls whether any record has a POP3 unique-id
  */
 record ImportState(

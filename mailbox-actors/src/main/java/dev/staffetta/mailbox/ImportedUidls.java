@@ -21,8 +21,8 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 final class ImportedUidls {
   private final MailboxView view;
-  private final SortedMap<Long, String> byUid = new TreeMap<>();
-  private final Map<String, Long> owners = new HashMap<>();
+  private final SortedMap<Long, String> uidlByUid = new TreeMap<>();
+  private final Map<String, Long> uidByUidl = new HashMap<>();
   private boolean hasExpunged;
 
   private ImportedUidls(MailboxView view) {
@@ -32,7 +32,7 @@ final class ImportedUidls {
   /**
    * Reads the unique-ids, by UID.
    *
-   * @param records read a second time if some are of expunged messages
+   * @param records consumed a second time if some belong to expunged messages
    */
   static CompletionStage<Map<Long, String>> read(
       MailboxView view, Source<ImportRecord, ?> records, Materializer materializer) {
@@ -41,8 +41,8 @@ final class ImportedUidls {
         .runForeach(found::collect, materializer)
         .thenCompose(
             done -> {
-              found.byUid.forEach((uid, uidl) -> found.owners.putIfAbsent(uidl, uid));
-              return found.hasExpunged && !found.owners.isEmpty()
+              found.uidlByUid.forEach((uid, uidl) -> found.uidByUidl.putIfAbsent(uidl, uid));
+              return found.hasExpunged && !found.uidByUidl.isEmpty()
                   ? records.runForeach(found::dropIfExpungedHadIt, materializer)
                   : CompletableFuture.completedStage(done);
             })
@@ -51,7 +51,7 @@ final class ImportedUidls {
 
   private void collect(ImportRecord record) {
     if (exists(record.uid())) {
-      record.original().uidl().ifPresent(uidl -> byUid.put(record.uid(), uidl));
+      record.original().uidl().ifPresent(uidl -> uidlByUid.put(record.uid(), uidl));
     } else {
       hasExpunged |= record.original().uidl().isPresent();
     }
@@ -62,19 +62,19 @@ final class ImportedUidls {
       record
           .original()
           .uidl()
-          .filter(uidl -> owners.containsKey(uidl) && owners.get(uidl) > record.uid())
-          .ifPresent(owners::remove);
+          .filter(uidl -> uidByUidl.containsKey(uidl) && uidByUidl.get(uidl) > record.uid())
+          .ifPresent(uidByUidl::remove);
     }
   }
 
   private Map<Long, String> distinct() {
     String prefix = view.uidValidity() + ".";
     Map<Long, String> kept = new HashMap<>();
-    owners.forEach(
+    uidByUidl.forEach(
         (uidl, uid) -> {
           Long named =
               uidl.startsWith(prefix) ? Longs.tryParse(uidl.substring(prefix.length())) : null;
-          if (named == null || byUid.containsKey(named) || !exists(named)) {
+          if (named == null || uidlByUid.containsKey(named) || !exists(named)) {
             kept.put(uid, uidl);
           }
         });

@@ -11,21 +11,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keywords of messages to and from the {@code KeywordSets} of {@code mailbox.proto}. */
+/**
+ * Converts the keywords of messages to and from the {@code KeywordSets} of {@code mailbox.proto}.
+ */
 final class KeywordCodec {
   private KeywordCodec() {}
 
-  /** The keywords of these messages in their order; empty when none has any. */
+  /** Encodes the keywords of messages, in order; empty if no message has any. */
   static Optional<KeywordSets> sets(List<Keywords> messages) {
     KeywordSets.Builder result = KeywordSets.newBuilder();
-    Map<String, Integer> places = new HashMap<>();
+    Map<String, Integer> nameIndexes = new HashMap<>();
     Map<Keywords, Integer> numbers = new HashMap<>();
     numbers.put(Keywords.NONE, 0);
     for (Keywords keywords : messages) {
       Integer number = numbers.get(keywords);
       if (number == null) {
         BitSet set = new BitSet();
-        keywords.names().forEach(name -> set.set(place(name, places, result)));
+        keywords.names().forEach(name -> set.set(indexOf(name, nameIndexes, result)));
         result.addSets(ByteString.copyFrom(set.toByteArray()));
         number = result.getSetsCount();
         numbers.put(keywords, number);
@@ -35,8 +37,9 @@ final class KeywordCodec {
     return result.getSetsCount() == 0 ? Optional.empty() : Optional.of(result.build());
   }
 
-  private static int place(String name, Map<String, Integer> places, KeywordSets.Builder result) {
-    return places.computeIfAbsent(
+  private static int indexOf(
+      String name, Map<String, Integer> nameIndexes, KeywordSets.Builder result) {
+    return nameIndexes.computeIfAbsent(
         name,
         added -> {
           result.addNames(added);
@@ -44,7 +47,7 @@ final class KeywordCodec {
         });
   }
 
-  /** The keywords of each of so many messages. */
+  /** Decodes the keywords of the given number of messages. */
   static List<Keywords> keywords(KeywordSets sets, int count) {
     if (sets.getSetsCount() == 0) {
       return Collections.nCopies(count, Keywords.NONE);

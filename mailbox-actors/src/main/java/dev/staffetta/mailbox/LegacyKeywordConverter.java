@@ -17,47 +17,49 @@ import java.util.stream.IntStream;
 final class LegacyKeywordConverter {
   private LegacyKeywordConverter() {}
 
-  /** The same flags, their keywords by name. */
-  static FlagSet named(FlagSet flags, List<String> list) {
+  /** Converts the legacy keyword bits of a flag set to names. */
+  static FlagSet named(FlagSet flags, List<String> keywordList) {
     long bits = flags.system() >>> SystemFlags.SYSTEM_FLAGS;
     if (bits == 0) {
       return flags;
     }
     List<String> names =
-        IntStream.range(0, list.size())
+        IntStream.range(0, keywordList.size())
             .filter(i -> (bits >>> i & 1) != 0)
-            .mapToObj(list::get)
+            .mapToObj(keywordList::get)
             .toList();
     return new FlagSet(flags.system() & (1L << SystemFlags.SYSTEM_FLAGS) - 1, Keywords.of(names));
   }
 
-  /** The same messages, their keywords by name. */
-  static List<Message> named(List<Message> messages, List<String> list) {
-    return messages.stream().noneMatch(message -> hasFormer(message.flags()))
+  /** Converts the legacy keyword bits of messages to names. */
+  static List<Message> named(List<Message> messages, List<String> keywordList) {
+    return messages.stream().noneMatch(message -> hasLegacyBits(message.flags()))
         ? messages
         : messages.stream()
-            .map(message -> message.withFlags(named(message.flagSet(), list), message.modseq()))
+            .map(
+                message ->
+                    message.withFlags(named(message.flagSet(), keywordList), message.modseq()))
             .toList();
   }
 
-  /** The same table; a segment in which nothing is to be changed stays the same object. */
-  static MessageTable named(MessageTable table, List<String> list) {
+  /** Converts the legacy keyword bits of a table. A segment without any stays the same object. */
+  static MessageTable named(MessageTable table, List<String> keywordList) {
     return MessageTable.ofSegments(
-        table.segments().stream().map(segment -> named(segment, list)).toList());
+        table.segments().stream().map(segment -> named(segment, keywordList)).toList());
   }
 
-  private static MessageSegment named(MessageSegment segment, List<String> list) {
+  private static MessageSegment named(MessageSegment segment, List<String> keywordList) {
     long allFlags = 0;
     for (int i = 0; i < segment.size(); i++) {
       allFlags |= segment.flags(i);
     }
-    return hasFormer(allFlags)
+    return hasLegacyBits(allFlags)
         ? MessageSegment.of(
-            named(IntStream.range(0, segment.size()).mapToObj(segment::get).toList(), list))
+            named(IntStream.range(0, segment.size()).mapToObj(segment::get).toList(), keywordList))
         : segment;
   }
 
-  private static boolean hasFormer(long flags) {
+  private static boolean hasLegacyBits(long flags) {
     return flags >>> SystemFlags.SYSTEM_FLAGS != 0;
   }
 }

@@ -66,47 +66,47 @@ public final class Mailbox
   private final MailboxId id;
   private final MailboxSettings settings;
   private final MailboxLimits limits;
-  private final MailboxCollaborators neighbours;
+  private final MailboxCollaborators collaborators;
   private final ActorContext<MailboxCommand> context;
   private final TimerScheduler<MailboxCommand> timers;
 
-  // What follows is this incarnation's alone and is used on the actor's thread only.
+  // The following fields are not persisted, and are used only on the actor's thread.
 
-  private final MailboxExistenceCheck existence;
-  private final PendingReplies waits = new PendingReplies();
-  private final MessageTransferSender offers;
-  private final MessageLoadGate loading;
+  private final MailboxExistenceCheck existenceCheck;
+  private final PendingReplies pendingReplies = new PendingReplies();
+  private final MessageTransferSender transferSender;
+  private final MessageLoadGate loadGate;
   private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
-  /** What subscribers are told once it is written. */
-  private final List<MailboxEvent.Changed> news = new ArrayList<>();
+  /** Events to publish to subscribers once their changes are persisted. */
+  private final List<MailboxEvent.Changed> pendingEvents = new ArrayList<>();
 
-  /** A mailbox. */
+  /** Creates the behavior of a mailbox entity. */
   public static Behavior<MailboxCommand> create(
-      MailboxId id, MailboxSettings settings, MailboxCollaborators neighbours) {
-    return start(MailboxCommand.class, start -> new Mailbox(id, settings, neighbours, start));
+      MailboxId id, MailboxSettings settings, MailboxCollaborators collaborators) {
+    return start(MailboxCommand.class, start -> new Mailbox(id, settings, collaborators, start));
   }
 
   private Mailbox(
       MailboxId id,
       MailboxSettings settings,
-      MailboxCollaborators neighbours,
+      MailboxCollaborators collaborators,
       StartContext<MailboxCommand> start) {
     super(
         "Mailbox|" + id,
         start,
-        neighbours.place(),
+        collaborators.place(),
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.id = id;
     this.settings = settings;
     this.limits = MailboxLimits.of(settings);
-    this.neighbours = neighbours;
+    this.collaborators = collaborators;
     this.context = start.context();
     this.timers = start.timers();
-    this.existence = new MailboxExistenceCheck(neighbours.place().recoveryEpoch());
-    this.offers = new MessageTransferSender(neighbours, context);
-    this.loading = new MessageLoadGate(context);
+    this.existenceCheck = new MailboxExistenceCheck(collaborators.place().recoveryEpoch());
+    this.transferSender = new MessageTransferSender(collaborators, context);
+    this.loadGate = new MessageLoadGate(context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
 
@@ -125,8 +125,8 @@ public final class Mailbox
   protected MailboxContext decisionContext(long lastChange) {
     return new MailboxContext(
         limits,
-        existence.newUidValidity(),
-        existence.epoch(),
+        existenceCheck.newUidValidity(),
+        existenceCheck.epoch(),
         subscribers,
         context.getSelf(),
         Instant.now());
@@ -139,69 +139,75 @@ public final class Mailbox
 
   @Override
   protected void recovered(MailboxState state) {
-    goOn(state);
+    resumeUnfinishedWork(state);
   }
 
-  /** Carries on what the state says is unfinished. */
-  private void goOn(MailboxState state) {
-    offers.move(state);
+  /** Resumes unfinished moves and an unfinished deletion. */
+  private void resumeUnfinishedWork(MailboxState state) {
+    transferSender.move(state);
     if (state.stage() == Stage.DELETED && !state.messages().isEmpty()) {
-      ActorRef<EntityReply<Done>> nobody = context.getSystem().ignoreRef();
+      ActorRef<EntityReply<Done>> ignoreRef = context.getSystem().ignoreRef();
       context.pipeToSelf(
-          neighbours.retentionOfDeleted(id),
+          collaborators.retentionOfDeleted(id),
           (retention, failure) ->
-              failure == null ? new PurgeNextBatch(retention, nobody) : Signal.UNANSWERED);
+              failure == null ? new PurgeNextBatch(retention, ignoreRef) : Signal.UNANSWERED);
     }
   }
 
-  // Changes.
+  // Commands.
 
-  /** Some have to wait; some are answered only when another mailbox has done its part. */
+  /**
+   * Stashes commands that must wait, and defers replies that depend on another mailbox or on a
+   * deletion.
+   */
   @Override
   protected void decide(
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
-    if (loading.holds(change, batch.state())) {
+    if (loadGate.holds(change, batch.state())) {
       return;
     }
-    if (change.isForOpenMailbox() && !existence.isOpen(batch.state())) {
+    if (change.isForOpenMailbox() && !existenceCheck.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
-      waits.stashUntilMoved(change);
+      pendingReplies.stashUntilMoved(change);
     } else if (change instanceof Copy copy) {
       MailboxState source = batch.state();
       if (batch.take(copy).isEmpty()) {
-        batch.afterWrite(() -> offers.copy(source, copy));
+        batch.afterWrite(() -> transferSender.copy(source, copy));
       }
     } else if (change instanceof Move move) {
       if (batch.take(move).isEmpty()) {
-        waits.awaitMove(move.operation(), move.replyTo());
+        pendingReplies.awaitMove(move.operation(), move.replyTo());
       }
     } else if (change instanceof MoveAnswered moved) {
-      moveAnswered(batch, moved);
+      onMoveAnswered(batch, moved);
     } else if (change instanceof Delete delete) {
-      existence.markDeleted(delete.uidValidity());
+      existenceCheck.markDeleted(delete.uidValidity());
       if (batch.take(delete).isEmpty()) {
-        waits.awaitDeletion(delete.replyTo());
+        pendingReplies.awaitDeletion(delete.replyTo());
       }
     } else {
       batch.take(change);
     }
   }
 
-  private void moveAnswered(
+  private void onMoveAnswered(
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch, MoveAnswered moved) {
-    offers.onReply(moved.operation());
+    transferSender.onReply(moved.operation());
     if (moved.needsRetry()) {
-      remindLater();
+      scheduleRetry();
     } else {
       batch
           .take(moved)
           .ifPresent(
               answer ->
                   batch.afterWrite(
-                      () -> waits.onMoved(moved.operation(), answer).forEach(this::enqueue)));
+                      () ->
+                          pendingReplies
+                              .onMoved(moved.operation(), answer)
+                              .forEach(this::enqueue)));
     }
   }
 
@@ -209,89 +215,89 @@ public final class Mailbox
   protected MailboxState changed(MailboxState before, MailboxChange change) {
     MailboxState after = super.changed(before, change);
     if (!subscribers.isEmpty()) {
-      change.sessionEvent(before, after).ifPresent(news::add);
+      change.sessionEvent(before, after).ifPresent(pendingEvents::add);
     }
     return after;
   }
 
   @Override
   protected void written(MailboxState state) {
-    subscribers.publish(news, state.visibleUidValidity());
-    news.clear();
+    subscribers.publish(pendingEvents, state.visibleUidValidity());
+    pendingEvents.clear();
     if (state.stage() == Stage.DELETED) {
       subscribers.publishDeleted();
       if (state.messages().isEmpty()) {
-        waits.onDeleted();
+        pendingReplies.onDeleted();
       }
     }
-    goOn(state);
+    resumeUnfinishedWork(state);
   }
 
-  // Questions.
+  // Queries.
 
   @Override
   protected <R> void answer(
-      StateQuery<MailboxState, MailboxContext, R> question,
+      StateQuery<MailboxState, MailboxContext, R> query,
       MailboxState state,
-      MailboxContext circumstances) {
-    if (loading.holds((Read<?>) question, state)) {
+      MailboxContext queryContext) {
+    if (loadGate.holds((Read<?>) query, state)) {
       return;
     }
-    if (!existence.isOpen(state)) {
-      askAccount((Read<?>) question);
+    if (!existenceCheck.isOpen(state)) {
+      askAccount((Read<?>) query);
       return;
     }
-    MailboxState open = state.opened(existence.newUidValidity());
-    super.answer(question, open, circumstances);
-    if (question instanceof Subscribe subscribe) {
-      subscribed(open, subscribe);
+    MailboxState open = state.opened(existenceCheck.newUidValidity());
+    super.answer(query, open, queryContext);
+    if (query instanceof Subscribe subscribe) {
+      onSubscribed(open, subscribe);
     }
   }
 
-  // Whether the mailbox exists.
+  // Existence check.
 
-  /** Has a command wait until the account has said whether there is a mailbox for it. */
+  /** Stashes a command until the account has confirmed whether the mailbox exists. */
   private void askAccount(MailboxCommand command) {
-    existence.await(command);
+    existenceCheck.await(command);
     askAccount();
   }
 
   private void askAccount() {
-    if (existence.startLookup()) {
+    if (existenceCheck.startLookup()) {
       context.pipeToSelf(
-          neighbours.uidValidity(id),
+          collaborators.uidValidity(id),
           (uidValidity, failure) ->
               failure == null ? new AccountResponse(uidValidity) : Signal.UNANSWERED);
     }
   }
 
-  private void onAccountSaid(MailboxState state, AccountResponse account) {
-    List<MailboxCommand> commands = existence.onLookupResult(state, account.uidValidity());
+  private void onAccountResponse(MailboxState state, AccountResponse account) {
+    List<MailboxCommand> commands = existenceCheck.onLookupResult(state, account.uidValidity());
     if (state.stage() == Stage.DELETED
         && account.uidValidity().equals(OptionalLong.of(state.uidValidity()))) {
-      // Who had it deleted has died before the account heard of it.
-      var unused = neighbours.notifyDeleted(id);
+      // The caller that deleted this mailbox crashed before it told the account.
+      var unused = collaborators.notifyDeleted(id);
     }
     resume(state, commands);
   }
 
-  /** Takes up commands that had to wait. */
+  /** Processes commands that were stashed. */
   private void resume(MailboxState state, List<MailboxCommand> commands) {
     for (MailboxCommand command : commands) {
-      if (command instanceof Read<?> question) {
-        answer(question, state, decisionContext(0));
+      if (command instanceof Read<?> query) {
+        answer(query, state, decisionContext(0));
       } else if (command instanceof Change<?> change) {
         enqueue(change);
       }
     }
     if (commands.isEmpty()) {
-      leaveIfIdle(state);
+      passivateIfIdle(state);
     }
   }
 
-  // Sessions.
+  // Subscriptions.
 
-  private void subscribed(MailboxState state, Subscribe command) {
+  private void onSubscribed(MailboxState state, Subscribe command) {
     if (subscribers.add(command.subscriber(), command.access())) {
       context.watchWith(command.subscriber(), new Unsubscribe(command.subscriber()));
     }
@@ -307,14 +313,16 @@ public final class Mailbox
     }
   }
 
-  /** Nobody waits for this to be written: after a crash a message is \\Recent once more. */
+  /**
+   * Clears the Recent flag in the background. If a crash loses that, the messages are recent again.
+   */
   private void takeRecent(MailboxState state) {
     if (state.recentFrom() < state.uidNext()) {
       enqueue(new TakeRecent(context.getSystem().ignoreRef()));
     }
   }
 
-  // What else it is told.
+  // Other messages.
 
   @Override
   protected Effect<MailboxChange, MailboxState> onOther(
@@ -322,44 +330,44 @@ public final class Mailbox
     if (message instanceof Unsubscribe command) {
       onUnsubscribe(state, command);
     } else if (message instanceof AccountResponse account) {
-      onAccountSaid(state, account);
+      onAccountResponse(state, account);
     } else if (message == Signal.UNANSWERED) {
-      existence.onLookupFailed();
-      remindLater();
+      existenceCheck.onLookupFailed();
+      scheduleRetry();
     } else if (message == Signal.REMIND) {
       askAccount();
-      goOn(state);
+      resumeUnfinishedWork(state);
     } else if (message == Signal.LOADED) {
-      resume(state, loading.release());
+      resume(state, loadGate.release());
     } else if (message == Signal.NOT_LOADED) {
-      loading.refuseAll();
+      loadGate.refuseAll();
       requestPassivation();
     } else if (message == Signal.IDLE) {
-      leaveIfIdle(state);
+      passivateIfIdle(state);
     }
     return Effect().none();
   }
 
-  private void remindLater() {
+  private void scheduleRetry() {
     timers.startSingleTimer(Signal.REMIND, settings.remindAfter());
   }
 
-  private void leaveIfIdle(MailboxState state) {
+  private void passivateIfIdle(MailboxState state) {
     if (isIdle()
         && subscribers.isEmpty()
-        && existence.isIdle()
-        && loading.isIdle()
+        && existenceCheck.isIdle()
+        && loadGate.isIdle()
         && state.moves().isEmpty()
         && (state.stage() == Stage.OPEN || state.messages().isEmpty())) {
       requestPassivation();
     }
   }
 
-  /** Whoever waits for another mailbox asks again, and finds what was written. */
+  /** Fails all waiting callers. They retry, and then find what was persisted. */
   @Override
   protected void ended() {
-    waits.refuseAll();
-    existence.refuseAll();
-    loading.refuseAll();
+    pendingReplies.refuseAll();
+    existenceCheck.refuseAll();
+    loadGate.refuseAll();
   }
 }

@@ -36,13 +36,13 @@ import java.util.Optional;
  */
 public sealed interface MailboxChange
     extends StateChange<MailboxState>, ContentReferencingEvent, KeyChangingEvent {
-  /** What adds no content is written when the disk is nearly full too. */
+  /** An event that adds no content may be written even when the disk is nearly full. */
   @Override
   default boolean freesSpace() {
     return ContentReferencingEvent.super.freesSpace();
   }
 
-  /** What sessions are told of it. */
+  /** The notification that subscribed sessions get for this event, if any. */
   default Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
     return Optional.empty();
   }
@@ -52,12 +52,15 @@ public sealed interface MailboxChange
     return this;
   }
 
-  /** By how many octets its messages are more than before. */
+  /** The change in the total size of the mailbox's messages. */
   default long sizeDeltaInBytes() {
     return 0;
   }
 
-  /** What went out of its reader's sight, or came back; known to whoever decided the change. */
+  /**
+   * The messages that became hidden or visible again. Available only when the event is created, not
+   * on replay.
+   */
   default List<VisibilityChange> passages() {
     return List.of();
   }
@@ -70,14 +73,14 @@ public sealed interface MailboxChange
           KeyChange.add(
               StoreKeys.used(EntityPartitioner.nameOf(persistenceId)), sizeDeltaInBytes()));
     }
-    for (VisibilityChange passage : passages()) {
-      keys.add(VisibilityChangeLog.put(persistenceId, passage, Instant.now()));
+    for (VisibilityChange visibilityChange : passages()) {
+      keys.add(VisibilityChangeLog.put(persistenceId, visibilityChange, Instant.now()));
     }
     RetentionKeys.arrival(persistenceId, this).ifPresent(keys::add);
     return keys;
   }
 
-  /** That a message refers to its content. */
+  /** The reference from a message to its content. */
   static ContentReference reference(Message message) {
     return new ContentReference(message.content(), message.uid());
   }
@@ -86,7 +89,7 @@ public sealed interface MailboxChange
     return messages.stream().map(message -> message.savedAt(time)).toList();
   }
 
-  /** The mailbox is there, and empty. */
+  /** The mailbox was created, empty. */
   record Created(long uidValidity) implements MailboxChange {
     @Override
     public MailboxState applyTo(MailboxState state) {
@@ -95,10 +98,10 @@ public sealed interface MailboxChange
   }
 
   /**
-   * The store was rolled back, and the mailbox goes on under the UIDVALIDITY that its account gave
-   * it since.
+   * The store was rolled back, and the mailbox continues under the new UIDVALIDITY that its account
+   * assigned.
    *
-   * @param epoch when, in seconds since 1970
+   * @param epoch the time of the rollback, in seconds since 1970
    */
   record Renewed(long epoch, long uidValidity, long uidNext) implements MailboxChange {
     @Override
@@ -108,9 +111,9 @@ public sealed interface MailboxChange
   }
 
   /**
-   * Keywords met for the first time.
+   * Keywords were used for the first time.
    *
-   * @param dropped known until now, and no message's any more
+   * @param dropped known keywords that no message has any more
    */
   record KeywordsAdded(List<String> keywords, List<String> dropped) implements MailboxChange {
     public KeywordsAdded {
@@ -124,7 +127,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** A message came by APPEND or delivery. */
+  /** A message was added by APPEND or delivery. */
   record Appended(Message message, List<InlineContent> contents) implements MailboxChange {
     public Appended {
       contents = List.copyOf(contents);
@@ -160,11 +163,11 @@ public sealed interface MailboxChange
   }
 
   /**
-   * Messages came by COPY or MOVE.
+   * Messages were added by COPY or MOVE.
    *
-   * @param isMove whether they leave where they came from; known to whoever decided it, only
-   * @param source their UIDs where they came from
-   * @param sourceModseq at which the source stood
+   * @param isMove whether they are removed from the source; not available on replay
+   * @param source their UIDs in the source mailbox
+   * @param sourceModseq the modseq of the source mailbox
    */
   record Copied(
       ContentId operation,
@@ -204,7 +207,7 @@ public sealed interface MailboxChange
       return messages.stream().map(MailboxChange::reference).toList();
     }
 
-    /** A full disk must not hold up a move: most mail programs delete by moving to the trash. */
+    /** A full disk must not block a move: most mail clients delete by moving to Trash. */
     @Override
     public boolean freesSpace() {
       return isMove;
@@ -273,7 +276,10 @@ public sealed interface MailboxChange
       return state.imported(imports, messages, uidNext, modseq);
     }
 
-    /** Sessions miss a change of UIDVALIDITY, so they subscribe again at the next one and end. */
+    /**
+     * No event is sent if UIDVALIDITY changes. Sessions notice the gap at the next event, subscribe
+     * again and end.
+     */
     @Override
     public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
       return modseq == before.highestModseq()
@@ -308,7 +314,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** Flags changed. */
+  /** The flags of messages were changed. */
   record FlagsChanged(long modseq, List<Group> groups, List<VisibilityChange> passages)
       implements MailboxChange {
     /** Messages that have the same flags now. */
@@ -319,7 +325,7 @@ public sealed interface MailboxChange
       passages = List.copyOf(passages);
     }
 
-    /** As it is read back. */
+    /** Creates the event as it is replayed, without visibility changes. */
     public FlagsChanged(long modseq, List<Group> groups) {
       this(modseq, groups, List.of());
     }
@@ -349,7 +355,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** The change of flags written with this one is that of a conditional store. */
+  /** Records the result of a conditional STORE, whose flag change is written in the same batch. */
   record ConditionalStoreRecorded(ContentId operation, MailboxCommand.Stored answer)
       implements MailboxChange {
     @Override
@@ -359,9 +365,9 @@ public sealed interface MailboxChange
   }
 
   /**
-   * Messages are gone from the mailbox.
+   * Messages were expunged.
    *
-   * @param freed octets that they had
+   * @param freed their total size in octets
    * @param retained records by which they can be restored, written in the event's batch
    */
   record Expunged(
@@ -378,7 +384,7 @@ public sealed interface MailboxChange
       passages = List.copyOf(passages);
     }
 
-    /** As it is read back. */
+    /** Creates the event as it is replayed, without visibility changes or retention records. */
     public Expunged(long modseq, UidSet uids, List<ContentReference> stops, long freed) {
       this(modseq, uids, stops, freed, List.of(), List.of());
     }
@@ -415,9 +421,9 @@ public sealed interface MailboxChange
   }
 
   /**
-   * The target has them; they are gone here.
+   * The target has stored the moved messages, and they were removed here.
    *
-   * @param freed octets that they had
+   * @param freed their total size in octets
    */
   record MoveFinished(
       ContentId operation,
@@ -434,7 +440,7 @@ public sealed interface MailboxChange
       passages = List.copyOf(passages);
     }
 
-    /** As it is read back. */
+    /** Creates the event as it is replayed, without visibility changes. */
     public MoveFinished(
         ContentId operation,
         long modseq,
@@ -481,7 +487,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** The target would not have them; they stay. */
+  /** The target refused the move, so the messages stay here. */
   record MoveAbandoned(ContentId operation) implements MailboxChange {
     @Override
     public MailboxState applyTo(MailboxState state) {
@@ -489,7 +495,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** A session was told of all messages below this UID. */
+  /** A session was notified of all messages below this UID, so they are no longer recent. */
   record RecentTaken(long uid) implements MailboxChange {
     @Override
     public MailboxState applyTo(MailboxState state) {
@@ -497,7 +503,7 @@ public sealed interface MailboxChange
     }
   }
 
-  /** The mailbox is no more; its messages go after it. */
+  /** The mailbox was deleted. Its messages are purged afterwards. */
   record Deleted() implements MailboxChange {
     @Override
     public MailboxState applyTo(MailboxState state) {

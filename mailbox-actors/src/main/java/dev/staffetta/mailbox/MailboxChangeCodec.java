@@ -49,7 +49,7 @@ final class MailboxChangeCodec {
     return new ContentId(id.getHigh(), id.getLow());
   }
 
-  /** Without its keywords, which stand beside it. */
+  /** Encodes a message without its keywords, which are stored separately. */
   private static NewMessage message(Message message) {
     return NewMessage.newBuilder()
         .setFlags(message.flags())

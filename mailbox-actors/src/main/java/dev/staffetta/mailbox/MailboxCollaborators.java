@@ -13,22 +13,22 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** The other entities that a mailbox entity calls. */
 public interface MailboxCollaborators {
-  /** Where it is. */
+  /** The host that runs this entity. */
   EntityHost<MailboxCommand> place();
 
   /**
-   * What its account says of a mailbox: its UIDVALIDITY, or that there is none such. Fails when the
+   * Asks the account for a mailbox's UIDVALIDITY; empty if there is no such mailbox. Fails if the
    * account does not answer.
    */
   CompletionStage<OptionalLong> uidValidity(MailboxId mailbox);
 
-  /** Tells its account of a mailbox that is deleted, for the name to go as well. */
+  /** Tells the account that a mailbox was deleted, so that it removes the folder name too. */
   CompletionStage<Done> notifyDeleted(MailboxId mailbox);
 
-  /** For how long the messages of a deleted mailbox are kept; empty: they are not. */
+  /** How long the messages of a deleted mailbox are retained; empty if they are not. */
   CompletionStage<Optional<Retention>> retentionOfDeleted(MailboxId mailbox);
 
-  /** Offers messages to another mailbox of the account. Fails when it does not answer. */
+  /** Sends messages to another mailbox of the account. Fails if that mailbox does not answer. */
   CompletionStage<EntityReply<TransferResult>> receive(
       MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command);
 }

@@ -34,14 +34,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A command or query for a mailbox entity. */
 public sealed interface MailboxCommand extends EntityMessage {
   /**
-   * A command that may change the mailbox. Many at once are decided one after the other and written
-   * together.
+   * A command that may change the mailbox. Concurrent commands are decided in order and persisted
+   * in one batch.
    *
-   * @param <R> what is answered
+   * @param <R> the reply type
    */
   sealed interface Change<R>
       extends MailboxCommand, EntityCommand<MailboxState, MailboxChange, MailboxContext, R> {
-    /** What it comes to in a mailbox that is there. */
+    /** Decides the command against the state of an existing mailbox. */
     CommandDecision<MailboxChange, R> decide(MailboxState state, MailboxLimits limits);
 
     @Override
@@ -49,23 +49,26 @@ public sealed interface MailboxCommand extends EntityMessage {
       return MailboxDecisions.decide(state, this, context);
     }
 
-    /** Whether it touches messages that are on their way elsewhere: it is taken when they went. */
+    /**
+     * Whether the command touches messages that are being moved, and must wait until the move has
+     * ended.
+     */
     default boolean mustWait(MailboxState state) {
       return false;
     }
 
-    /** Whether it makes sense only for a mailbox that exists. */
+    /** Whether the command requires the mailbox to exist. */
     default boolean isForOpenMailbox() {
       return true;
     }
   }
 
   /**
-   * Adds a message. The content's id makes a repeated command the same append.
+   * Adds a message. A retry is recognized by its content id.
    *
-   * @param small the content itself, where it is not stored yet
-   * @param compressed instead of {@code small}, once all nodes can read it
-   * @param replaced UID of the message that goes when this one comes; 0: none
+   * @param small the content itself, if it is not stored yet
+   * @param compressed used instead of {@code small} once all nodes can read it
+   * @param replaced the UID of the message that this one replaces; 0 if none
    */
   record Append(
       ContentId content,
@@ -99,12 +102,12 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Adds messages of another mailbox of the account: all or none.
+   * Atomically adds messages from another mailbox of the account.
    *
-   * @param operation the same again is answered as the first was
-   * @param isMove whether they leave the other mailbox
-   * @param sourceModseq at which the source stands
-   * @param messages as the source has them, ascending
+   * @param operation identifies retries, which get the same reply
+   * @param isMove whether the messages are removed from the source
+   * @param sourceModseq the source's highest modseq
+   * @param messages as they are in the source, in ascending UID order
    */
   record Receive(
       ContentId operation,
@@ -126,10 +129,11 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Changes flags; of a large set only the first part, and {@link Stored#next} says where to go on.
+   * Changes flags. Of a large set only the first part is changed, and {@link Stored#next} says
+   * where to continue.
    *
-   * @param operation a conditional one that is sent again is answered as the first was: it would
-   *     find its own change
+   * @param operation identifies the retry of a conditional store, which would otherwise conflict
+   *     with its own change
    */
   record StoreFlags(
       ContentId operation,
@@ -151,17 +155,17 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * What a store did.
+   * The result of a flag change.
    *
-   * @param modified left alone, because they had changed since
-   * @param next first UID not yet looked at; empty: all were
+   * @param modified the messages left unchanged because they failed the UNCHANGEDSINCE test
+   * @param next the first UID not yet processed; empty if all were
    */
   record Stored(long modseq, UidSet modified, OptionalLong next) implements EntityMessage {}
 
   /**
-   * Removes messages; of many only the first part.
+   * Removes messages, at most one batch at a time.
    *
-   * @param retention empty: they cannot be restored
+   * @param retention empty if the messages are not to be restorable
    */
   record Expunge(
       Mailboxes.Expunge which,
@@ -185,16 +189,17 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * What an expunge took.
+   * The result of an expunge.
    *
-   * @param isWhole whether that was all; otherwise the same command takes the next
+   * @param isWhole whether all matching messages were removed; otherwise the command must be
+   *     repeated
    */
   record Expunged(long modseq, UidSet uids, boolean isWhole) implements EntityMessage {}
 
   /**
-   * Moves messages to another mailbox of the account; of many only the first part.
+   * Moves messages to another mailbox of the account, at most one batch at a time.
    *
-   * @param operation the same again is answered as the first was
+   * @param operation identifies retries, which get the same reply
    */
   record Move(
       ContentId operation, UidSet uids, long target, ActorRef<EntityReply<TransferResult>> replyTo)
@@ -212,10 +217,9 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Copies messages to another mailbox of the account, all or none. Asked of the source, which
-   * knows them.
+   * Atomically copies messages to another mailbox of the account. Sent to the source mailbox.
    *
-   * @param operation the same again is answered as the first was
+   * @param operation identifies retries, which get the same reply
    */
   record Copy(
       ContentId operation, UidSet uids, long target, ActorRef<EntityReply<TransferResult>> replyTo)
@@ -227,7 +231,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** What the target of a move answered. */
+  /** The reply of a move's target mailbox. */
   record MoveAnswered(
       ContentId operation,
       EntityReply<TransferResult> answer,
@@ -244,7 +248,7 @@ public sealed interface MailboxCommand extends EntityMessage {
       return false;
     }
 
-    /** Whether the target could not say. */
+    /** Whether the target was unavailable, so that the outcome is unknown. */
     boolean needsRetry() {
       return answer instanceof EntityReply.Refused<TransferResult> refused
           && refused.code() == Refusal.Code.UNAVAILABLE;
@@ -265,11 +269,11 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Adds imported messages, all or none.
+   * Atomically adds imported messages.
    *
-   * @param operation makes a repeated command the same write
-   * @param position of the mailbox's imports that the batch builds on
-   * @param records of messages that the mailbox has already
+   * @param operation identifies retries
+   * @param position the import position of the mailbox that the batch builds on
+   * @param records import records of messages that the mailbox already has
    * @param roomInBytes what the quota leaves for records, besides the messages; empty during a
    *     rolling upgrade, when records are not charged
    */
@@ -300,7 +304,7 @@ public sealed interface MailboxCommand extends EntityMessage {
   /**
    * A message of an {@link ImportBatch}.
    *
-   * @param small the content itself, where it is not stored yet
+   * @param small the content itself, if it is not stored yet
    */
   record ImportedMessage(
       MessageOriginal original, ContentId content, long size, Optional<SmallContent> small) {}
@@ -316,7 +320,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** Sessions now know all messages. */
+  /** Marks all current messages as no longer recent, because a session has been told of them. */
   record TakeRecent(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
     @Override
     public CommandDecision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
@@ -330,9 +334,9 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Deletes the mailbox and its messages; answered when nothing of it is left.
+   * Deletes the mailbox and its messages; replies when nothing is left.
    *
-   * @param uidValidity of the mailbox meant: a later one of the same number stays
+   * @param uidValidity identifies the mailbox; a later one with the same number is not deleted
    */
   record Delete(long uidValidity, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
@@ -346,7 +350,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** Deletes the mailbox if nothing in it can be seen, and answers whether it has. */
+  /** Deletes the mailbox if it has no visible message, and replies with whether it did. */
   record DeleteEmpty(ActorRef<EntityReply<Boolean>> replyTo) implements Change<Boolean> {
     @Override
     public CommandDecision<MailboxChange, Boolean> decide(
@@ -355,7 +359,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** Lets the next messages of a deleted mailbox go. */
+  /** Purges the next batch of messages of a deleted mailbox. */
   record PurgeNextBatch(Optional<Retention> retention, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done>, LocalOnly {
     @Override
@@ -370,13 +374,13 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * A question whose answer must not be older than what was answered to anybody before it.
+   * A linearizable query: its answer reflects every change acknowledged before it.
    *
-   * @param <R> what is answered
+   * @param <R> the reply type
    */
   sealed interface Read<R> extends MailboxCommand, StateQuery<MailboxState, MailboxContext, R> {}
 
-  /** How the mailbox stands. */
+  /** Asks for a view of the whole mailbox. */
   record GetView(ActorRef<EntityReply<MailboxView>> replyTo) implements Read<MailboxView> {
     @Override
     public MailboxView answer(MailboxState state, MailboxContext context) {
@@ -389,7 +393,7 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** At which modseq it stands. */
+  /** Asks for the highest modseq. */
   record GetModseq(ActorRef<EntityReply<Long>> replyTo) implements Read<Long> {
     @Override
     public Long answer(MailboxState state, MailboxContext context) {
@@ -397,7 +401,11 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** Which contents the first of these messages have. */
+  /**
+   * Asks for the content ids of the first messages of a UID set.
+   *
+   * @param most the maximum number of ids
+   */
   record GetContents(UidSet uids, int most, ActorRef<EntityReply<Contents>> replyTo)
       implements Read<Contents> {
     @Override
@@ -406,10 +414,10 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
   }
 
-  /** Contents of messages, in the order of their UIDs. */
+  /** Content ids of messages, in UID order. */
   record Contents(List<ContentId> ids) implements EntityMessage {}
 
-  /** How it stands in numbers. */
+  /** Asks for the mailbox's counters, as for STATUS. */
   record GetStatus(ActorRef<EntityReply<MailboxStatus>> replyTo) implements Read<MailboxStatus> {
     @Override
     public MailboxStatus answer(MailboxState state, MailboxContext context) {
@@ -418,11 +426,11 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * Tells a session of every change from now on, until it ends or unsubscribes. The same again
-   * keeps the subscription and tells what was missed.
+   * Subscribes a session to all changes until it ends or unsubscribes. Repeating the command keeps
+   * the subscription and returns the missed changes.
    *
-   * @param known what the session knows already
-   * @param subscriber is watched
+   * @param known the state that the session already knows
+   * @param subscriber the actor to notify, which the mailbox watches
    */
   record Subscribe(
       Mailboxes.Access access,
@@ -445,57 +453,60 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /**
-   * What a session knows of a mailbox.
+   * The state of a mailbox as a session knows it.
    *
-   * @param modseq all changes up to this one
-   * @param count of the messages it knows
+   * @param modseq the session knows all changes up to this one
+   * @param count the number of messages that it knows
    */
   @JsonTypeName("MailboxCommand.Known")
   record SessionPosition(long uidValidity, long modseq, long uidNext, int count) {}
 
   /**
-   * How the mailbox stands at the subscription.
+   * The reply to a subscription.
    *
-   * @param recentFrom messages from this UID on are \\Recent to the session, of those that it did
-   *     not know
-   * @param mailbox ends when it crashes or moves; then subscribe again
+   * @param standing the state of the mailbox
+   * @param recentFrom messages new to the session are recent from this UID on
+   * @param mailbox the entity to watch: if it crashes or moves, the session must subscribe again
    */
   record Subscribed(InitialState standing, long recentFrom, ActorRef<MailboxCommand> mailbox) {}
 
-  /** How a mailbox stands, for who subscribes. */
+  /** The state of a mailbox as it is sent to a subscriber. */
   sealed interface InitialState {
-    /** All of it. */
+    /** The complete view. */
     record FullView(MailboxView view) implements InitialState {}
 
-    /** What the session does not know yet; nothing: the modseq is the one it knows. */
+    /**
+     * The changes that the session has missed. There are none if the modseq is the one that it
+     * knows.
+     */
     record Delta(MailboxEvent.Missed event, int count) implements InitialState {}
   }
 
   /** Ends a subscription. */
   record Unsubscribe(ActorRef<MailboxNotification> subscriber) implements MailboxCommand {}
 
-  /** What the account says: whether this mailbox exists, and under which UIDVALIDITY. */
+  /** The account's reply: this mailbox's UIDVALIDITY, or empty if it does not exist. */
   record AccountResponse(OptionalLong uidValidity) implements MailboxCommand, LocalOnly {}
 
-  /** What the store has of this mailbox. */
+  /** The result of checking the mailbox's latest event in the store. */
   record StoreChecked(OptionalLong sequenceNumber)
       implements MailboxCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself: time to do what the signal is named for. */
+  /** Timer and control messages that the entity sends to itself. */
   enum Signal implements MailboxCommand, LocalOnly {
-    /** Write what has gathered. */
+    /** Write the pending batch of events. */
     FLUSH,
-    /** The account or the target of a move has not answered: ask again in a while. */
+    /** A request to another entity failed: schedule a retry. */
     UNANSWERED,
-    /** Ask the account, and the targets of moves, again. */
+    /** Retry the requests to the account and to the targets of moves. */
     REMIND,
     /** The messages are loaded. */
     LOADED,
     /** The messages cannot be loaded. */
     NOT_LOADED,
-    /** Nobody has said anything for long. */
+    /** No message has arrived within the idle timeout. */
     IDLE,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

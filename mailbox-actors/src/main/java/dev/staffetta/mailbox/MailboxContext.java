@@ -6,10 +6,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * The inputs to a mailbox's decisions and replies other than its state.
  *
- * @param newUidValidity what its account gave last, see {@link MailboxState#opened}; 0: nothing yet
- * @param epoch when the store was last rolled back, in seconds since 1970; 0: never
- * @param subscribers to be asked only
- * @param mailbox its actor
+ * @param newUidValidity the UIDVALIDITY last reported by the account, see {@link
+ *     MailboxState#opened}; 0 if none yet
+ * @param epoch when the store was last rolled back, in seconds since 1970; 0 if never
+ * @param subscribers must not be modified
+ * @param mailbox the mailbox's actor
  * @param now the save date of messages that are added
  */
 record MailboxContext(

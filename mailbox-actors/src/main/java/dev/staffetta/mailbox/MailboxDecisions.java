@@ -32,12 +32,15 @@ import org.apache.pekko.Done;
 final class MailboxDecisions {
   private MailboxDecisions() {}
 
-  /** What an empty mailbox writes first is that it is there; after a rollback, how it goes on. */
+  /**
+   * Decides a command. Before its events come {@code Created} if they are the mailbox's first, and
+   * {@code Renewed} after a rollback.
+   */
   static <R> CommandDecision<MailboxChange, R> decide(
       MailboxState state, MailboxCommand.Change<R> command, MailboxContext context) {
     MailboxState open = state.opened(context.newUidValidity());
     CommandDecision<MailboxChange, R> decision =
-        ImportDecisions.decide(open, now -> command.decide(now, context.limits()));
+        ImportDecisions.decide(open, current -> command.decide(current, context.limits()));
     boolean isNew = open.stage() != state.stage();
     boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
     if (decision.changes().isEmpty()) {
@@ -54,19 +57,20 @@ final class MailboxDecisions {
     return new CommandDecision<>(changes, decision.answer());
   }
 
-  /** RFC 9051 6.3.12, RFC 8508 3.4, and delivery. */
+  /** Decides an APPEND (RFC 9051 6.3.12), a REPLACE (RFC 8508 3.4) or a delivery. */
   static CommandDecision<MailboxChange, Mailboxes.Appended> append(
       MailboxState state, MailboxCommand.Append command, MailboxLimits limits) {
     requireOpen(state);
-    OptionalLong before = state.placed().uid(command.content());
-    if (before.isPresent()) {
+    OptionalLong earlierResult = state.placed().uid(command.content());
+    if (earlierResult.isPresent()) {
       return CommandDecision.answer(
           new Mailboxes.Appended(
-              state.visibleUidValidity(), before.getAsLong(), state.highestModseq()));
+              state.visibleUidValidity(), earlierResult.getAsLong(), state.highestModseq()));
     }
     requireRoom(state, 1, limits);
-    FlagNameResolver.AssignedFlags given = FlagNameResolver.forNewMessage(state, command.flags());
-    FlagSet flags = given.flags();
+    FlagNameResolver.AssignedFlags assigned =
+        FlagNameResolver.forNewMessage(state, command.flags());
+    FlagSet flags = assigned.flags();
     Message message =
         new Message(
             state.uidNext(),
@@ -76,7 +80,7 @@ final class MailboxDecisions {
             command.size(),
             command.internalDate().truncatedTo(ChronoUnit.SECONDS),
             command.content());
-    List<MailboxChange> changes = new ArrayList<>(given.changes());
+    List<MailboxChange> changes = new ArrayList<>(assigned.changes());
     changes.add(new MailboxChange.Appended(message, command.inline().stream().toList()));
     long modseq = message.modseq();
     if (command.replaced() > 0 && state.messages().find(command.replaced()).isPresent()) {
@@ -94,9 +98,9 @@ final class MailboxDecisions {
   static CommandDecision<MailboxChange, TransferResult> receive(
       MailboxState state, MailboxCommand.Receive command, MailboxLimits limits) {
     requireOpen(state);
-    Optional<TransferResult> before = state.transfers().find(command.operation());
-    if (before.isPresent()) {
-      return CommandDecision.answer(before.get());
+    Optional<TransferResult> earlierResult = state.transfers().find(command.operation());
+    if (earlierResult.isPresent()) {
+      return CommandDecision.answer(earlierResult.get());
     }
     int count = command.messages().size();
     if (count > limits.copied()) {
@@ -114,10 +118,10 @@ final class MailboxDecisions {
               command.sourceModseq(),
               state.highestModseq()));
     }
-    FlagNameResolver named = new FlagNameResolver(state);
+    FlagNameResolver flagResolver = new FlagNameResolver(state);
     List<Message> messages = new ArrayList<>(count);
     for (Message message : command.messages()) {
-      FlagSet flags = named.normalize(message.flagSet());
+      FlagSet flags = flagResolver.normalize(message.flagSet());
       messages.add(
           new Message(
               state.uidNext() + messages.size(),
@@ -128,7 +132,7 @@ final class MailboxDecisions {
               message.internalDate(),
               message.content()));
     }
-    List<MailboxChange> changes = new ArrayList<>(named.changes());
+    List<MailboxChange> changes = new ArrayList<>(flagResolver.changes());
     changes.add(
         new MailboxChange.Copied(
             command.operation(),
@@ -143,24 +147,24 @@ final class MailboxDecisions {
         changes);
   }
 
-  /** RFC 9051 6.4.6; a message that has the flags already is not changed. */
+  /** Decides a STORE (RFC 9051 6.4.6). A message that already has the flags is not changed. */
   static CommandDecision<MailboxChange, Stored> store(
       MailboxState state, MailboxCommand.StoreFlags command, MailboxLimits limits) {
     requireOpen(state);
-    Optional<Stored> before = state.stores().find(command.operation());
-    if (before.isPresent()) {
-      return CommandDecision.answer(before.get());
+    Optional<Stored> earlierResult = state.stores().find(command.operation());
+    if (earlierResult.isPresent()) {
+      return CommandDecision.answer(earlierResult.get());
     }
     MessageTable table = state.messages();
     PrimitiveIterator.OfInt numbers = table.sequenceNumbers(command.uids()).iterator();
-    FlagNameResolver named = new FlagNameResolver(state);
+    FlagNameResolver flagResolver = new FlagNameResolver(state);
     FlagSet flags =
         command.mode() == StoreMode.REMOVE
             ? FlagSet.of(command.flags())
-            : named.flags(command.flags());
+            : flagResolver.flags(command.flags());
     Map<FlagSet, List<Long>> uidsByFlags = new LinkedHashMap<>();
     List<Long> modified = new ArrayList<>();
-    List<VisibilityChange> passages = new ArrayList<>();
+    List<VisibilityChange> visibilityChanges = new ArrayList<>();
     long modseq = state.highestModseq() + 1;
     OptionalLong next = OptionalLong.empty();
     int changed = 0;
@@ -178,31 +182,31 @@ final class MailboxDecisions {
       FlagSet after = message.flagSet().after(command.mode(), flags);
       if (!after.equals(message.flagSet())) {
         uidsByFlags.computeIfAbsent(after, f -> new ArrayList<>()).add(message.uid());
-        if (isSeen(after.system()) != isSeen(message.flags())) {
-          passages.add(
+        if (isVisible(after.system()) != isVisible(message.flags())) {
+          visibilityChanges.add(
               new VisibilityChange(
-                  modseq, message.uid(), message.content(), !isSeen(after.system())));
+                  modseq, message.uid(), message.content(), !isVisible(after.system())));
         }
         changed++;
       }
     }
-    UidSet left = ascending(modified);
+    UidSet modifiedUids = ascending(modified);
     if (changed == 0) {
-      return CommandDecision.answer(new Stored(state.highestModseq(), left, next));
+      return CommandDecision.answer(new Stored(state.highestModseq(), modifiedUids, next));
     }
     List<FlagsChanged.Group> groups = new ArrayList<>();
     uidsByFlags.forEach(
         (after, uids) -> groups.add(new FlagsChanged.Group(ascending(uids), after)));
-    List<MailboxChange> changes = new ArrayList<>(named.changes());
-    changes.add(new FlagsChanged(modseq, groups, passages));
-    Stored stored = new Stored(modseq, left, next);
+    List<MailboxChange> changes = new ArrayList<>(flagResolver.changes());
+    changes.add(new FlagsChanged(modseq, groups, visibilityChanges));
+    Stored stored = new Stored(modseq, modifiedUids, next);
     if (command.unchangedSince().isPresent()) {
       changes.add(new MailboxChange.ConditionalStoreRecorded(command.operation(), stored));
     }
     return CommandDecision.answer(stored, changes);
   }
 
-  /** RFC 9051 6.4.3 and 6.4.9. */
+  /** Decides an EXPUNGE or UID EXPUNGE (RFC 9051 6.4.3, 6.4.9). */
   static CommandDecision<MailboxChange, Expunged> expunge(
       MailboxState state, MailboxCommand.Expunge command, MailboxLimits limits) {
     requireOpen(state);
@@ -216,17 +220,17 @@ final class MailboxDecisions {
     }
     long[] first = uids.limit(limits.removed() + 1L).toArray();
     boolean isWhole = first.length <= limits.removed();
-    UidSet taken = UidSet.ofAscending(LongStream.of(first).limit(limits.removed()));
-    if (taken.isEmpty()) {
-      return CommandDecision.answer(new Expunged(state.highestModseq(), taken, true));
+    UidSet removedUids = UidSet.ofAscending(LongStream.of(first).limit(limits.removed()));
+    if (removedUids.isEmpty()) {
+      return CommandDecision.answer(new Expunged(state.highestModseq(), removedUids, true));
     }
     long modseq = state.highestModseq() + 1;
     return CommandDecision.answer(
-        new Expunged(modseq, taken, isWhole),
-        List.of(expunged(modseq, state, taken, command.retention())));
+        new Expunged(modseq, removedUids, isWhole),
+        List.of(expunged(modseq, state, removedUids, command.retention())));
   }
 
-  /** The messages that an expunge looks at. */
+  /** The UIDs that an expunge may remove. */
   static UidSet expungeCandidates(Mailboxes.Expunge which) {
     if (which instanceof Mailboxes.Expunge.DeletedAmong among) {
       return among.uids();
@@ -234,13 +238,13 @@ final class MailboxDecisions {
     return which instanceof Mailboxes.Expunge.Exactly exactly ? exactly.uids() : UidSets.ALL;
   }
 
-  /** The source's side of RFC 9051 6.4.8: notes what is to go where, before anything goes. */
+  /** The source's side of MOVE (RFC 9051 6.4.8): records the intent before any message is moved. */
   static CommandDecision<MailboxChange, TransferResult> move(
       MailboxState state, MailboxCommand.Move command, MailboxLimits limits) {
     requireOpen(state);
-    Optional<TransferResult> before = state.transfers().find(command.operation());
-    if (before.isPresent()) {
-      return CommandDecision.answer(before.get());
+    Optional<TransferResult> earlierResult = state.transfers().find(command.operation());
+    if (earlierResult.isPresent()) {
+      return CommandDecision.answer(earlierResult.get());
     }
     if (state.moves().containsKey(command.operation())) {
       return CommandDecision.later(List.of());
@@ -256,7 +260,7 @@ final class MailboxDecisions {
         List.of(new MailboxChange.MoveStarted(command.operation(), uids, command.target())));
   }
 
-  /** The source's side of RFC 9051 6.4.7: the target answers. */
+  /** The source's side of COPY (RFC 9051 6.4.7). The reply comes from the target. */
   static CommandDecision<MailboxChange, TransferResult> copy(
       MailboxState state, MailboxCommand.Copy command, MailboxLimits limits) {
     requireOpen(state);
@@ -268,7 +272,7 @@ final class MailboxDecisions {
     return CommandDecision.later(List.of());
   }
 
-  /** The target has the messages, or will not have them. */
+  /** Finishes a move that the target has accepted, or abandons one that it has refused. */
   static CommandDecision<MailboxChange, TransferResult> moveAnswered(
       MailboxState state, MailboxCommand.MoveAnswered command) {
     MailboxState.Move move = state.moves().get(command.operation());
@@ -279,27 +283,27 @@ final class MailboxDecisions {
       return new CommandDecision<>(
           List.of(new MailboxChange.MoveAbandoned(command.operation())), Optional.of(refused));
     }
-    TransferResult there = command.answer().orElseThrow();
+    TransferResult targetResult = command.answer().orElseThrow();
     long modseq = state.highestModseq() + 1;
     TransferResult transfer =
         new TransferResult(
             move.uids(),
-            there.targetUidValidity(),
-            there.targetFirstUid(),
+            targetResult.targetUidValidity(),
+            targetResult.targetFirstUid(),
             modseq,
-            there.targetModseq());
+            targetResult.targetModseq());
     return CommandDecision.answer(
         transfer,
         List.of(
             new MailboxChange.MoveFinished(
                 command.operation(),
                 modseq,
-                there.targetUidValidity(),
-                there.targetFirstUid(),
-                there.targetModseq(),
+                targetResult.targetUidValidity(),
+                targetResult.targetFirstUid(),
+                targetResult.targetModseq(),
                 references(state.messages(), move.uids()),
                 size(state.messages(), move.uids()),
-                gone(modseq, state.messages(), move.uids()))));
+                visibilityChangesOfRemoval(modseq, state.messages(), move.uids()))));
   }
 
   static CommandDecision<MailboxChange, Done> takeRecent(MailboxState state) {
@@ -311,8 +315,8 @@ final class MailboxDecisions {
 
   static CommandDecision<MailboxChange, Done> delete(
       MailboxState state, MailboxCommand.Delete command) {
-    boolean isOther = state.uidValidity() > command.uidValidity();
-    if (state.stage() == Stage.ABSENT || isOther) {
+    boolean isLaterMailbox = state.uidValidity() > command.uidValidity();
+    if (state.stage() == Stage.ABSENT || isLaterMailbox) {
       return CommandDecision.answer(Done.getInstance());
     }
     if (state.stage() == Stage.DELETED) {
@@ -325,7 +329,10 @@ final class MailboxDecisions {
         : CommandDecision.later(List.of(new MailboxChange.Deleted()));
   }
 
-  /** What has \Deleted is no mail to who asks (RFC 8621 2.5), and goes with the mailbox. */
+  /**
+   * Messages flagged \Deleted are invisible to JMAP (RFC 8621 2.5), so they do not prevent the
+   * deletion.
+   */
   static CommandDecision<MailboxChange, Boolean> deleteEmpty(MailboxState state) {
     requireOpen(state);
     return state.messages().countDeleted() < state.messages().size()
@@ -334,7 +341,8 @@ final class MailboxDecisions {
   }
 
   /**
-   * Messages on their way elsewhere stay until they are there, or cannot go: nobody deleted them.
+   * Purges one batch. Messages that are being moved stay until their move has ended, because they
+   * were not deleted.
    */
   static CommandDecision<MailboxChange, Done> purgeNextBatch(
       MailboxState state, Optional<Retention> retention, MailboxLimits limits) {
@@ -357,7 +365,7 @@ final class MailboxDecisions {
         : CommandDecision.later(List.of(change));
   }
 
-  /** A copy is all or none, so it must be small enough for one write. */
+  /** A copy is atomic, so it must be small enough for one write. */
   private static String tooManyToCopy(MailboxLimits limits) {
     return "at most " + limits.copied() + " messages can be copied at a time";
   }
@@ -368,13 +376,13 @@ final class MailboxDecisions {
     }
   }
 
-  static void requireRoom(MailboxState state, int more, MailboxLimits limits) {
-    if (state.messages().size() + more > limits.messages()) {
+  static void requireRoom(MailboxState state, int addedCount, MailboxLimits limits) {
+    if (state.messages().size() + addedCount > limits.messages()) {
       throw new Refusal(
           Refusal.Code.LIMIT, "a mailbox has at most " + limits.messages() + " messages");
     }
     // RFC 9051 2.3.1.1: UIDs are 32 bits wide and never used again.
-    if (state.uidNext() + more > UidSets.last(UidSets.ALL)) {
+    if (state.uidNext() + addedCount > UidSets.last(UidSets.ALL)) {
       throw new Refusal(Refusal.Code.LIMIT, "the mailbox has no UIDs left: make a new one");
     }
   }
@@ -387,19 +395,20 @@ final class MailboxDecisions {
         uids,
         references(table, uids),
         size(table, uids),
-        gone(modseq, table, uids),
+        visibilityChangesOfRemoval(modseq, table, uids),
         RetentionKeys.records(state, uids, retention));
   }
 
-  /** What has \Deleted is out of sight already. */
-  private static List<VisibilityChange> gone(long modseq, MessageTable table, UidSet uids) {
+  /** The visibility changes for removed messages. Those flagged \Deleted are invisible already. */
+  private static List<VisibilityChange> visibilityChangesOfRemoval(
+      long modseq, MessageTable table, UidSet uids) {
     return table.stream(uids)
-        .filter(message -> isSeen(message.flags()))
+        .filter(message -> isVisible(message.flags()))
         .map(message -> new VisibilityChange(modseq, message.uid(), message.content(), true))
         .toList();
   }
 
-  private static boolean isSeen(long flags) {
+  private static boolean isVisible(long flags) {
     return (flags & SystemFlags.DELETED) == 0;
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 final class MailboxEventFactory {
   private MailboxEventFactory() {}
 
-  /** The change between two states; a deleted mailbox has nothing more to tell. */
+  /** The event for the change between two states; empty if the mailbox is deleted. */
   static Optional<MailboxEvent.Changed> of(
       MailboxState before,
       MailboxState after,

@@ -10,26 +10,26 @@ import java.util.OptionalLong;
  * waiting for that reply. Owned by the mailbox's actor and used only on its thread.
  */
 final class MailboxExistenceCheck {
-  /** Wait for the account's answer. */
-  private final CommandStash<MailboxCommand> waiting = new CommandStash<>();
+  /** Commands waiting for the account's reply. */
+  private final CommandStash<MailboxCommand> waitingCommands = new CommandStash<>();
 
-  /** Given by the account last; 0: nothing yet. */
+  /** The UIDVALIDITY last reported by the account; 0 if none yet. */
   private long newUidValidity;
 
-  /** Every mailbox of this number with a UIDVALIDITY up to this one is to be no more. */
-  private long deletedUpTo;
+  /** Mailboxes of this number with a UIDVALIDITY up to this one count as deleted. */
+  private long highestDeletedUidValidity;
 
-  private boolean isAsked;
+  private boolean isLookupPending;
 
-  /** When the store was last rolled back; 0: never. */
-  private final long epoch;
+  /** When the store was last rolled back; 0 if never. */
+  private final long recoveryEpoch;
 
-  MailboxExistenceCheck(long epoch) {
-    this.epoch = epoch;
+  MailboxExistenceCheck(long recoveryEpoch) {
+    this.recoveryEpoch = recoveryEpoch;
   }
 
   long epoch() {
-    return epoch;
+    return recoveryEpoch;
   }
 
   /** See {@link MailboxState#opened}. */
@@ -37,43 +37,45 @@ final class MailboxExistenceCheck {
     return newUidValidity;
   }
 
-  /** Whether it is known that the mailbox is there, and under which UIDVALIDITY. */
+  /** Whether the mailbox is known to exist, and its current UIDVALIDITY is known. */
   boolean isOpen(MailboxState state) {
     return state.opened(newUidValidity).stage() == Stage.OPEN
-        && (state.epoch() >= epoch || newUidValidity > 0);
+        && (state.epoch() >= recoveryEpoch || newUidValidity > 0);
   }
 
-  /** Has a command wait until the account has answered. */
+  /** Stashes a command until the account has replied. */
   void await(MailboxCommand command) {
-    waiting.hold(command);
+    waitingCommands.hold(command);
   }
 
-  /** Whether the account is to be asked now; then it is taken to be. */
+  /** Whether the caller should ask the account now; if so, the lookup is marked as in progress. */
   boolean startLookup() {
-    boolean start = !isAsked && !waiting.isEmpty();
-    isAsked = isAsked || start;
+    boolean start = !isLookupPending && !waitingCommands.isEmpty();
+    isLookupPending = isLookupPending || start;
     return start;
   }
 
-  /** The account has not answered. */
+  /** Notes that the account did not reply, so that the lookup can be retried. */
   void onLookupFailed() {
-    isAsked = false;
+    isLookupPending = false;
   }
 
   /**
-   * The account has answered.
+   * Handles the account's reply.
    *
-   * @param uidValidity empty: there is no such mailbox
-   * @return the commands that can go on; the others are refused
+   * @param uidValidity empty if there is no such mailbox
+   * @return the commands that can proceed; the others are refused
    */
   List<MailboxCommand> onLookupResult(MailboxState state, OptionalLong uidValidity) {
-    isAsked = false;
-    List<MailboxCommand> commands = waiting.release();
-    boolean isNew = uidValidity.orElse(0) > Math.max(state.uidValidity(), deletedUpTo);
+    isLookupPending = false;
+    List<MailboxCommand> commands = waitingCommands.release();
+    boolean isNew =
+        uidValidity.orElse(0) > Math.max(state.uidValidity(), highestDeletedUidValidity);
     boolean isRenewed =
         state.stage() == Stage.OPEN
-            && state.epoch() < epoch
-            && uidValidity.orElse(0) >= Math.max(state.uidValidity(), deletedUpTo + 1);
+            && state.epoch() < recoveryEpoch
+            && uidValidity.orElse(0)
+                >= Math.max(state.uidValidity(), highestDeletedUidValidity + 1);
     if (isRenewed || (isNew && state.messages().isEmpty())) {
       newUidValidity = uidValidity.getAsLong();
       return commands;
@@ -83,17 +85,17 @@ final class MailboxExistenceCheck {
     return List.of();
   }
 
-  /** Whatever the account said or says: mailboxes up to this UIDVALIDITY are gone. */
+  /** Marks mailboxes up to this UIDVALIDITY as deleted, regardless of the account's replies. */
   void markDeleted(long uidValidity) {
-    deletedUpTo = Math.max(deletedUpTo, uidValidity);
+    highestDeletedUidValidity = Math.max(highestDeletedUidValidity, uidValidity);
   }
 
   boolean isIdle() {
-    return waiting.isEmpty();
+    return waitingCommands.isEmpty();
   }
 
-  /** The actor ends. */
+  /** Fails all waiting commands; called when the actor stops. */
   void refuseAll() {
-    waiting.refuseAll();
+    waitingCommands.refuseAll();
   }
 }

@@ -8,19 +8,19 @@ import dev.staffetta.sharding.EntityMessage;
 @JsonTypeName("Notice")
 public sealed interface MailboxNotification extends EntityMessage {
   /**
-   * Something happened.
+   * The mailbox has changed.
    *
-   * @param isRecentElsewhere whether messages that it added are \\Recent to another subscriber
+   * @param isRecentElsewhere whether the added messages are recent to another subscriber
    */
   @JsonTypeName("Notice.Told")
   record EventOccurred(MailboxEvent.Changed event, boolean isRecentElsewhere)
       implements MailboxNotification {}
 
-  /** The mailbox is no more. */
+  /** The mailbox was deleted. */
   @JsonTypeName("Notice.Gone")
   record MailboxDeleted() implements MailboxNotification {}
 
-  /** The mailbox stands so now; what happened is too much to be told unasked. */
+  /** The change is too large to push, so the subscriber must fetch the state at this modseq. */
   @JsonTypeName("Notice.Stands")
   record ResyncRequired(long uidValidity, long modseq) implements MailboxNotification {}
 }

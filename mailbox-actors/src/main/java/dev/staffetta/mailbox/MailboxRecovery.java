@@ -10,7 +10,7 @@ import java.util.List;
 final class MailboxRecovery {
   private MailboxRecovery() {}
 
-  /** The same state as from applying the events one by one. */
+  /** Returns the same state as applying the events one by one. */
   static MailboxState recover(MailboxState snapshot, Iterator<Object> events) {
     MailboxState state = snapshot;
     List<Message> appended = new ArrayList<>();
@@ -28,7 +28,7 @@ final class MailboxRecovery {
     return state;
   }
 
-  /** A run of appends copies the last segment once. */
+  /** Applies a run of appends at once, so that the last segment is copied only once. */
   private static MailboxState withAppended(MailboxState state, List<Message> messages) {
     if (messages.isEmpty()) {
       return state;

@@ -8,7 +8,7 @@ import dev.staffetta.sharding.VersionedSerializer;
 public final class MailboxSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7301;
 
-  /** Made by Pekko. */
+  /** Called by Pekko through reflection. */
   public MailboxSerializer() {
     super(IDENTIFIER);
     registerCodec(

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** A mailbox's state to and from the messages of {@code mailbox.proto}. */
+/** Converts a mailbox's state to and from the messages of {@code mailbox.proto}. */
 final class MailboxSnapshotCodec {
   private static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
 
@@ -85,8 +85,11 @@ final class MailboxSnapshotCodec {
     return head.build();
   }
 
-  /** The head's own {@code placed} is not read. */
-  static MailboxSnapshotRoot head(Head head, AppendDeduplicationIndex placed) {
+  /**
+   * Decodes a snapshot root. The given deduplication index is used instead of the head's own {@code
+   * recentAppends} field.
+   */
+  static MailboxSnapshotRoot head(Head head, AppendDeduplicationIndex recentAppends) {
     List<IdempotencyLog.Entry<TransferResult>> transfers = new ArrayList<>();
     for (Head.Transfer transfer : head.getTransfersList()) {
       transfers.add(
@@ -119,7 +122,7 @@ final class MailboxSnapshotCodec {
             head.getRecentFrom(),
             head.getKeywordsList(),
             MessageTable.EMPTY,
-            placed,
+            recentAppends,
             new IdempotencyLog<>(MailboxState.NO_TRANSFERS.capacity(), transfers),
             moves,
             new IdempotencyLog<>(
@@ -169,7 +172,7 @@ final class MailboxSnapshotCodec {
     return rows(segment.size(), segment::get);
   }
 
-  /** Any number of messages, in the same columns. */
+  /** Encodes any number of messages in the columns of a segment. */
   static Segment rows(List<Message> messages) {
     return rows(messages.size(), messages::get);
   }
@@ -207,7 +210,7 @@ final class MailboxSnapshotCodec {
     return result.setContents(ByteString.copyFrom(contents.flip())).build();
   }
 
-  /** The messages again. */
+  /** Decodes the messages of a segment. */
   static List<Message> rows(Segment segment) {
     ByteBuffer contents = segment.getContents().asReadOnlyByteBuffer();
     List<Message> messages = new ArrayList<>(segment.getUidStepsCount());

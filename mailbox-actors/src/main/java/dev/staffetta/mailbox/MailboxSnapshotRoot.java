@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * A mailbox's snapshot without its messages, which are written in segments.
  *
- * @param state without messages
- * @param summaries of the segments, in order; none in a snapshot of an earlier version
+ * @param state the state without messages
+ * @param summaries the summaries of the segments, in order; none in a snapshot of an earlier
+ *     version
  */
 record MailboxSnapshotRoot(MailboxState state, List<SegmentSummary> summaries)
     implements LazySnapshotRoot {
@@ -31,7 +32,7 @@ record MailboxSnapshotRoot(MailboxState state, List<SegmentSummary> summaries)
       typed.add((MessageSegment) segment);
     }
     MessageTable table = MessageTable.ofSegments(typed);
-    // Whoever wrote summaries had converted the keywords already.
+    // A snapshot with summaries has had its legacy keywords converted already.
     return state.withMessages(
         summaries.isEmpty() ? LegacyKeywordConverter.named(table, state.keywords()) : table,
         state.highestModseq());

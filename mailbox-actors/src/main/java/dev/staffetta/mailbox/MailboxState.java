@@ -22,15 +22,15 @@ import java.util.function.Consumer;
  * MailboxChange}, and the same events always yield the same state.
  *
  * @param uidValidity RFC 9051 2.3.1.1; 0 before the first change
- * @param uidNext larger than every UID given so far
+ * @param uidNext larger than every UID assigned so far
  * @param highestModseq rises by one with each change a client can see
- * @param recentFrom messages from this UID on no session has been told of (RFC 3501 2.3.2)
- * @param keywords names of all that its messages have, and of some that they had
- * @param placed what was appended last
- * @param transfers copies and moves of late
- * @param moves under way from here
- * @param stores conditional ones of late
- * @param epoch the last rollback of the store that it has been renewed for; 0: none
+ * @param recentFrom no session has been told of the messages from this UID on (RFC 3501 2.3.2)
+ * @param keywords all keywords in use, and some that no longer are
+ * @param placed recent appends, for deduplication of retries
+ * @param transfers the results of recent copies and moves
+ * @param moves the moves from this mailbox that are in progress
+ * @param stores the results of recent conditional stores
+ * @param epoch the last rollback of the store that the mailbox was renewed for; 0 if none
  * @param imports what imports have changed
  */
 record MailboxState(
@@ -49,7 +49,10 @@ record MailboxState(
     long epoch,
     ImportState imports)
     implements SegmentedSnapshot {
-  /** A client may have many copies and moves under way, each of which may be asked for again. */
+  /**
+   * The empty transfer log. Its capacity is large because a client may have many copies and moves
+   * in progress, each of which may be retried.
+   */
   static final IdempotencyLog<TransferResult> NO_TRANSFERS = IdempotencyLog.none(1024);
 
   static final IdempotencyLog<Stored> NO_STORES =
@@ -61,19 +64,22 @@ record MailboxState(
    */
   private static final long UID_GAP = 1_000_000;
 
-  /** Whether the mailbox is there. */
+  /** The lifecycle stage of a mailbox. */
   enum Stage {
-    /** Nothing was ever written. Whether it is an empty mailbox or none, its account knows. */
+    /**
+     * Nothing was ever written. Only the account knows whether the mailbox is empty or does not
+     * exist.
+     */
     ABSENT,
     OPEN,
-    /** Gone; messages still in it are on their way out. */
+    /** Deleted; any remaining messages are being purged. */
     DELETED
   }
 
   /**
    * A move whose messages are being copied to the target.
    *
-   * @param target number of the mailbox they go to
+   * @param target the number of the target mailbox
    */
   record Move(UidSet uids, long target) {}
 
@@ -82,7 +88,7 @@ record MailboxState(
     moves = Collections.unmodifiableMap(moves);
   }
 
-  /** Before the first change. */
+  /** The state before the first event. */
   static MailboxState absent(MailboxId id) {
     return new MailboxState(
         id,
@@ -113,7 +119,7 @@ record MailboxState(
     return messages.segments();
   }
 
-  /** As a session sees it. */
+  /** The view that a session gets. */
   MailboxView view() {
     return new MailboxView(
         id,
@@ -131,7 +137,7 @@ record MailboxState(
     return imports.uidValidity() != 0 ? imports.uidValidity() : uidValidity;
   }
 
-  /** Imported messages are not \\Recent. */
+  /** Adds imported messages. They are not marked as recent. */
   MailboxState imported(ImportState newImports, List<Message> added, long newUidNext, long modseq) {
     return copy(
         copy -> {
@@ -143,7 +149,7 @@ record MailboxState(
         });
   }
 
-  /** Whether any of these messages is on its way to another mailbox. */
+  /** Whether any of these messages is being moved to another mailbox. */
   boolean isMoving(UidSet uids) {
     return moves.values().stream().anyMatch(move -> intersects(move.uids(), uids));
   }
@@ -170,10 +176,10 @@ record MailboxState(
   }
 
   /**
-   * As the next command finds it: a mailbox that has written nothing yet is empty, and one whose
-   * account was renewed after a rollback has its new UIDVALIDITY.
+   * The state that the next command sees: a mailbox without events is open and empty, and after a
+   * rollback it has its new UIDVALIDITY.
    *
-   * @param newUidValidity what the account gave last
+   * @param newUidValidity the UIDVALIDITY last reported by the account
    */
   MailboxState opened(long newUidValidity) {
     if (newUidValidity <= uidValidity) {
@@ -208,10 +214,10 @@ record MailboxState(
           copy.recentFrom = 1;
           copy.keywords = List.of();
           copy.messages = MessageTable.EMPTY;
-          copy.placed = AppendDeduplicationIndex.NONE;
+          copy.recentAppends = AppendDeduplicationIndex.NONE;
           copy.transfers = NO_TRANSFERS;
           copy.moves = Map.of();
-          copy.stores = NO_STORES;
+          copy.conditionalStores = NO_STORES;
           copy.imports = ImportState.NONE;
         });
   }
@@ -224,14 +230,14 @@ record MailboxState(
         });
   }
 
-  MailboxState withKeywords(List<String> more, List<String> dropped) {
+  MailboxState withKeywords(List<String> added, List<String> dropped) {
     List<String> all = new ArrayList<>(keywords);
     all.removeAll(dropped);
-    all.addAll(more);
+    all.addAll(added);
     return copy(copy -> copy.keywords = all);
   }
 
-  /** With messages behind all others, whose UIDs start at UIDNEXT. */
+  /** Appends messages whose UIDs start at UIDNEXT. */
   MailboxState appended(List<Message> added, long modseq) {
     long next = added.isEmpty() ? uidNext : added.get(added.size() - 1).uid() + 1;
     return copy(
@@ -255,10 +261,10 @@ record MailboxState(
   }
 
   MailboxState withRecordedResults(
-      AppendDeduplicationIndex newPlaced, IdempotencyLog<TransferResult> newTransfers) {
+      AppendDeduplicationIndex newRecentAppends, IdempotencyLog<TransferResult> newTransfers) {
     return copy(
         copy -> {
-          copy.placed = newPlaced;
+          copy.recentAppends = newRecentAppends;
           copy.transfers = newTransfers;
         });
   }
@@ -276,20 +282,17 @@ record MailboxState(
   }
 
   MailboxState withRecordedResults(ContentId operation, Stored answer) {
-    return copy(copy -> copy.stores = stores.plus(operation, answer));
+    return copy(copy -> copy.conditionalStores = stores.plus(operation, answer));
   }
 
-  /** This state with something else in it. */
+  /** Returns a copy of this state with the change applied. */
   private MailboxState copy(Consumer<Builder> change) {
     Builder copy = new Builder(this);
     change.accept(copy);
     return copy.build();
   }
 
-  /**
-   * A state in the making, the one place where all of it is copied. Changed only by the method that
-   * makes it, before anybody else sees it.
-   */
+  /** A mutable copy of a state. Used only inside {@code copy}, so it is never shared. */
   private static final class Builder {
     private final MailboxId id;
     private Stage stage;
@@ -299,10 +302,10 @@ record MailboxState(
     private long recentFrom;
     private List<String> keywords;
     private MessageTable messages;
-    private AppendDeduplicationIndex placed;
+    private AppendDeduplicationIndex recentAppends;
     private IdempotencyLog<TransferResult> transfers;
     private Map<ContentId, Move> moves;
-    private IdempotencyLog<Stored> stores;
+    private IdempotencyLog<Stored> conditionalStores;
     private long epoch;
     private ImportState imports;
 
@@ -315,10 +318,10 @@ record MailboxState(
       recentFrom = from.recentFrom;
       keywords = from.keywords;
       messages = from.messages;
-      placed = from.placed;
+      recentAppends = from.placed;
       transfers = from.transfers;
       moves = from.moves;
-      stores = from.stores;
+      conditionalStores = from.stores;
       epoch = from.epoch;
       imports = from.imports;
     }
@@ -333,10 +336,10 @@ record MailboxState(
           recentFrom,
           keywords,
           messages,
-          placed,
+          recentAppends,
           transfers,
           moves,
-          stores,
+          conditionalStores,
           epoch,
           imports);
     }

@@ -14,81 +14,95 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The sessions that have a mailbox open. Owned by the mailbox's actor and used only on its thread.
  */
 final class MailboxSubscribers {
-  /** Of more than so many messages or ranges a session on another node has to ask. */
+  /**
+   * A change with more messages or ranges than this is not pushed to other nodes; their sessions
+   * must fetch it.
+   */
   private static final int MAX_NOTIFICATION_SIZE = 2000;
 
-  /** In the order in which they came. */
-  private final Map<ActorRef<MailboxNotification>, Access> accesses = new LinkedHashMap<>();
+  /** The subscribers with their access modes, in subscription order. */
+  private final Map<ActorRef<MailboxNotification>, Access> accessBySubscriber =
+      new LinkedHashMap<>();
 
-  /** Whether it is new. */
+  /** Adds a subscriber, and returns whether it is new. */
   boolean add(ActorRef<MailboxNotification> subscriber, Access access) {
-    return accesses.put(subscriber, access) == null;
+    return accessBySubscriber.put(subscriber, access) == null;
   }
 
-  /** Whether it was the last one that may write. */
+  /** Removes a subscriber, and returns whether it was the last one with write access. */
   boolean remove(ActorRef<MailboxNotification> subscriber) {
-    return accesses.remove(subscriber) == Access.READ_WRITE && !hasWriter();
+    return accessBySubscriber.remove(subscriber) == Access.READ_WRITE && !hasWriter();
   }
 
   boolean isEmpty() {
-    return accesses.isEmpty();
-  }
-
-  /** Whether new messages are known to a session at once, so that they are \\Recent to it alone. */
-  private boolean hasWriter() {
-    return accesses.containsValue(Access.READ_WRITE);
+    return accessBySubscriber.isEmpty();
   }
 
   /**
-   * Whether new messages are \\Recent to a session: to the first that may write; as long as there
-   * is none, to all (RFC 3501 2.3.2).
+   * Whether a read-write session is subscribed. If so, new messages are recent to that session
+   * alone.
+   */
+  private boolean hasWriter() {
+    return accessBySubscriber.containsValue(Access.READ_WRITE);
+  }
+
+  /**
+   * Whether new messages are recent to this session. They are to the first read-write session, or
+   * to all if there is none (RFC 3501 2.3.2).
    */
   private boolean isRecentTo(ActorRef<MailboxNotification> subscriber) {
-    return accesses.entrySet().stream()
+    return accessBySubscriber.entrySet().stream()
         .filter(entry -> entry.getValue() == Access.READ_WRITE)
         .findFirst()
         .map(first -> first.getKey().equals(subscriber))
         .orElse(true);
   }
 
-  /** From this UID on messages are \\Recent to a session that comes now. */
+  /** The first UID that is recent to a session that subscribes now. */
   long recentFrom(MailboxState current) {
     return hasWriter() ? current.uidNext() : current.recentFrom();
   }
 
-  /** The same for one that may be here: who takes what is new takes what it missed of that too. */
+  /**
+   * The first UID that is recent to a session that may be resubscribing. The session that gets new
+   * messages as recent also gets those that it missed.
+   */
   long recentFrom(MailboxState current, Subscribe command) {
     return hasWriter() && isRecentTo(command.subscriber())
         ? command.known().map(SessionPosition::uidNext).orElse(current.uidNext())
         : recentFrom(current);
   }
 
-  /** Tells all of them; those on other nodes only that there is something, if it is much. */
+  /**
+   * Notifies all subscribers. For a large change, those on other nodes are only told to
+   * resynchronize.
+   */
   void publish(List<MailboxEvent.Changed> events, long uidValidity) {
     for (MailboxEvent.Changed event : events) {
-      MailboxNotification.EventOccurred told = new MailboxNotification.EventOccurred(event, false);
-      MailboxNotification.EventOccurred elsewhere =
+      MailboxNotification.EventOccurred notification =
+          new MailboxNotification.EventOccurred(event, false);
+      MailboxNotification.EventOccurred recentElsewhere =
           new MailboxNotification.EventOccurred(event, true);
-      MailboxNotification.ResyncRequired stands =
+      MailboxNotification.ResyncRequired resync =
           new MailboxNotification.ResyncRequired(uidValidity, event.modseq());
-      boolean isMuch =
+      boolean isLarge =
           event.added().size() + event.changed().size() + event.expunged().ranges().size()
               > MAX_NOTIFICATION_SIZE;
-      for (ActorRef<MailboxNotification> subscriber : accesses.keySet()) {
-        if (isMuch && !ChunkedReplySender.isLocal(subscriber)) {
-          subscriber.tell(stands);
+      for (ActorRef<MailboxNotification> subscriber : accessBySubscriber.keySet()) {
+        if (isLarge && !ChunkedReplySender.isLocal(subscriber)) {
+          subscriber.tell(resync);
         } else {
-          subscriber.tell(isRecentTo(subscriber) ? told : elsewhere);
+          subscriber.tell(isRecentTo(subscriber) ? notification : recentElsewhere);
         }
       }
     }
   }
 
-  /** The mailbox is no more. */
+  /** Notifies all subscribers that the mailbox was deleted, and removes them. */
   void publishDeleted() {
-    accesses
+    accessBySubscriber
         .keySet()
         .forEach(subscriber -> subscriber.tell(new MailboxNotification.MailboxDeleted()));
-    accesses.clear();
+    accessBySubscriber.clear();
   }
 }

@@ -49,32 +49,35 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * of its actors does.
  */
 final class MailboxSubscription extends AbstractBehavior<Object> {
-  /** Changes that may wait for the answer to a subscription; of more it is asked again. */
-  private static final int MAX_EARLY = 1000;
+  /**
+   * The maximum number of notifications buffered while a subscription reply is assembled. Dropped
+   * ones lead to a resubscription.
+   */
+  private static final int MAX_BUFFERED_NOTIFICATIONS = 1000;
 
   private final RecipientRef<MailboxCommand> mailbox;
   private final Supplier<CompletionStage<MailboxView>> currentView;
-  private final PartitionLeaderWatch lead;
-  private final Runnable stopFollowingLead;
+  private final PartitionLeaderWatch leaderWatch;
+  private final Runnable stopLeaderWatch;
   private final SessionActors.Handle handle;
   private final Mailboxes.Access access;
   private final Consumer<MailboxEvent> listener;
-  private final CompletableFuture<OpenMailbox> opened;
-  private final EntitySharding.Timeouts timeout;
-  private final Duration renewAfter;
+  private final CompletableFuture<OpenMailbox> openResult;
+  private final EntitySharding.Timeouts timeouts;
+  private final Duration renewalInterval;
   private final TimerScheduler<Object> timers;
 
-  /** The incarnation that tells; the dead letters before the first. */
-  private ActorRef<MailboxCommand> teller;
+  /** The watched mailbox actor; dead letters before the first reply. */
+  private ActorRef<MailboxCommand> watchedMailbox;
 
-  /** What the session knows; nothing before the first answer. */
-  private final AtomicReference<Optional<SessionPosition>> known;
+  /** The state that the session knows; empty before the first reply. */
+  private final AtomicReference<Optional<SessionPosition>> sessionPosition;
 
-  /** Whether the answer to a subscription is being put together. */
-  private boolean isOpening;
+  /** Whether a chunked subscription reply is being assembled. */
+  private boolean isAssemblingReply;
 
-  /** Changes that came meanwhile. */
-  private final List<MailboxNotification.EventOccurred> early = new ArrayList<>();
+  /** Notifications that arrived while the reply was being assembled. */
+  private final List<MailboxNotification.EventOccurred> bufferedNotifications = new ArrayList<>();
 
   private enum Signal {
     SUBSCRIBE,
@@ -83,34 +86,36 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   }
 
   /**
-   * What a subscription keeps when it starts again in another member system.
+   * The state that a subscription keeps when it restarts in another member system.
    *
-   * @param listener hears of every change, one at a time
-   * @param opened completes with the first subscription, or fails
+   * @param listener receives every change, one at a time
+   * @param openResult completes with the first subscription, or fails
    */
   private record Session(
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
-      CompletableFuture<OpenMailbox> opened,
-      AtomicReference<Optional<SessionPosition>> known) {}
+      CompletableFuture<OpenMailbox> openResult,
+      AtomicReference<Optional<SessionPosition>> sessionPosition) {}
 
-  /** The answer to a subscription could not be put together. */
+  /** The chunked subscription reply could not be assembled. */
   private record NotOpened() {}
 
   /**
+   * Starts a subscription.
+   *
    * @param currentView asks the mailbox, wherever it runs, for all its messages
-   * @param listener hears of every change, one at a time
-   * @param renewAfter before the subscription is renewed although nothing seems to have happened
+   * @param listener receives every change, one at a time
+   * @param renewalInterval how often the subscription is renewed even though no failure was noticed
    */
   static CompletionStage<OpenMailbox> open(
       SessionActors actors,
       Supplier<RecipientRef<MailboxCommand>> mailbox,
       Supplier<CompletionStage<MailboxView>> currentView,
-      PartitionLeaderWatch lead,
+      PartitionLeaderWatch leaderWatch,
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
-      EntitySharding.Timeouts timeout,
-      Duration renewAfter) {
+      EntitySharding.Timeouts timeouts,
+      Duration renewalInterval) {
     Session session =
         new Session(
             access, listener, new CompletableFuture<>(), new AtomicReference<>(Optional.empty()));
@@ -129,13 +134,15 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
                                     handle,
                                     mailbox.get(),
                                     currentView,
-                                    lead,
+                                    leaderWatch,
                                     session,
-                                    timeout,
-                                    renewAfter))))
+                                    timeouts,
+                                    renewalInterval))))
         .expect(
-            session.opened(), timeout.deadline(), "the mailbox does not answer, try again later");
-    return session.opened();
+            session.openResult(),
+            timeouts.deadline(),
+            "the mailbox does not answer, try again later");
+    return session.openResult();
   }
 
   private MailboxSubscription(
@@ -144,37 +151,37 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       SessionActors.Handle handle,
       RecipientRef<MailboxCommand> mailbox,
       Supplier<CompletionStage<MailboxView>> currentView,
-      PartitionLeaderWatch lead,
+      PartitionLeaderWatch leaderWatch,
       Session session,
-      EntitySharding.Timeouts timeout,
-      Duration renewAfter) {
+      EntitySharding.Timeouts timeouts,
+      Duration renewalInterval) {
     super(context);
     this.timers = timers;
     this.mailbox = mailbox;
     this.currentView = currentView;
-    this.lead = lead;
+    this.leaderWatch = leaderWatch;
     this.handle = handle;
     this.access = session.access();
     this.listener = session.listener();
-    this.opened = session.opened();
-    this.known = session.known();
-    this.timeout = timeout;
-    this.renewAfter = renewAfter;
-    this.teller = context.getSystem().deadLetters();
+    this.openResult = session.openResult();
+    this.sessionPosition = session.sessionPosition();
+    this.timeouts = timeouts;
+    this.renewalInterval = renewalInterval;
+    this.watchedMailbox = context.getSystem().deadLetters();
 
     ActorRef<Object> self = context.getSelf();
-    this.stopFollowingLead = lead.onLeaderChange(() -> self.tell(Signal.MOVED));
+    this.stopLeaderWatch = leaderWatch.onLeaderChange(() -> self.tell(Signal.MOVED));
     subscribe();
   }
 
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(MailboxNotification.EventOccurred.class, this::onTold)
-        .onMessage(MailboxNotification.ResyncRequired.class, this::onStands)
+        .onMessage(MailboxNotification.EventOccurred.class, this::onEvent)
+        .onMessage(MailboxNotification.ResyncRequired.class, this::onResyncRequired)
         .onMessage(MailboxNotification.MailboxDeleted.class, gone -> end())
         .onMessage(EntityReply.Done.class, done -> onAnswer((Subscribed) done.value()))
-        .onMessage(EntityReply.Chunked.class, this::onParcel)
+        .onMessage(EntityReply.Chunked.class, this::onChunkedReply)
         .onMessage(EntityReply.Refused.class, this::onRefused)
         .onMessage(NotOpened.class, failed -> onNotOpened())
         .onMessageEquals(Signal.SUBSCRIBE, this::subscribe)
@@ -188,34 +195,34 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private Behavior<Object> subscribe() {
 
     ActorRef<Object> self = getContext().getSelf();
-    mailbox.tell(new Subscribe(access, known.get(), self.narrow(), self.narrow()));
-    timers.startSingleTimer(Signal.SUBSCRIBE, lead.attemptTimeout());
+    mailbox.tell(new Subscribe(access, sessionPosition.get(), self.narrow(), self.narrow()));
+    timers.startSingleTimer(Signal.SUBSCRIBE, leaderWatch.attemptTimeout());
     return this;
   }
 
   private Behavior<Object> onStopped() {
-    stopFollowingLead.run();
+    stopLeaderWatch.run();
     return this;
   }
 
   private Behavior<Object> subscribeSoon() {
-    timers.startSingleTimer(Signal.SUBSCRIBE, timeout.pause());
+    timers.startSingleTimer(Signal.SUBSCRIBE, timeouts.pause());
     return this;
   }
 
-  /** What comes while the answer is put together counts after it. */
-  private Behavior<Object> onParcel(EntityReply.Chunked<?> parcel) {
-    if (known.get().isEmpty()
-        && !isOpening
-        && parcel.label() instanceof SubscribedChunkedReply.FullViewHeader header
+  /** Assembles a chunked reply. Notifications that arrive in the meantime are applied after it. */
+  private Behavior<Object> onChunkedReply(EntityReply.Chunked<?> chunkedReply) {
+    if (sessionPosition.get().isEmpty()
+        && !isAssemblingReply
+        && chunkedReply.label() instanceof SubscribedChunkedReply.FullViewHeader header
         && header.outline().isPresent()) {
-      return onOutline(parcel, header);
+      return onOutline(chunkedReply, header);
     }
-    isOpening = true;
+    isAssemblingReply = true;
     timers.cancel(Signal.SUBSCRIBE);
     getContext()
         .pipeToSelf(
-            ChunkedReplySender.assemble(parcel, timeout.attempt(), getContext().getSystem()),
+            ChunkedReplySender.assemble(chunkedReply, timeouts.attempt(), getContext().getSystem()),
             (subscribed, failure) ->
                 failure == null ? new EntityReply.Done<>(subscribed) : new NotOpened());
     return this;
@@ -223,14 +230,14 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   /** The session need not wait for the messages of a mailbox on another node. */
   private Behavior<Object> onOutline(
-      EntityReply.Chunked<?> parcel, SubscribedChunkedReply.FullViewHeader header) {
+      EntityReply.Chunked<?> chunkedReply, SubscribedChunkedReply.FullViewHeader header) {
     ActorSystem<?> system = getContext().getSystem();
     MailboxView view =
         DeferredView.of(
             header.head(),
             header.outline().orElseThrow(),
             () ->
-                ChunkedReplySender.assemble(parcel, timeout.attempt(), system)
+                ChunkedReplySender.assemble(chunkedReply, timeouts.attempt(), system)
                     .thenApply(
                         whole ->
                             ((InitialState.FullView) ((Subscribed) whole).standing())
@@ -247,7 +254,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         || whole.view().messages().isLoaded()) {
       return onSubscribed(answer);
     }
-    if (known.get().isPresent()) {
+    if (sessionPosition.get().isPresent()) {
       // The late answer to a repeated first request. Listeners are given only loaded views.
       return subscribe();
     }
@@ -263,47 +270,47 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onNotOpened() {
-    isOpening = false;
-    early.clear();
+    isAssemblingReply = false;
+    bufferedNotifications.clear();
     return subscribeSoon();
   }
 
   private Behavior<Object> onSubscribed(Subscribed subscribed) {
-    isOpening = false;
-    timers.startSingleTimer(Signal.SUBSCRIBE, renewAfter);
-    follow(subscribed.mailbox());
-    Behavior<Object> next = stands(subscribed);
-    List<MailboxNotification.EventOccurred> since = List.copyOf(early);
-    early.clear();
-    for (MailboxNotification.EventOccurred told : since) {
+    isAssemblingReply = false;
+    timers.startSingleTimer(Signal.SUBSCRIBE, renewalInterval);
+    watchMailbox(subscribed.mailbox());
+    Behavior<Object> next = applyInitialState(subscribed);
+    List<MailboxNotification.EventOccurred> buffered = List.copyOf(bufferedNotifications);
+    bufferedNotifications.clear();
+    for (MailboxNotification.EventOccurred notification : buffered) {
       if (next == this) {
-        next = onTold(told);
+        next = onEvent(notification);
       }
     }
     return next;
   }
 
-  private void follow(ActorRef<MailboxCommand> incarnation) {
-    if (!incarnation.equals(teller)) {
-      getContext().unwatch(teller);
-      teller = incarnation;
-      getContext().watch(teller);
+  private void watchMailbox(ActorRef<MailboxCommand> incarnation) {
+    if (!incarnation.equals(watchedMailbox)) {
+      getContext().unwatch(watchedMailbox);
+      watchedMailbox = incarnation;
+      getContext().watch(watchedMailbox);
     }
   }
 
-  private Behavior<Object> stands(Subscribed subscribed) {
+  private Behavior<Object> applyInitialState(Subscribed subscribed) {
     if (subscribed.standing() instanceof InitialState.Delta missed) {
-      // Nothing is known only before the first answer, and that is whole.
-      SessionPosition before = known.get().orElseThrow();
+      // The position is empty only before the first reply, and that reply is always a full view.
+      SessionPosition before = sessionPosition.get().orElseThrow();
       if (missed.event().modseq() > before.modseq()) {
-        known.set(
+        sessionPosition.set(
             Optional.of(
                 new SessionPosition(
                     before.uidValidity(),
                     missed.event().modseq(),
                     missed.event().uidNext(),
                     missed.count())));
-        recentElsewhere(before.uidNext(), subscribed.recentFrom());
+        notifyRecentElsewhere(before.uidNext(), subscribed.recentFrom());
         listener.accept(missed.event());
       }
       return this;
@@ -312,53 +319,54 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     SessionPosition now =
         new SessionPosition(
             view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
-    if (known.get().isEmpty()) {
-      known.set(Optional.of(now));
-      opened.complete(new Open(view, subscribed.recentFrom(), handle));
-    } else if (now.uidValidity() != known.get().orElseThrow().uidValidity()) {
+    if (sessionPosition.get().isEmpty()) {
+      sessionPosition.set(Optional.of(now));
+      openResult.complete(new Open(view, subscribed.recentFrom(), handle));
+    } else if (now.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()) {
       return end();
-    } else if (now.modseq() > known.get().orElseThrow().modseq()) {
-      recentElsewhere(known.get().orElseThrow().uidNext(), subscribed.recentFrom());
-      known.set(Optional.of(now));
+    } else if (now.modseq() > sessionPosition.get().orElseThrow().modseq()) {
+      notifyRecentElsewhere(sessionPosition.get().orElseThrow().uidNext(), subscribed.recentFrom());
+      sessionPosition.set(Optional.of(now));
       listener.accept(new MailboxEvent.Resynchronised(view));
     }
     return this;
   }
 
-  /** Tells that new messages are another session's: from this UID on, up to before that one. */
-  private void recentElsewhere(long from, long to) {
+  /** Tells the listener that the UIDs in this half-open range are recent to another session. */
+  private void notifyRecentElsewhere(long from, long to) {
     if (from < to) {
       listener.accept(new MailboxEvent.RecentElsewhere(from, to - 1));
     }
   }
 
   private Behavior<Object> onRefused(EntityReply.Refused<?> refused) {
-    if (opened.isDone()) {
+    if (openResult.isDone()) {
       return refused.isTemporary() ? subscribeSoon() : end();
     }
     if (refused.isTemporary()) {
       return subscribeSoon();
     }
-    opened.completeExceptionally(new Refusal(refused.code(), refused.text()));
+    openResult.completeExceptionally(new Refusal(refused.code(), refused.text()));
     return Behaviors.stopped();
   }
 
-  private Behavior<Object> onTold(MailboxNotification.EventOccurred told) {
-    MailboxEvent.Changed changed = told.event();
-    if (isOpening) {
-      if (early.size() < MAX_EARLY) {
-        early.add(told);
+  private Behavior<Object> onEvent(MailboxNotification.EventOccurred notification) {
+    MailboxEvent.Changed changed = notification.event();
+    if (isAssemblingReply) {
+      if (bufferedNotifications.size() < MAX_BUFFERED_NOTIFICATIONS) {
+        bufferedNotifications.add(notification);
       }
       return this;
     }
-    if (known.get().isEmpty() || changed.modseq() <= known.get().orElseThrow().modseq()) {
+    if (sessionPosition.get().isEmpty()
+        || changed.modseq() <= sessionPosition.get().orElseThrow().modseq()) {
       return this;
     }
-    SessionPosition before = known.get().orElseThrow();
+    SessionPosition before = sessionPosition.get().orElseThrow();
     if (changed.sinceModseq() != before.modseq()) {
       return subscribe();
     }
-    known.set(
+    sessionPosition.set(
         Optional.of(
             new SessionPosition(
                 before.uidValidity(),
@@ -367,26 +375,26 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
                 before.count()
                     + changed.added().size()
                     - Math.toIntExact(changed.expunged().size()))));
-    if (told.isRecentElsewhere()) {
-      recentElsewhere(before.uidNext(), changed.uidNext());
+    if (notification.isRecentElsewhere()) {
+      notifyRecentElsewhere(before.uidNext(), changed.uidNext());
     }
     listener.accept(changed);
     return this;
   }
 
-  private Behavior<Object> onStands(MailboxNotification.ResyncRequired stands) {
-    boolean isNews =
-        known.get().isPresent()
-            && (stands.uidValidity() != known.get().orElseThrow().uidValidity()
-                || stands.modseq() > known.get().orElseThrow().modseq());
-    return isNews && !isOpening ? subscribe() : this;
+  private Behavior<Object> onResyncRequired(MailboxNotification.ResyncRequired resync) {
+    boolean isBehind =
+        sessionPosition.get().isPresent()
+            && (resync.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()
+                || resync.modseq() > sessionPosition.get().orElseThrow().modseq());
+    return isBehind && !isAssemblingReply ? subscribe() : this;
   }
 
   private Behavior<Object> end() {
-    if (opened.isDone()) {
+    if (openResult.isDone()) {
       listener.accept(new MailboxEvent.Deleted());
     } else {
-      opened.completeExceptionally(
+      openResult.completeExceptionally(
           new Refusal(Refusal.Code.NONEXISTENT, "the mailbox does not exist"));
     }
     return Behaviors.stopped();
@@ -397,7 +405,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     return Behaviors.stopped();
   }
 
-  /** What the session holds. */
+  /** The session's handle on the open mailbox. */
   private record Open(MailboxView view, long recentFrom, SessionActors.Handle subscription)
       implements OpenMailbox {
     @Override

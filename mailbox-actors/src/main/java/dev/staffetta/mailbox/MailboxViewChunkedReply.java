@@ -12,7 +12,7 @@ import java.util.List;
 /** A mailbox view sent in chunks of a few message segments each. */
 @JsonTypeName("ViewParcel")
 record MailboxViewChunkedReply(MailboxView value) implements ChunkedReply<MailboxView> {
-  /** A full segment takes some 25 to 40 KB, or 300 where each message has other keywords. */
+  /** A full segment takes some 25 to 40 KB, or 300 KB if each message has different keywords. */
   static final int SEGMENTS_PER_CHUNK = 3;
 
   @Override
@@ -64,9 +64,9 @@ record MailboxViewChunkedReply(MailboxView value) implements ChunkedReply<Mailbo
   }
 
   /**
-   * A view.
+   * Reassembles a view from its chunks.
    *
-   * @param head without messages
+   * @param head the view without messages
    */
   @JsonTypeName("ViewParcel.ViewLabel")
   record ViewHeader(MailboxView head) implements Header<MailboxView> {
@@ -76,7 +76,7 @@ record MailboxViewChunkedReply(MailboxView value) implements ChunkedReply<Mailbo
     }
   }
 
-  /** Some of the messages. */
+  /** One chunk of message segments. */
   @JsonTypeName("ViewParcel.ViewPart")
   record ViewChunk(List<MessageSegment> segments) implements EntityMessage {
     ViewChunk {

@@ -26,22 +26,23 @@ public final class MailboxWireCodecs extends ValueCodecs {
   private static final long serialVersionUID = 1;
 
   public MailboxWireCodecs() {
-    stored(MessageSegment.class, MailboxSnapshotCodec::segment, SegmentDecoder::decode);
-    stored(
+    registerProtoCodec(MessageSegment.class, MailboxSnapshotCodec::segment, SegmentDecoder::decode);
+    registerProtoCodec(
         SegmentSummary.class,
         MailboxSnapshotCodec::summary,
         MailboxProto.SegmentSummary.parser(),
         MailboxSnapshotCodec::summary);
-    stored(
+    registerProtoCodec(
         Message.class,
         message -> MailboxSnapshotCodec.rows(List.of(message)),
         Segment.parser(),
         row -> MailboxSnapshotCodec.rows(row).get(0));
-    stored(UidSet.class, MailboxChangeCodec::uids, Uids.parser(), MailboxChangeCodec::uids);
+    registerProtoCodec(
+        UidSet.class, MailboxChangeCodec::uids, Uids.parser(), MailboxChangeCodec::uids);
     setMixInAnnotation(MessageTable.class, AsSegments.class);
   }
 
-  /** Names what a table is written as, and made of. */
+  /** A Jackson mix-in that serializes a message table as its list of segments. */
   private abstract static class AsSegments {
     @JsonValue
     abstract List<MessageSegment> segments();
@@ -52,12 +53,12 @@ public final class MailboxWireCodecs extends ValueCodecs {
     }
   }
 
-  private <T, P extends MessageLite> void stored(
+  private <T, P extends MessageLite> void registerProtoCodec(
       Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
-    stored(type, write, bytes -> read.apply(parser.parseFrom(bytes)));
+    registerProtoCodec(type, write, bytes -> read.apply(parser.parseFrom(bytes)));
   }
 
-  private <T> void stored(
+  private <T> void registerProtoCodec(
       Class<T> type,
       Function<T, ? extends MessageLite> write,
       VersionedSerializer.Decoder<T> read) {

@@ -13,18 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the commands that read messages while a recovered mailbox's are not loaded, and has them
- * loaded in the background. Opening the mailbox, its status and plain appends pass. Owned by the
- * mailbox's actor and used only on its thread.
+ * Stashes the commands that read messages while a recovered mailbox's messages are not loaded, and
+ * loads them in the background. Opening the mailbox, status queries and plain appends are not held.
+ * Owned by the mailbox's actor and used only on its thread.
  */
 final class MessageLoadGate {
   private static final Logger log = LoggerFactory.getLogger(MessageLoadGate.class);
 
   private final ActorContext<MailboxCommand> context;
-  private final CommandStash<MailboxCommand> waiting = new CommandStash<>();
+  private final CommandStash<MailboxCommand> waitingCommands = new CommandStash<>();
   private boolean isLoading;
 
-  /** Only recovery makes segments that are not loaded, so this never changes back. */
+  /** Only recovery creates unloaded segments, so this never changes back to false. */
   private boolean isLoaded;
 
   MessageLoadGate(ActorContext<MailboxCommand> context) {
@@ -36,7 +36,7 @@ final class MessageLoadGate {
    * or {@link Signal#NOT_LOADED}.
    */
   boolean holds(MailboxCommand command, MailboxState state) {
-    // While a load runs all wait, so that commands keep their order.
+    // While a load runs all commands wait, so that they keep their order.
     if (!isLoading) {
       isLoaded = isLoaded || state.messages().isLoaded();
       if (isLoaded || !readsMessages(command)) {
@@ -44,24 +44,24 @@ final class MessageLoadGate {
       }
       load(state);
     }
-    waiting.hold(command);
+    waitingCommands.hold(command);
     return true;
   }
 
-  /** The load has ended; returns the commands that waited for it. */
+  /** Returns the stashed commands after the load has completed. */
   List<MailboxCommand> release() {
     isLoading = false;
-    return waiting.release();
+    return waitingCommands.release();
   }
 
   boolean isIdle() {
     return !isLoading;
   }
 
-  /** The load has failed, or the actor ends. */
+  /** Fails the stashed commands; called when the load fails or the actor stops. */
   void refuseAll() {
     isLoading = false;
-    waiting.refuseAll();
+    waitingCommands.refuseAll();
   }
 
   private void load(MailboxState state) {
@@ -77,7 +77,7 @@ final class MessageLoadGate {
         });
   }
 
-  /** True unless the command is known not to. */
+  /** Whether a command may read messages. True unless it is known not to. */
   static boolean readsMessages(MailboxCommand command) {
     if (command instanceof Append append) {
       // A new keyword may start a search for those that are no longer in use.

@@ -20,35 +20,37 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * retried. Owned by the mailbox's actor and used only on its thread.
  */
 final class MessageTransferSender {
-  private final MailboxCollaborators neighbours;
+  private final MailboxCollaborators collaborators;
   private final ActorContext<MailboxCommand> context;
 
-  /** Moves whose target has been asked and has not answered. */
-  private final Set<ContentId> movesUnderWay = new HashSet<>();
+  /** Moves that were sent to their target and not answered yet. */
+  private final Set<ContentId> movesInFlight = new HashSet<>();
 
-  MessageTransferSender(MailboxCollaborators neighbours, ActorContext<MailboxCommand> context) {
-    this.neighbours = neighbours;
+  MessageTransferSender(MailboxCollaborators collaborators, ActorContext<MailboxCommand> context) {
+    this.collaborators = collaborators;
     this.context = context;
   }
 
-  /** What is not answered is not known to have happened: the same copy may be asked for again. */
+  /**
+   * Sends a copy to its target. Without a reply the outcome is unknown, and the caller may retry.
+   */
   void copy(MailboxState source, Copy copy) {
-    offer(source, copy.operation(), false, copy.uids(), copy.target())
+    send(source, copy.operation(), false, copy.uids(), copy.target())
         .exceptionally(failure -> EntityReply.unavailable())
         .thenAccept(copy.replyTo()::tell);
   }
 
-  /** Makes the offers of all moves that were started and whose target has not been asked. */
+  /** Sends each started move that is not already in flight to its target. */
   void move(MailboxState source) {
     source.moves().keySet().stream()
-        .filter(movesUnderWay::add)
+        .filter(movesInFlight::add)
         .forEach(operation -> move(source, operation));
   }
 
   private void move(MailboxState source, ContentId operation) {
     MailboxState.Move move = source.moves().get(operation);
     context.pipeToSelf(
-        offer(source, operation, true, move.uids(), move.target()),
+        send(source, operation, true, move.uids(), move.target()),
         (answer, failure) ->
             new MoveAnswered(
                 operation,
@@ -56,15 +58,15 @@ final class MessageTransferSender {
                 context.getSystem().ignoreRef()));
   }
 
-  /** The target of a move has answered, or has not been reached. */
+  /** Notes that a move's target has replied or could not be reached. */
   void onReply(ContentId operation) {
-    movesUnderWay.remove(operation);
+    movesInFlight.remove(operation);
   }
 
-  private CompletionStage<EntityReply<TransferResult>> offer(
+  private CompletionStage<EntityReply<TransferResult>> send(
       MailboxState source, ContentId operation, boolean isMove, UidSet uids, long target) {
     List<Message> messages = source.messages().stream(uids).toList();
-    return neighbours.receive(
+    return collaborators.receive(
         new MailboxId(source.id().account(), target),
         replyTo -> new Receive(operation, isMove, source.highestModseq(), messages, replyTo));
   }

@@ -15,30 +15,30 @@ import java.util.stream.LongStream;
 
 /** Computes the changes that a session has missed since it last saw a mailbox. */
 final class MissedChanges {
-  /** Of so many changed messages the whole view is hardly dearer. */
+  /** With more changed messages than this, sending the full view costs hardly more. */
   private static final int FULL_VIEW_THRESHOLD = 100_000;
 
   private MissedChanges() {}
 
-  /** How to tell a session that knows this much how a mailbox stands. */
-  static InitialState initialState(MailboxView view, Optional<SessionPosition> known) {
-    if (known.isEmpty()
-        || known.get().uidValidity() != view.uidValidity()
-        || known.get().modseq() > view.highestModseq()) {
+  /** The full view or the delta that brings a session at this position up to date. */
+  static InitialState initialState(MailboxView view, Optional<SessionPosition> position) {
+    if (position.isEmpty()
+        || position.get().uidValidity() != view.uidValidity()
+        || position.get().modseq() > view.highestModseq()) {
       return new InitialState.FullView(view);
     }
-    List<Message> changed = changedSince(view.messages(), known.get().modseq());
+    List<Message> changed = changedSince(view.messages(), position.get().modseq());
     return changed.size() > FULL_VIEW_THRESHOLD
         ? new InitialState.FullView(view)
         : new InitialState.Delta(
             new MailboxEvent.Missed(
-                known.get().modseq(),
-                known.get().uidNext(),
+                position.get().modseq(),
+                position.get().uidNext(),
                 view.highestModseq(),
                 view.uidNext(),
                 view.keywords(),
                 MessageTable.of(changed),
-                left(view.messages(), known.get())),
+                remainingUids(view.messages(), position.get())),
             view.messages().size());
   }
 
@@ -58,12 +58,12 @@ final class MissedChanges {
   }
 
   /**
-   * Which of the messages that the session knows are left. A message that went never comes back, so
-   * as many as it knows are the same.
+   * The known messages that still exist; empty if all do. An expunged message never returns, so an
+   * equal count means the same messages.
    */
-  private static Optional<UidSet> left(MessageTable table, SessionPosition known) {
-    int count = table.countBelow(known.uidNext());
-    return count == known.count()
+  private static Optional<UidSet> remainingUids(MessageTable table, SessionPosition position) {
+    int count = table.countBelow(position.uidNext());
+    return count == position.count()
         ? Optional.empty()
         : Optional.of(
             UidSet.ofAscending(LongStream.rangeClosed(1, count).map(n -> table.uid((int) n))));

@@ -15,52 +15,53 @@ import org.apache.pekko.actor.typed.ActorRef;
  * the emptying of a deleted mailbox. Owned by the mailbox's actor and used only on its thread.
  */
 final class PendingReplies {
-  private final Map<ContentId, List<ActorRef<EntityReply<TransferResult>>>> movers =
+  private final Map<ContentId, List<ActorRef<EntityReply<TransferResult>>>> moveWaiters =
       new HashMap<>();
-  private final List<ActorRef<EntityReply<Done>>> deleters = new ArrayList<>();
+  private final List<ActorRef<EntityReply<Done>>> deletionWaiters = new ArrayList<>();
 
-  /** Touch messages that are on their way elsewhere. */
-  private final CommandStash<Change<?>> behindMoves = new CommandStash<>();
+  /** Commands waiting because they touch messages that are being moved. */
+  private final CommandStash<Change<?>> blockedByMoves = new CommandStash<>();
 
-  void awaitMove(ContentId operation, ActorRef<EntityReply<TransferResult>> asker) {
-    movers.computeIfAbsent(operation, op -> new ArrayList<>()).add(asker);
+  void awaitMove(ContentId operation, ActorRef<EntityReply<TransferResult>> replyTo) {
+    moveWaiters.computeIfAbsent(operation, op -> new ArrayList<>()).add(replyTo);
   }
 
-  /** Has a command wait until a move has ended. */
+  /** Stashes a command until a move has ended. */
   void stashUntilMoved(Change<?> command) {
-    behindMoves.hold(command);
+    blockedByMoves.hold(command);
   }
 
   /**
-   * A move has ended.
+   * Replies to the callers of a move that has ended.
    *
-   * @return the commands that waited for one
+   * @return the stashed commands, to be processed again
    */
   List<Change<?>> onMoved(ContentId operation, EntityReply<TransferResult> answer) {
     tell(operation, answer);
-    return behindMoves.release();
+    return blockedByMoves.release();
   }
 
   private void tell(ContentId operation, EntityReply<TransferResult> answer) {
-    List<ActorRef<EntityReply<TransferResult>>> askers = movers.remove(operation);
-    if (askers != null) {
-      askers.forEach(asker -> asker.tell(answer));
+    List<ActorRef<EntityReply<TransferResult>>> waiters = moveWaiters.remove(operation);
+    if (waiters != null) {
+      waiters.forEach(replyTo -> replyTo.tell(answer));
     }
   }
 
-  void awaitDeletion(ActorRef<EntityReply<Done>> asker) {
-    deleters.add(asker);
+  void awaitDeletion(ActorRef<EntityReply<Done>> replyTo) {
+    deletionWaiters.add(replyTo);
   }
 
   void onDeleted() {
-    deleters.forEach(deleter -> deleter.tell(EntityReply.done(Done.getInstance())));
-    deleters.clear();
+    deletionWaiters.forEach(waiter -> waiter.tell(EntityReply.done(Done.getInstance())));
+    deletionWaiters.clear();
   }
 
-  /** The actor ends. */
+  /** Fails all waiting callers as unavailable; called when the actor stops. */
   void refuseAll() {
-    behindMoves.refuseAll();
-    List.copyOf(movers.keySet()).forEach(operation -> tell(operation, EntityReply.unavailable()));
-    deleters.forEach(deleter -> deleter.tell(EntityReply.unavailable()));
+    blockedByMoves.refuseAll();
+    List.copyOf(moveWaiters.keySet())
+        .forEach(operation -> tell(operation, EntityReply.unavailable()));
+    deletionWaiters.forEach(waiter -> waiter.tell(EntityReply.unavailable()));
   }
 }

@@ -17,16 +17,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class ReplicaMailboxReader {
   private final Store store;
-  private final ReplicaStateReader<MailboxState> states;
+  private final ReplicaStateReader<MailboxState> stateReader;
 
   public ReplicaMailboxReader(ActorSystem<?> system, Store store) {
     this.store = store;
-    this.states =
+    this.stateReader =
         new ReplicaStateReader<>(
             system, MailboxState.class, (state, event) -> ((MailboxChange) event).applyTo(state));
   }
 
-  /** The contents of all its messages, ascending, each once. */
+  /** The content ids of all the account's messages, ascending and distinct. */
   public List<ContentId> contents(AccountId account) {
     ReplicaReader replica = store.reader(store.partitionOf(account.key()));
     String prefix = ShardedMailboxes.TYPE.name() + "|" + account.key() + "/";
@@ -34,7 +34,7 @@ public final class ReplicaMailboxReader {
     return numbers.stream()
         .map(
             number ->
-                states.read(
+                stateReader.read(
                     replica,
                     prefix + number,
                     new VersionedState<>(

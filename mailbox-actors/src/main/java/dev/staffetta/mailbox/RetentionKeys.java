@@ -18,7 +18,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What a mailbox's events write for undelete, and for the expiry of Trash and Junk. */
+/**
+ * Builds the keys that a mailbox's events write for undelete, and for the expiry of Trash and Junk.
+ */
 final class RetentionKeys {
   /** A client that saves a draft expunges the old version within this time. */
   private static final Duration REPLACEMENT_WINDOW = Duration.ofMinutes(1);
@@ -58,7 +60,7 @@ final class RetentionKeys {
     return Optional.of(batch -> DeletedMessage.writeAll(batch, account, records));
   }
 
-  /** Notes when messages came into a mailbox that may be Trash or Junk; INBOX is neither. */
+  /** Records when messages arrived in a mailbox that may be Trash or Junk; INBOX is neither. */
   static Optional<KeyChange> arrival(String persistenceId, MailboxChange change) {
     long mailbox = Long.parseLong(persistenceId.substring(persistenceId.lastIndexOf('/') + 1));
     if (mailbox == MailboxId.INBOX) {

@@ -7,20 +7,20 @@ import dev.staffetta.model.MessageTable;
 import dev.staffetta.store.keys.ReplicaReader;
 import java.util.Map;
 
-/** A mailbox as a backup has it. */
+/** A mailbox as it is stored in a backup. */
 public final class SavedMailbox {
-  private final ReplicaReader records;
+  private final ReplicaReader backupReader;
   private final MailboxState state;
 
-  private SavedMailbox(ReplicaReader records, MailboxState state) {
-    this.records = records;
+  private SavedMailbox(ReplicaReader backupReader, MailboxState state) {
+    this.backupReader = backupReader;
     this.state = state;
   }
 
-  public static SavedMailbox read(ReplicaReader records, MailboxId id) {
+  public static SavedMailbox read(ReplicaReader backupReader, MailboxId id) {
     return new SavedMailbox(
-        records,
-        new DetachedStateReader(records, new MailboxSerializer())
+        backupReader,
+        new DetachedStateReader(backupReader, new MailboxSerializer())
             .read(
                 "Mailbox|" + id,
                 MailboxState.class,
@@ -28,7 +28,7 @@ public final class SavedMailbox {
                 (state, event) -> ((MailboxChange) event).applyTo(state)));
   }
 
-  /** 0 if nothing was ever written to it. */
+  /** The UIDVALIDITY; 0 if nothing was ever written to the mailbox. */
   public long uidValidity() {
     return state.visibleUidValidity();
   }
@@ -37,13 +37,16 @@ public final class SavedMailbox {
     return state.uidNext();
   }
 
-  /** In UID order, without those that an unfinished move has put into its target already. */
+  /**
+   * The messages in UID order, except those that an unfinished move has already copied to its
+   * target.
+   */
   public MessageTable messages() {
     MessageTable messages =
         state.stage() == MailboxState.Stage.OPEN ? state.messages() : MessageTable.EMPTY;
     for (Map.Entry<ContentId, MailboxState.Move> move : state.moves().entrySet()) {
       MailboxId target = new MailboxId(state.id().account(), move.getValue().target());
-      if (read(records, target).state.transfers().find(move.getKey()).isPresent()) {
+      if (read(backupReader, target).state.transfers().find(move.getKey()).isPresent()) {
         messages = messages.without(move.getValue().uids());
       }
     }

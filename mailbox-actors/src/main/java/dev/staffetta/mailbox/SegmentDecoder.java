@@ -14,25 +14,27 @@ import java.util.List;
 /**
  * Decodes a {@code Segment} of {@code mailbox.proto} straight into its columns. A large mailbox is
  * decoded once after a start, before the JIT has compiled anything, so this uses one short loop for
- * each column and no object for each message. It expects what protobuf writes: each column packed,
- * and in one piece.
+ * each column and no object for each message. It expects what protobuf writes: each column packed
+ * and contiguous.
  */
 final class SegmentDecoder {
   private static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
-  private static final int FIELDS = Segment.SAVE_DATE_STEPS_FIELD_NUMBER + 1;
+  private static final int FIELD_COUNT = Segment.SAVE_DATE_STEPS_FIELD_NUMBER + 1;
 
   private final byte[] bytes;
 
-  /** Where the value of each field begins, and its length; 0: it is absent. */
-  private final int[] starts = new int[FIELDS];
+  /** The offset and length of each field's value, by field number; 0 if the field is absent. */
+  private final int[] fieldOffsets = new int[FIELD_COUNT];
 
-  private final int[] lengths = new int[FIELDS];
+  private final int[] fieldLengths = new int[FIELD_COUNT];
 
   private SegmentDecoder(byte[] bytes) {
     this.bytes = bytes;
   }
 
   /**
+   * Decodes a segment.
+   *
    * @throws IOException if the bytes are not a segment
    */
   static MessageSegment decode(byte[] bytes) throws IOException {
@@ -45,24 +47,24 @@ final class SegmentDecoder {
     CodedInputStream in = CodedInputStream.newInstance(bytes);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       int field = WireFormat.getTagFieldNumber(tag);
-      if (field >= FIELDS) {
+      if (field >= FIELD_COUNT) {
         in.skipField(tag);
       } else if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED
-          || starts[field] != 0) {
+          || fieldOffsets[field] != 0) {
         throw new IOException("column " + field + " is not packed in one piece");
       } else {
-        lengths[field] = in.readRawVarint32();
-        starts[field] = in.getTotalBytesRead();
-        in.skipRawBytes(lengths[field]);
+        fieldLengths[field] = in.readRawVarint32();
+        fieldOffsets[field] = in.getTotalBytesRead();
+        in.skipRawBytes(fieldLengths[field]);
       }
     }
   }
 
   private MessageSegment segment() throws IOException {
-    int contentBytes = lengths[Segment.CONTENTS_FIELD_NUMBER];
+    int contentBytes = fieldLengths[Segment.CONTENTS_FIELD_NUMBER];
     int count = contentBytes / CONTENT_ID_BYTES;
     long[] contents = new long[2 * count];
-    ByteBuffer.wrap(bytes, starts[Segment.CONTENTS_FIELD_NUMBER], contentBytes)
+    ByteBuffer.wrap(bytes, fieldOffsets[Segment.CONTENTS_FIELD_NUMBER], contentBytes)
         .asLongBuffer()
         .get(contents);
     return MessageColumns.wrap(
@@ -73,29 +75,29 @@ final class SegmentDecoder {
         column(Segment.SIZES_FIELD_NUMBER, count),
         signedSums(column(Segment.DATE_STEPS_FIELD_NUMBER, count)),
         contents,
-        lengths[Segment.SAVE_DATE_STEPS_FIELD_NUMBER] == 0
+        fieldLengths[Segment.SAVE_DATE_STEPS_FIELD_NUMBER] == 0
             ? new long[0]
             : signedSums(column(Segment.SAVE_DATE_STEPS_FIELD_NUMBER, count)));
   }
 
   private List<Keywords> keywords(int count) throws IOException {
     int field = Segment.KEYWORDS_FIELD_NUMBER;
-    return lengths[field] == 0
+    return fieldLengths[field] == 0
         ? List.of()
         : KeywordCodec.keywords(
-            KeywordSets.parser().parseFrom(bytes, starts[field], lengths[field]), count);
+            KeywordSets.parser().parseFrom(bytes, fieldOffsets[field], fieldLengths[field]), count);
   }
 
   private long[] column(int field, int count) throws IOException {
     long[] values = new long[count];
-    int end = starts[field] + lengths[field];
-    if (!readVarints(bytes, starts[field], end, values)) {
+    int end = fieldOffsets[field] + fieldLengths[field];
+    if (!readVarints(bytes, fieldOffsets[field], end, values)) {
       throw new IOException("column " + field + " does not have " + count + " values");
     }
     return values;
   }
 
-  /** Whether the range holds exactly as many values as the array. */
+  /** Fills the array with varints, and returns whether the range held exactly that many. */
   private static boolean readVarints(byte[] bytes, int from, int end, long[] values) {
     int count = 0;
     long value = 0;
@@ -122,7 +124,7 @@ final class SegmentDecoder {
     return steps;
   }
 
-  /** The steps are in protobuf's ZigZag encoding. */
+  /** Computes the running sums of deltas in protobuf's ZigZag encoding. */
   private static long[] signedSums(long[] steps) {
     long sum = 0;
     for (int i = 0; i < steps.length; i++) {

@@ -61,17 +61,17 @@ public final class ShardedMailboxImports implements MailboxImports {
   private static final int BATCH_MESSAGES = 500;
   private static final Duration BATCH_DELAY = Duration.ofSeconds(10);
 
-  /** Large messages that are written to the store at the same time. */
+  /** How many large messages are written to the store concurrently. */
   private static final int PARALLEL_UPLOADS = 8;
 
   private static final int RECORD_BATCHES_PER_READ = 4;
 
   private final EntitySharding shards;
   private final Store store;
-  private final StoredContentStore contents;
+  private final StoredContentStore contentStore;
   private final Mailboxes mailboxes;
   private final DomainQuotas quotas;
-  private final RollingUpgradeGate upgrade;
+  private final RollingUpgradeGate upgradeGate;
   private final Materializer materializer;
   private final ImportReservations reservations = new ImportReservations();
 
@@ -79,15 +79,15 @@ public final class ShardedMailboxImports implements MailboxImports {
       ActorSystem<?> system,
       EntitySharding shards,
       Store store,
-      StoredContentStore contents,
+      StoredContentStore contentStore,
       Mailboxes mailboxes,
       DomainQuotas quotas) {
     this.shards = shards;
     this.store = store;
-    this.contents = contents;
+    this.contentStore = contentStore;
     this.mailboxes = mailboxes;
     this.quotas = quotas;
-    this.upgrade = new RollingUpgradeGate(system);
+    this.upgradeGate = new RollingUpgradeGate(system);
     this.materializer = Materializer.matFromSystem(system);
   }
 
@@ -99,7 +99,7 @@ public final class ShardedMailboxImports implements MailboxImports {
 
   @Override
   public CompletionStage<Status> append(MailboxId id, Status from, Source<Incoming, ?> messages) {
-    // What a failed stream still has in its buffers is released at the end.
+    // Messages that a failed stream still has in its buffers are released at the end.
     Set<SpooledMessage> held = ConcurrentHashMap.newKeySet();
     Set<ContentId> unreferenced = ConcurrentHashMap.newKeySet();
     ImportReservations.Request reserved = reservations.open(id.account());
@@ -112,8 +112,8 @@ public final class ShardedMailboxImports implements MailboxImports {
                 quotas.quota(id.account()),
                 (current, quota) -> new AtomicLong(quota.limit() - quota.used()));
     return messages
-        // Large messages are stored ahead of their batch. Dropping it would leave them on the disk,
-        // outside the quota.
+        // On an input failure, finish the current batch: its large messages are stored already, and
+        // dropping it would leave them on disk, outside the quota.
         .recoverWithRetries(
             1,
             new PFBuilder<Throwable, Source<Incoming, NotUsed>>()
@@ -136,7 +136,9 @@ public final class ShardedMailboxImports implements MailboxImports {
             incoming ->
                 isOwnExport(id, from, incoming)
                     .thenApply(isPresent -> new Candidate(incoming, isPresent)))
-        .mapAsync(1, candidate -> room.thenCompose(left -> admit(id, candidate, left, reserved)))
+        .mapAsync(
+            1,
+            candidate -> room.thenCompose(freeBytes -> admit(id, candidate, freeBytes, reserved)))
         // The messages before the first one that does not fit are still stored.
         .takeWhile(
             admitted -> {
@@ -151,7 +153,7 @@ public final class ShardedMailboxImports implements MailboxImports {
                     .whenComplete(
                         (prepared, failure) -> {
                           SpooledMessage message = candidate.incoming().message();
-                          if (!candidate.isPresent() && !contents.isInline(message)) {
+                          if (!candidate.isPresent() && !contentStore.isInline(message)) {
                             unreferenced.add(message.content());
                           }
                           held.remove(message);
@@ -171,8 +173,8 @@ public final class ShardedMailboxImports implements MailboxImports {
                           .flatMap(p -> p.message().stream())
                           .map(ImportedMessage::content)
                           .toList();
-                  // Before the quota counts them, so that nothing is refused for being counted
-                  // twice.
+                  // Release the reservations before the quota counts the messages, so that nothing
+                  // is refused for being counted twice.
                   written.forEach(reserved::release);
                   return write(id, status, batch)
                       .thenApply(
@@ -201,11 +203,14 @@ public final class ShardedMailboxImports implements MailboxImports {
             });
   }
 
-  /** Otherwise they would stay for the grace time, outside the quota. */
+  /**
+   * Has unreferenced contents swept soon. Otherwise they would stay for the grace period, outside
+   * the quota.
+   */
   private void discard(MailboxId id, Set<ContentId> unreferenced) {
     for (ContentId content : List.copyOf(unreferenced)) {
       if (unreferenced.remove(content)) {
-        contents.sweepSoon(id.account(), content);
+        contentStore.sweepSoon(id.account(), content);
       }
     }
   }
@@ -220,22 +225,29 @@ public final class ShardedMailboxImports implements MailboxImports {
             (quota, inDomain) -> Math.min(quota.limit() - quota.used(), inDomain))
         .thenCombine(
             exported(id, from, original),
-            (room, own) -> Math.max(room, own.map(MessageSummary::size).orElse(0L)));
+            (room, existing) -> Math.max(room, existing.map(MessageSummary::size).orElse(0L)));
   }
 
-  /** Refuses before anything is stored what the mailbox would refuse with the first batch. */
+  /**
+   * Checks the import position before anything is stored, because the mailbox would refuse the
+   * first batch anyway.
+   */
   private CompletionStage<Void> requirePosition(MailboxId id, Status from) {
     return begin(id, new SourceFolder(0, 0, 0))
         .thenAccept(now -> ImportDecisions.requirePosition(now.position(), from.position()));
   }
 
   /**
+   * An incoming message.
+   *
    * @param isPresent whether the mailbox has it already
    */
   private record Candidate(Incoming incoming, boolean isPresent) {}
 
   /**
-   * @param message empty: the mailbox has it already
+   * A message that is ready for its batch.
+   *
+   * @param message empty if the mailbox has it already
    */
   private record Prepared(MessageOriginal original, Optional<ImportedMessage> message) {
     long weightInBytes() {
@@ -249,8 +261,8 @@ public final class ShardedMailboxImports implements MailboxImports {
   }
 
   /**
-   * Empty if the message does not fit. A large one is stored ahead of its batch, so the quota is
-   * read again for it: other requests may have used the room.
+   * Checks a message against the quotas; empty if it does not fit. A large one is stored ahead of
+   * its batch, so the quota is read again for it: other requests may have used the space.
    *
    * @param room what the account's quota leaves for the rest of the request
    */
@@ -265,7 +277,7 @@ public final class ShardedMailboxImports implements MailboxImports {
     }
     String domain = id.account().domain();
     CompletionStage<Long> inAccount =
-        contents.isInline(message)
+        contentStore.isInline(message)
             ? CompletableFuture.completedStage(Quotas.UNLIMITED)
             : quotas.quota(id.account()).thenApply(quota -> quota.limit() - quota.used());
     return inAccount
@@ -282,24 +294,30 @@ public final class ShardedMailboxImports implements MailboxImports {
     if (candidate.isPresent()) {
       return CompletableFuture.completedStage(new Prepared(original, Optional.empty()));
     }
-    // An inline message has its turn with its batch.
-    return (contents.isInline(message)
-            ? contents.write(id.account(), message)
-            : contents
+    // An inline message passes write admission together with its batch.
+    return (contentStore.isInline(message)
+            ? contentStore.write(id.account(), message)
+            : contentStore
                 .admission()
-                .write(id.account(), message.size(), () -> contents.write(id.account(), message)))
+                .write(
+                    id.account(), message.size(), () -> contentStore.write(id.account(), message)))
         .thenApply(small -> new ImportedMessage(original, message.content(), message.size(), small))
         .thenApply(stored -> new Prepared(original, Optional.of(stored)));
   }
 
-  /** Equal numbers can be a coincidence, so the message's size and structure are compared too. */
+  /**
+   * Whether this message was exported from this very mailbox. Equal UIDs can be a coincidence, so
+   * size and structure are compared too.
+   */
   private CompletionStage<Boolean> isOwnExport(MailboxId id, Status from, Incoming incoming) {
     return exported(id, from, incoming.original())
         .thenApply(
             found ->
                 found
                     .filter(
-                        own -> Arrays.equals(own.toBytes(), incoming.message().summary().toBytes()))
+                        existing ->
+                            Arrays.equals(
+                                existing.toBytes(), incoming.message().summary().toBytes()))
                     .isPresent());
   }
 
@@ -313,7 +331,7 @@ public final class ShardedMailboxImports implements MailboxImports {
     }
     return mailboxes
         .contents(id, UidSet.of(original.uid()), 1)
-        .thenCompose(found -> contents.summaries(id.account(), found))
+        .thenCompose(found -> contentStore.summaries(id.account(), found))
         .thenApply(found -> found.stream().findFirst());
   }
 
@@ -325,7 +343,7 @@ public final class ShardedMailboxImports implements MailboxImports {
             .map(p -> new ImportRecord(p.original().uid(), p.original()))
             .toList();
     long sizeInBytes = batch.stream().mapToLong(Prepared::weightInBytes).sum();
-    return contents
+    return contentStore
         .admission()
         .write(id.account(), sizeInBytes, () -> write(id, from, messages, present))
         .thenApply(
@@ -344,7 +362,7 @@ public final class ShardedMailboxImports implements MailboxImports {
     return roomForRecords(id, messages)
         .thenApply(
             room ->
-                upgrade.isOpen(Feature.IMPORT_RECORD_QUOTA)
+                upgradeGate.isOpen(Feature.IMPORT_RECORD_QUOTA)
                     ? OptionalLong.of(room)
                     : OptionalLong.empty())
         .thenCompose(
@@ -408,7 +426,7 @@ public final class ShardedMailboxImports implements MailboxImports {
 
   private CompletionStage<Status> ask(
       MailboxId id, Function<ActorRef<EntityReply<Status>>, MailboxCommand> command) {
-    return upgrade.orRefuse(
+    return upgradeGate.orRefuse(
         Feature.IMPORT,
         () -> shards.ask(shards.entity(ShardedMailboxes.TYPE, id.toString()), command));
   }

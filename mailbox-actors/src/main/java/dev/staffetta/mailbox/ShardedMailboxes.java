@@ -44,35 +44,37 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** {@link Mailboxes} over the {@link Mailbox} entities. */
 public final class ShardedMailboxes implements Mailboxes {
-  /** Names the entities. */
+  /** The entity type of mailboxes. */
   public static final EntityTypeKey<MailboxCommand> TYPE =
       EntityTypeKey.create(MailboxCommand.class, "Mailbox");
 
-  /** The highest that there can be (RFC 9051 2.3.1.1). */
+  /** The highest possible UIDVALIDITY (RFC 9051 2.3.1.1), which matches every mailbox. */
   private static final long ANY_UID_VALIDITY = 0xFFFF_FFFFL;
 
   private final EntitySharding shards;
-  private final EntitySharding.Timeouts timeout;
-  private final StoredContentStore contents;
-  private final Duration renewAfter;
-  private final Function<AccountId, CompletionStage<Optional<Retention>>> retentions;
+  private final EntitySharding.Timeouts timeouts;
+  private final StoredContentStore contentStore;
+  private final Duration renewalInterval;
+  private final Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup;
 
   /**
-   * @param renewAfter before a subscription is renewed although nothing seems to have happened
-   * @param retentions for how long the messages are kept that an account expunges now
+   * Creates the service.
+   *
+   * @param renewalInterval how often a subscription is renewed even though no failure was noticed
+   * @param retentionLookup how long an account currently retains expunged messages
    */
   public ShardedMailboxes(
       EntitySharding shards,
-      EntitySharding.Timeouts timeout,
-      StoredContentStore contents,
-      Duration renewAfter,
-      Function<AccountId, CompletionStage<Optional<Retention>>> retentions) {
+      EntitySharding.Timeouts timeouts,
+      StoredContentStore contentStore,
+      Duration renewalInterval,
+      Function<AccountId, CompletionStage<Optional<Retention>>> retentionLookup) {
 
     this.shards = shards;
-    this.timeout = timeout;
-    this.contents = contents;
-    this.renewAfter = renewAfter;
-    this.retentions = retentions;
+    this.timeouts = timeouts;
+    this.contentStore = contentStore;
+    this.renewalInterval = renewalInterval;
+    this.retentionLookup = retentionLookup;
   }
 
   @Override
@@ -85,8 +87,8 @@ public final class ShardedMailboxes implements Mailboxes {
         shards.leaderWatch(entity(id)),
         access,
         listener,
-        timeout,
-        renewAfter);
+        timeouts,
+        renewalInterval);
   }
 
   @Override
@@ -100,10 +102,10 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   @Override
-  public CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int most) {
+  public CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int limit) {
     return shards
         .<MailboxCommand, MailboxCommand.Contents>ask(
-            entity(id), replyTo -> new GetContents(UidSets.first(uids), most, replyTo))
+            entity(id), replyTo -> new GetContents(UidSets.first(uids), limit, replyTo))
         .thenApply(MailboxCommand.Contents::ids);
   }
 
@@ -118,7 +120,9 @@ public final class ShardedMailboxes implements Mailboxes {
     return append(id, 0, message, flags, internalDate);
   }
 
-  /** A node of the release before appends only: there the old message is removed afterwards. */
+  /**
+   * A node of the previous release only appends, so the old message is also expunged afterwards.
+   */
   @Override
   public CompletionStage<Appended> replace(
       MailboxId id, long uid, SpooledMessage message, Set<String> flags, Instant internalDate) {
@@ -139,7 +143,7 @@ public final class ShardedMailboxes implements Mailboxes {
       SpooledMessage message,
       Set<String> flags,
       Instant internalDate) {
-    return contents
+    return contentStore
         .admission()
         .write(
             id.account(),
@@ -153,11 +157,11 @@ public final class ShardedMailboxes implements Mailboxes {
       SpooledMessage message,
       Set<String> flags,
       Instant internalDate) {
-    return contents
+    return contentStore
         .write(id.account(), message)
         .thenCompose(
             small -> {
-              Optional<CompressedContent> compressed = small.flatMap(contents::compress);
+              Optional<CompressedContent> compressed = small.flatMap(contentStore::compress);
               Optional<SmallContent> plain = compressed.isPresent() ? Optional.empty() : small;
               return shards.ask(
                   entity(id),
@@ -175,25 +179,34 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   /**
-   * The mailbox takes them as it takes copies, which is all or none. Where it has no room for their
-   * keywords it is asked again, for those that it knows, and then for none.
+   * Adds the messages atomically, like a copy. If the mailbox has no room for their keywords,
+   * retries with only the keywords that it knows, and then with none.
    */
   @Override
   public CompletionStage<Appended> append(
       MailboxId id, List<Message> messages, ContentId operation) {
-    return received(id, operation, messages, messages)
+    return sendReceive(id, operation, messages, messages)
         .exceptionallyCompose(
             failure ->
-                view(ifFull(failure, id))
+                view(rethrowUnlessLimit(failure, id))
                     .thenCompose(
-                        view -> received(id, operation, messages, only(view.keywords(), messages))))
+                        view ->
+                            sendReceive(
+                                id,
+                                operation,
+                                messages,
+                                withOnlyKeywords(view.keywords(), messages))))
         .exceptionallyCompose(
             failure ->
-                received(ifFull(failure, id), operation, messages, only(List.of(), messages)));
+                sendReceive(
+                    rethrowUnlessLimit(failure, id),
+                    operation,
+                    messages,
+                    withOnlyKeywords(List.of(), messages)));
   }
 
-  /** The mailbox, if it was full of something; fails otherwise as it did. */
-  private static MailboxId ifFull(Throwable failure, MailboxId id) {
+  /** Returns the mailbox id if the failure is a LIMIT refusal, and rethrows any other. */
+  private static MailboxId rethrowUnlessLimit(Throwable failure, MailboxId id) {
     Refusal refusal = Refusal.of(failure);
     if (refusal.code() != Refusal.Code.LIMIT) {
       throw refusal;
@@ -201,8 +214,8 @@ public final class ShardedMailboxes implements Mailboxes {
     return id;
   }
 
-  /** These messages with no other keywords. */
-  private static List<Message> only(List<String> keywords, List<Message> messages) {
+  /** Returns the messages with only the given keywords kept. */
+  private static List<Message> withOnlyKeywords(List<String> keywords, List<Message> messages) {
     Keywords kept = Keywords.of(keywords);
     return messages.stream()
         .map(
@@ -214,8 +227,8 @@ public final class ShardedMailboxes implements Mailboxes {
         .toList();
   }
 
-  private CompletionStage<Appended> received(
-      MailboxId id, ContentId operation, List<Message> meant, List<Message> messages) {
+  private CompletionStage<Appended> sendReceive(
+      MailboxId id, ContentId operation, List<Message> requested, List<Message> messages) {
     List<Message> numbered = new ArrayList<>(messages.size());
     for (Message message : messages) {
       numbered.add(
@@ -233,12 +246,12 @@ public final class ShardedMailboxes implements Mailboxes {
             entity(id),
             replyTo -> new MailboxCommand.Receive(operation, false, 0, numbered, replyTo));
     return transfer.thenApply(
-        there ->
+        result ->
             new Appended(
-                there.targetUidValidity(),
-                there.targetFirstUid(),
-                there.targetModseq(),
-                !messages.equals(meant)));
+                result.targetUidValidity(),
+                result.targetFirstUid(),
+                result.targetModseq(),
+                !messages.equals(requested)));
   }
 
   @Override
@@ -277,7 +290,7 @@ public final class ShardedMailboxes implements Mailboxes {
 
   @Override
   public CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
-    return retentions
+    return retentionLookup
         .apply(id.account())
         .thenCompose(retention -> expunge(id, which, retention, List.of()));
   }
@@ -301,7 +314,7 @@ public final class ShardedMailboxes implements Mailboxes {
 
   /**
    * Completes when nothing is left of a mailbox that its account no longer has. Not for INBOX,
-   * whose number is used again.
+   * whose number is reused.
    */
   public CompletionStage<Void> completeDeletion(MailboxId id) {
     return shards
@@ -310,7 +323,7 @@ public final class ShardedMailboxes implements Mailboxes {
         .thenAccept(done -> {});
   }
 
-  /** As much of it as fits one message. */
+  /** The first part of an expunge that fits into one message between nodes. */
   private static Expunge first(Expunge which) {
     if (which instanceof Expunge.DeletedAmong among) {
       return new Expunge.DeletedAmong(UidSets.first(among.uids()));
@@ -320,7 +333,7 @@ public final class ShardedMailboxes implements Mailboxes {
         : which;
   }
 
-  /** What is left of it then; empty: nothing. */
+  /** The remainder of an expunge after its first part; empty if there is none. */
   private static Optional<Expunge> rest(Expunge which) {
     if (which instanceof Expunge.DeletedAmong among) {
       UidSet rest = UidSets.without(among.uids(), UidSets.first(among.uids()));
@@ -368,12 +381,14 @@ public final class ShardedMailboxes implements Mailboxes {
                   : UidSets.above(uids, UidSets.last(transfer.source()));
           return rest.isEmpty()
               ? CompletableFuture.completedStage(copied(all))
-              : move(from, rest, to, next(operation), all);
+              : move(from, rest, to, nextOperation(operation), all);
         });
   }
 
-  /** The operation that carries on where another stopped; the same whoever asks. */
-  private static ContentId next(ContentId operation) {
+  /**
+   * The operation id for the next part of a move. It is deterministic, so retries use the same ids.
+   */
+  private static ContentId nextOperation(ContentId operation) {
     return new ContentId(operation.high(), operation.low() + 1);
   }
 

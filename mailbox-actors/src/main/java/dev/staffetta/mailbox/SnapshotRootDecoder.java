@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Decodes a {@code Head} of {@code mailbox.proto}. Nearly all of a busy mailbox's is the {@link
- * AppendDeduplicationIndex}, which only an append needs; those entries are skipped here, and
- * decoded when they are first looked at.
+ * Decodes a {@code Head} of {@code mailbox.proto}. Nearly all of a busy mailbox's head is the
+ * {@link AppendDeduplicationIndex}, which only an append needs; those entries are skipped here, and
+ * decoded on first use.
  */
 final class SnapshotRootDecoder {
   private static final int PLACED_TAG =
@@ -19,11 +19,13 @@ final class SnapshotRootDecoder {
   private SnapshotRootDecoder() {}
 
   /**
+   * Decodes a snapshot root.
+   *
    * @throws IOException if the bytes are not a root
    */
   static MailboxSnapshotRoot decode(byte[] bytes) throws IOException {
     int first = firstEntry(bytes);
-    AppendDeduplicationIndex placed = AppendDeduplicationIndex.NONE;
+    AppendDeduplicationIndex recentAppends = AppendDeduplicationIndex.NONE;
     int at = first;
     while (isEntry(bytes, at)) {
       int from = at;
@@ -32,7 +34,7 @@ final class SnapshotRootDecoder {
         at += 2 + bytes[at + 1];
       }
       int length = at - from;
-      placed = placed.plusChunk(count, () -> entries(bytes, from, length));
+      recentAppends = recentAppends.plusChunk(count, () -> entries(bytes, from, length));
     }
     if (at > bytes.length) {
       throw new IOException("the last entry is truncated");
@@ -42,7 +44,7 @@ final class SnapshotRootDecoder {
             .mergeFrom(bytes, 0, first)
             .mergeFrom(bytes, at, bytes.length - at)
             .build();
-    return MailboxSnapshotCodec.head(rest, placed.plusAll(entries(rest)));
+    return MailboxSnapshotCodec.head(rest, recentAppends.plusAll(entries(rest)));
   }
 
   /** The offset of the first entry; the length if there is none. */
@@ -56,7 +58,7 @@ final class SnapshotRootDecoder {
     return at;
   }
 
-  /** An entry's tag and length take one byte each. */
+  /** Whether a deduplication entry starts at this offset. Its tag and length take one byte each. */
   private static boolean isEntry(byte[] bytes, int at) {
     return at + 1 < bytes.length && bytes[at] == PLACED_TAG && bytes[at + 1] >= 0;
   }

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** The reply to a subscription, sent in chunks: either a full view or the missed changes. */
 @JsonTypeName("SubscribedParcel")
 record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscribed> {
-  /** A range takes some 2 to 6 bytes. */
+  /** Keeps a chunk small, given that a range takes some 2 to 6 bytes. */
   private static final int RANGES_PER_CHUNK = 30_000;
 
   @Override
@@ -45,7 +45,7 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
             event.uidNext(),
             event.keywords(),
             MessageTable.EMPTY,
-            event.left().map(left -> UidSet.EMPTY)),
+            event.left().map(remaining -> UidSet.EMPTY)),
         missed.count(),
         value.recentFrom(),
         value.mailbox());
@@ -55,7 +55,8 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
   public int parts() {
     return value.standing() instanceof InitialState.FullView whole
         ? MailboxViewChunkedReply.chunkCount(whole.view().messages())
-        : partsOfChanged() + (leftRanges().size() + RANGES_PER_CHUNK - 1) / RANGES_PER_CHUNK;
+        : changedChunkCount()
+            + (remainingRanges().size() + RANGES_PER_CHUNK - 1) / RANGES_PER_CHUNK;
   }
 
   @Override
@@ -65,19 +66,19 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
         : CompletableFuture.completedStage(null);
   }
 
-  /** What changed comes first, then what is left. */
+  /** The chunks of changed messages come first, then those of the remaining UIDs. */
   @Override
   public EntityMessage chunk(int number) {
     if (value.standing() instanceof InitialState.FullView whole) {
       return MailboxViewChunkedReply.chunkOf(whole.view().messages(), number);
     }
-    if (number < partsOfChanged()) {
+    if (number < changedChunkCount()) {
       return new DeltaChunk(
           MailboxViewChunkedReply.chunkOf(missed().event().changed(), number).segments(),
           UidSet.EMPTY);
     }
-    List<UidSet.Range> ranges = leftRanges();
-    int first = (number - partsOfChanged()) * RANGES_PER_CHUNK;
+    List<UidSet.Range> ranges = remainingRanges();
+    int first = (number - changedChunkCount()) * RANGES_PER_CHUNK;
     return new DeltaChunk(
         List.of(),
         new UidSet(ranges.subList(first, Math.min(first + RANGES_PER_CHUNK, ranges.size()))));
@@ -87,18 +88,18 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
     return (InitialState.Delta) value.standing();
   }
 
-  private int partsOfChanged() {
+  private int changedChunkCount() {
     return MailboxViewChunkedReply.chunkCount(missed().event().changed());
   }
 
-  private List<UidSet.Range> leftRanges() {
+  private List<UidSet.Range> remainingRanges() {
     return missed().event().left().map(UidSet::ranges).orElse(List.of());
   }
 
   /**
-   * All of the mailbox.
+   * The header of a full view.
    *
-   * @param outline lets a session answer SELECT before it has fetched the parts
+   * @param outline lets a session answer SELECT before it has fetched the chunks
    */
   @JsonTypeName("SubscribedParcel.WholeLabel")
   record FullViewHeader(
@@ -117,9 +118,9 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
   }
 
   /**
-   * What was missed.
+   * The header of the missed changes.
    *
-   * @param head without messages; what is left is empty, if it is told at all
+   * @param head the event without messages; its set of remaining UIDs is empty, if present at all
    */
   @JsonTypeName("SubscribedParcel.MissedLabel")
   record DeltaHeader(
@@ -128,10 +129,10 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
     @Override
     public Subscribed assemble(List<EntityMessage> parts) {
       List<MessageSegment> changed = new ArrayList<>();
-      List<UidSet.Range> left = new ArrayList<>();
+      List<UidSet.Range> remaining = new ArrayList<>();
       for (EntityMessage part : parts) {
         changed.addAll(((DeltaChunk) part).changed());
-        left.addAll(((DeltaChunk) part).left().ranges());
+        remaining.addAll(((DeltaChunk) part).left().ranges());
       }
       MailboxEvent.Missed event =
           new MailboxEvent.Missed(
@@ -141,12 +142,12 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
               head.uidNext(),
               head.keywords(),
               MessageTable.ofSegments(changed),
-              head.left().isPresent() ? Optional.of(new UidSet(left)) : Optional.empty());
+              head.left().isPresent() ? Optional.of(new UidSet(remaining)) : Optional.empty());
       return new Subscribed(new InitialState.Delta(event, count), recentFrom, mailbox);
     }
   }
 
-  /** Some of what changed, and some of what is left. */
+  /** One chunk of changed messages and remaining UIDs. */
   @JsonTypeName("SubscribedParcel.MissedPart")
   record DeltaChunk(List<MessageSegment> changed, UidSet left) implements EntityMessage {
     DeltaChunk {

@@ -9,11 +9,11 @@ import java.util.List;
 /**
  * Enough of a mailbox's table to answer SELECT.
  *
- * @param summaries of the segments that are left out, ascending
- * @param segments the others, ascending: the one in which the \Recent messages begin, if any
+ * @param summaries the summaries of the omitted segments, ascending
+ * @param segments the included segments: the one in which the \Recent messages begin, if any
  */
 record TableOutline(List<SegmentSummary> summaries, List<MessageSegment> segments) {
-  /** At some 40 bytes a summary, the outline of so many fits into a message between nodes. */
+  /** The largest outline that fits into a message between nodes, at some 40 bytes per summary. */
   static final int MAX_SEGMENTS = 8192;
 
   TableOutline {

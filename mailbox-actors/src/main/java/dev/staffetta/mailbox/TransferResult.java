@@ -8,11 +8,11 @@ import java.util.stream.LongStream;
 /**
  * The result of a copy or move, as a mailbox records it. The new UIDs are consecutive.
  *
- * @param source UIDs taken
- * @param targetUidValidity of the mailbox that got them
- * @param targetFirstUid the new UID of the first of {@code source}; nothing was taken: its UIDNEXT
- * @param sourceModseq at which the source stands
- * @param targetModseq at which the target stands
+ * @param source the UIDs in the source mailbox
+ * @param targetUidValidity the UIDVALIDITY of the target mailbox
+ * @param targetFirstUid the new UID of the first message; the target's UIDNEXT if there was none
+ * @param sourceModseq the source's modseq afterwards
+ * @param targetModseq the target's modseq afterwards
  */
 @JsonTypeName("Transfer")
 public record TransferResult(
@@ -22,7 +22,7 @@ public record TransferResult(
     long sourceModseq,
     long targetModseq)
     implements EntityMessage {
-  /** Nothing was taken. */
+  /** The result when no message matched. */
   static TransferResult none(MailboxState source) {
     return new TransferResult(UidSet.EMPTY, 0, 0, source.highestModseq(), 0);
   }

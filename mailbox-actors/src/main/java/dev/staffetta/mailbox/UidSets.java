@@ -5,20 +5,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Arithmetic of UID sets: everything goes over ranges, so {@code 1:4294967295} costs one step. */
+/** Operations on UID sets. All work on ranges, so {@code 1:4294967295} costs one step. */
 final class UidSets {
-  /** Every UID there can be (RFC 9051 9, nz-number). */
+  /** All possible UIDs (RFC 9051 9, nz-number). */
   static final UidSet ALL = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
 
-  /** In one message. */
+  /** The maximum number of ranges in one message between nodes. */
   static final int MAX_RANGES = 100_000;
 
-  /** In one copy, which is all or none: what still fits a message. */
+  /** The maximum number of ranges in one copy, which is atomic and so must fit into one message. */
   static final int MAX_COPIED_RANGES = 200_000;
 
   private UidSets() {}
 
-  /** What is in any of the sets. */
   static UidSet union(List<UidSet> sets) {
     if (sets.size() == 1) {
       return sets.get(0);
@@ -62,7 +61,7 @@ final class UidSets {
         : new UidSet(uids.ranges().subList(0, MAX_RANGES));
   }
 
-  /** What is behind the first part of a set; nothing, if that is the whole. */
+  /** The remainder of a set after its first part; empty if that part is the whole set. */
   static UidSet without(UidSet uids, UidSet first) {
     return new UidSet(uids.ranges().subList(first.ranges().size(), uids.ranges().size()));
   }
