@@ -30,25 +30,29 @@ final class QueueGauges {
   private static final Logger log = LoggerFactory.getLogger(QueueGauges.class);
   private static final Duration MIN_REFRESH_INTERVAL = Duration.ofSeconds(5);
 
-  /** So many times as long as the reading took is the pause after it. */
+  /** The pause after a read, as a multiple of the time that the read took. */
   private static final int INTERVAL_TO_READ_TIME_RATIO = 20;
 
   private final ActorSystem<?> system;
   private final Store store;
   private final Clock clock;
-  private final int busiest;
+  private final int maxNamedDestinations;
   private final MultiGauge messagesByDestination;
   private final MultiGauge agesByDestination;
 
-  /** By partition; replaced as a whole. */
-  private volatile Map<Integer, Sizes> sizes = Map.of();
+  /** The queue sizes by partition; replaced as a whole. */
+  private volatile Map<Integer, Sizes> sizesByPartition = Map.of();
 
   private QueueGauges(
-      ActorSystem<?> system, Store store, Clock clock, MeterRegistry registry, int busiest) {
+      ActorSystem<?> system,
+      Store store,
+      Clock clock,
+      MeterRegistry registry,
+      int maxNamedDestinations) {
     this.system = system;
     this.store = store;
     this.clock = clock;
-    this.busiest = busiest;
+    this.maxNamedDestinations = maxNamedDestinations;
     gauge(registry, "messages", "Queued outbound messages", DestinationSize::waiting);
     gauge(registry, "recipients", "Queued outbound recipients", DestinationSize::recipients);
     gauge(
@@ -56,7 +60,7 @@ final class QueueGauges {
     Gauge.builder("staffetta.relay.queue.destinations", this, QueueGauges::destinations)
         .description("Destinations with queued mail")
         .register(registry);
-    Gauge.builder("staffetta.relay.queue.oldest", this, all -> all.age(all.all()))
+    Gauge.builder("staffetta.relay.queue.oldest", this, all -> all.age(all.partitionTotals()))
         .description("Age of the oldest queued message; 0 if the queue is empty")
         .baseUnit("seconds")
         .register(registry);
@@ -72,13 +76,17 @@ final class QueueGauges {
   }
 
   /**
-   * Reads for as long as the actor system runs.
+   * Refreshes the gauges for as long as the actor system runs.
    *
-   * @param busiest destinations that are told by name
+   * @param maxNamedDestinations the number of destinations reported by name
    */
   static void start(
-      ActorSystem<?> system, Store store, Clock clock, MeterRegistry registry, int busiest) {
-    new QueueGauges(system, store, clock, registry, busiest).read();
+      ActorSystem<?> system,
+      Store store,
+      Clock clock,
+      MeterRegistry registry,
+      int maxNamedDestinations) {
+    new QueueGauges(system, store, clock, registry, maxNamedDestinations).refresh();
   }
 
   private void gauge(
@@ -87,17 +95,19 @@ final class QueueGauges {
       String description,
       ToLongFunction<DestinationSize> value) {
     Gauge.builder(
-            "staffetta.relay.queue." + name, this, all -> all.all().stream().mapToLong(value).sum())
+            "staffetta.relay.queue." + name,
+            this,
+            all -> all.partitionTotals().stream().mapToLong(value).sum())
         .description(description)
         .register(registry);
   }
 
-  private List<DestinationSize> all() {
-    return sizes.values().stream().map(Sizes::all).toList();
+  private List<DestinationSize> partitionTotals() {
+    return sizesByPartition.values().stream().map(Sizes::all).toList();
   }
 
   private long destinations() {
-    return sizes.values().stream().mapToLong(Sizes::destinations).sum();
+    return sizesByPartition.values().stream().mapToLong(Sizes::destinations).sum();
   }
 
   private double age(List<DestinationSize> all) {
@@ -110,17 +120,20 @@ final class QueueGauges {
         / 1000.0;
   }
 
-  private void read() {
+  private void refresh() {
     long begin = System.nanoTime();
     Map<Integer, Sizes> found = new HashMap<>();
     CompletionStage<Void> reading = CompletableFuture.completedStage(null);
-    // One after the other: it takes no more than one of the store's readers from the sessions.
+    // Read the partitions one at a time, so that at most one store reader is taken from the
+    // sessions.
     for (int i = 0; i < store.partitions(); i++) {
       int partition = i;
       if (store.leads(partition)) {
         reading =
             reading
-                .thenCompose(done -> store.read(partition, r -> new QueueReader(r).sizes(busiest)))
+                .thenCompose(
+                    done ->
+                        store.read(partition, r -> new QueueReader(r).sizes(maxNamedDestinations)))
                 .handle(
                     (read, failure) -> {
                       if (failure == null) {
@@ -135,34 +148,35 @@ final class QueueGauges {
     var unused =
         reading.whenComplete(
             (done, failure) -> {
-              show(found);
+              publish(found);
               Duration took = Duration.ofNanos(System.nanoTime() - begin);
               Duration pause = took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO);
               system
                   .scheduler()
                   .scheduleOnce(
                       pause.compareTo(MIN_REFRESH_INTERVAL) < 0 ? MIN_REFRESH_INTERVAL : pause,
-                      this::read,
+                      this::refresh,
                       system.executionContext());
             });
   }
 
-  private void show(Map<Integer, Sizes> found) {
-    sizes = Map.copyOf(found);
+  private void publish(Map<Integer, Sizes> found) {
+    sizesByPartition = Map.copyOf(found);
     // After a split, a destination's mail may wait in several queues.
-    List<List<DestinationSize>> named =
+    List<List<DestinationSize>> largest =
         found.values().stream()
-            .flatMap(of -> of.sizes().stream())
+            .flatMap(partitionSizes -> partitionSizes.sizes().stream())
             .collect(Collectors.groupingBy(DestinationSize::destination))
             .values()
             .stream()
             .sorted(Comparator.comparingLong(QueueGauges::waiting).reversed())
-            .limit(busiest)
+            .limit(maxNamedDestinations)
             .toList();
     messagesByDestination.register(
-        named.stream().map(parts -> MultiGauge.Row.of(tags(parts), waiting(parts))).toList(), true);
+        largest.stream().map(parts -> MultiGauge.Row.of(tags(parts), waiting(parts))).toList(),
+        true);
     agesByDestination.register(
-        named.stream().map(parts -> MultiGauge.Row.of(tags(parts), () -> age(parts))).toList(),
+        largest.stream().map(parts -> MultiGauge.Row.of(tags(parts), () -> age(parts))).toList(),
         true);
   }
 

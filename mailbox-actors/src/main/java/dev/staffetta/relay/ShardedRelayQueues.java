@@ -32,91 +32,93 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Implements {@link RelayQueues} over the {@link RelayQueue} entities, one per partition. */
 public final class ShardedRelayQueues implements RelayQueues {
-  private static final EntityTypeKey<RelayQueueCommand> TYPE =
+  private static final EntityTypeKey<RelayQueueCommand> ENTITY_TYPE =
       EntityTypeKey.create(RelayQueueCommand.class, "RelayQueue");
 
-  /** How soon after a change of leader a queue is awake at the latest. */
+  /** The longest delay before a queue is started after a leader change. */
   private static final Duration WAKE_INTERVAL = Duration.ofSeconds(2);
 
-  /** How often it is looked which destinations are the busiest. */
+  /** How often the busiest destinations are determined. */
   private static final Duration REVIEW_INTERVAL = Duration.ofMinutes(1);
 
   private static final int ITEMS_PER_READ = 32;
 
-  private final EntitySharding shards;
+  private final EntitySharding sharding;
   private final Store store;
   private final StoredContentStore contents;
-  private final LocalQueueRegistry running;
+  private final LocalQueueRegistry localQueues;
 
-  /** What mail is sent by. */
+  /** The services that queues use to send mail. */
   public record ExternalServices(
       RouteResolver routes, MailTransport transport, DsnSender reports) {}
 
   /**
-   * Where a node tells what it does.
+   * Where a node records its relay metrics.
    *
-   * @param destinations that are told of by name; all others are one
+   * @param destinations the number of destinations reported by name; all others share one label
    */
   public record Metering(MeterRegistry registry, int destinations) {}
 
   private ShardedRelayQueues(
-      EntitySharding shards, Store store, StoredContentStore contents, LocalQueueRegistry running) {
-    this.running = running;
-    this.shards = shards;
+      EntitySharding sharding,
+      Store store,
+      StoredContentStore contents,
+      LocalQueueRegistry localQueues) {
+    this.localQueues = localQueues;
+    this.sharding = sharding;
     this.store = store;
     this.contents = contents;
   }
 
   /**
-   * Makes this node ready to run queues, and keeps those awake whose partitions it leads.
+   * Prepares this node to run queues, and keeps those running whose partitions it leads.
    *
-   * @param places where an entity is, by its id and its shard
-   * @param metering where is told what is done
+   * @param entityHosts creates the host of each entity
    */
   public static ShardedRelayQueues start(
       ActorSystem<?> system,
-      EntitySharding shards,
+      EntitySharding sharding,
       Store store,
       StoredContentStore contents,
       RelaySettings settings,
-      ExternalServices outside,
+      ExternalServices services,
       Clock clock,
-      EntityHostFactory places,
+      EntityHostFactory entityHosts,
       Metering metering) {
-    LocalQueueRegistry running = new LocalQueueRegistry();
-    store.beforeTransfer(partition -> running.drain("#" + partition));
+    LocalQueueRegistry localQueues = new LocalQueueRegistry();
+    store.beforeTransfer(partition -> localQueues.drain("#" + partition));
     OutboundConnectionLimiter limits =
         new OutboundConnectionLimiter(settings.limits(), System::nanoTime);
     RelayMeters meters = new RelayMeters(metering.registry(), metering.destinations());
     RelayMeters.connections(metering.registry(), limits);
     DeliveryConnection.Dependencies delivery =
         new DeliveryConnection.Dependencies(
-            outside.routes(),
-            outside.transport(),
+            services.routes(),
+            services.transport(),
             contents,
             limits,
             new HostHealth(System::nanoTime),
             settings.limits(),
             meters);
-    shards.start(
-        TYPE,
+    sharding.start(
+        ENTITY_TYPE,
         RelayQueueCommand.Signal.STOP,
         entity ->
             RelayQueue.create(
                 entity.getEntityId(),
                 new QueueContext.Dependencies(
-                    reading ->
+                    query ->
                         store.read(
                             partition(entity.getEntityId()),
-                            reader -> reading.apply(new QueueReader(reader))),
+                            reader -> query.apply(new QueueReader(reader))),
                     delivery,
-                    outside.reports(),
+                    services.reports(),
                     settings.schedule(),
                     clock,
                     store.clock()::lead,
-                    running),
-                places.of(entity)));
-    ShardedRelayQueues queues = new ShardedRelayQueues(shards, store, contents, running);
+                    localQueues),
+                entityHosts.of(entity)));
+    ShardedRelayQueues queues = new ShardedRelayQueues(sharding, store, contents, localQueues);
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -133,14 +135,17 @@ public final class ShardedRelayQueues implements RelayQueues {
   }
 
   /**
-   * Has the queues of this node send nothing more, since it stops; completes when what is under way
-   * has its answer, or too late. Never fails.
+   * Stops this node's queues from sending, for shutdown. Completes when the deliveries in flight
+   * have their replies, or on timeout; never fails.
    */
   public CompletionStage<Void> drain() {
-    return running.drainAll();
+    return localQueues.drainAll();
   }
 
-  /** An entity lives while it is spoken to once: mail waits even where nobody speaks. */
+  /**
+   * Starts the queues of the partitions that this node leads. An entity starts only on a message,
+   * and mail may be waiting in a queue that gets none.
+   */
   private void wake() {
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (store.leads(partition)) {
@@ -176,7 +181,7 @@ public final class ShardedRelayQueues implements RelayQueues {
         .write(RelayQueue.owner("#" + partition), message)
         .thenCompose(
             small ->
-                shards.<RelayQueueCommand, Done>ask(
+                sharding.<RelayQueueCommand, Done>ask(
                     queue(partition), replyTo -> new Accept(item, small, replyTo)))
         .thenAccept(done -> {});
   }
@@ -196,7 +201,7 @@ public final class ShardedRelayQueues implements RelayQueues {
     return all;
   }
 
-  /** Of a queue that does not answer, only what was read before. */
+  /** The finished entries of one queue; if it stops replying, only those read so far. */
   private CompletionStage<List<Entry>> finished(int partition, List<Entry> accepted) {
     List<Entry> finished = new ArrayList<>();
     CompletionStage<Void> read = CompletableFuture.completedStage(null);
@@ -216,17 +221,17 @@ public final class ShardedRelayQueues implements RelayQueues {
     return read.handle((done, failure) -> finished);
   }
 
-  /** The queues as an administrator sees them. */
+  /** The administrative interface to the queues. */
   public QueueAdmin administration() {
-    return new ShardedQueueAdmin(shards, store);
+    return new ShardedQueueAdmin(sharding, store);
   }
 
   private EntityRef<RelayQueueCommand> queue(int partition) {
-    return queue(shards, partition);
+    return queue(sharding, partition);
   }
 
-  static EntityRef<RelayQueueCommand> queue(EntitySharding shards, int partition) {
-    return shards.entity(TYPE, "#" + partition);
+  static EntityRef<RelayQueueCommand> queue(EntitySharding sharding, int partition) {
+    return sharding.entity(ENTITY_TYPE, "#" + partition);
   }
 
   private static int partition(String id) {
