@@ -25,11 +25,11 @@ import org.apache.pekko.cluster.Member;
 
 /** {@link MailTrace} that asks every node to search its own {@link NodeTrace}. */
 public final class ClusterTrace implements MailTrace {
-  private static final String ACTOR = "mail-trace";
+  private static final String ACTOR_NAME = "mail-trace";
   private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Asks a node for its part. */
+  /** Asks a node to search its local trace. */
   record Search(MailTrace.Query query, ActorRef<EntityReply<TracePage>> replyTo)
       implements EntityMessage {}
 
@@ -59,7 +59,7 @@ public final class ClusterTrace implements MailTrace {
                                       : EntityReply.unavailable()));
               return Behaviors.same();
             }),
-        ACTOR,
+        ACTOR_NAME,
         Props.empty());
   }
 
@@ -77,14 +77,14 @@ public final class ClusterTrace implements MailTrace {
               NodeNames.member(cluster, node)
                   .filter(newest -> !cluster.getUnreachable().contains(newest))
                   .map(newest -> ask(newest, query))
-                  .orElseGet(ClusterTrace::silence));
+                  .orElseGet(ClusterTrace::noAnswer));
     }
-    // A node that is down is no member any more, but still has replicas.
+    // A node that is down is no longer a member, but still has replicas.
     store.status().stream()
         .flatMap(partition -> partition.peers().stream())
         .map(StorePeer::node)
         .filter(node -> !node.equals(store.peerAddress().node()))
-        .forEach(node -> answers.putIfAbsent(node, silence()));
+        .forEach(node -> answers.putIfAbsent(node, noAnswer()));
     return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done -> {
@@ -111,7 +111,7 @@ public final class ClusterTrace implements MailTrace {
   private static CompletionStage<TracePage> ask(
       ActorSystem<?> system, Member member, MailTrace.Query query) {
     return Adapter.toClassic(system)
-        .actorSelection(new RootActorPath(member.address(), "/").child("system").child(ACTOR))
+        .actorSelection(new RootActorPath(member.address(), "/").child("system").child(ACTOR_NAME))
         .resolveOne(RESOLVE_TIMEOUT)
         .thenCompose(
             actor ->
@@ -123,7 +123,7 @@ public final class ClusterTrace implements MailTrace {
         .thenApply(EntityReply::orElseThrow);
   }
 
-  private static CompletableFuture<Optional<TracePage>> silence() {
+  private static CompletableFuture<Optional<TracePage>> noAnswer() {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 }

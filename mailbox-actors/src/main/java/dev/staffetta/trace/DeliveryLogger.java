@@ -9,7 +9,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /** Writes the log line of a delivery or refusal. In JSON logs its parts are fields too. */
 final class DeliveryLogger {
   private static final Logger log = LoggerFactory.getLogger(DeliveryLogger.class);
-  private static final CharMatcher PLAIN =
+  private static final CharMatcher UNQUOTED_CHARACTERS =
       CharMatcher.inRange('!', '~').and(CharMatcher.noneOf("\"\\<>")).precomputed();
 
   private final StringBuilder line;
@@ -26,12 +26,12 @@ final class DeliveryLogger {
     }
   }
 
-  static void log(RefusalThrottle.Summary flood) {
+  static void log(RefusalThrottle.Summary summary) {
     log.warn(
         "{} refusals of the last minute were not logged, and {} of them are not in the trace; the client with the most was {}",
-        flood.unlogged(),
-        flood.dropped(),
-        flood.busiestClient());
+        summary.unlogged(),
+        summary.dropped(),
+        summary.busiestClient());
   }
 
   private void write(DeliveryEvent event) {
@@ -69,7 +69,7 @@ final class DeliveryLogger {
   private void append(String name, String value, String shown) {
     entry = entry.addKeyValue(name, value);
     line.append(' ').append(name).append('=');
-    if (PLAIN.matchesAllOf(value)) {
+    if (UNQUOTED_CHARACTERS.matchesAllOf(value)) {
       line.append(shown);
     } else {
       line.append('"').append(shown.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');

@@ -41,12 +41,14 @@ import org.slf4j.LoggerFactory;
 public final class NodeTrace implements DeliveryLog, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeTrace.class);
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
-  private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
+  private static final Duration SEARCH_TIME_LIMIT = Duration.ofSeconds(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_QUEUED_EVENTS = 10_000;
   private static final int MAX_QUEUED_SEARCHES = 16;
 
-  /** A clock that is set back by more than this is followed. */
+  /**
+   * If the clock is set back by more than this, timestamps follow it instead of staying monotonic.
+   */
   private static final long MAX_CLOCK_LEAD_MICROS = 60_000_000;
 
   private record Queued(Instant time, DeliveryEvent event, boolean isLogged) {}
@@ -62,7 +64,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
   private final Series refusals;
   private final RefusalThrottle throttle = new RefusalThrottle();
   private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
-  private final AtomicLong lost = new AtomicLong();
+  private final AtomicLong lostEvents = new AtomicLong();
   private final ScheduledThreadPoolExecutor writer =
       new ScheduledThreadPoolExecutor(
           1, threads("trace-writer"), new ThreadPoolExecutor.DiscardPolicy());
@@ -81,7 +83,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
   private String lastFailure = "the queue or the disk was full";
 
   /**
-   * Opens the trace in a directory, with what earlier runs have left there.
+   * Opens the trace in a directory, including the files of earlier runs.
    *
    * @param hasDiskSpace nothing is stored while it is false
    */
@@ -114,7 +116,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
     Queued queued =
         new Queued(clock.instant(), event, decision == RefusalThrottle.Decision.LOG_AND_STORE);
     if (!(isRefusal ? refusals : deliveries).queue().offer(queued)) {
-      lost.incrementAndGet();
+      lostEvents.incrementAndGet();
     }
     if (!isFlushScheduled.get() && !isFlushScheduled.getAndSet(true)) {
       var unused = writer.schedule(this::flush, BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
@@ -135,9 +137,9 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
             writer, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** Searches all that was recorded before the call. Fails if too many searches wait. */
+  /** Searches all events recorded before the call. Fails if too many searches are queued. */
   CompletionStage<TracePage> search(MailTrace.Query query) {
-    long deadline = System.nanoTime() + SEARCH_TIME.toNanos();
+    long deadline = System.nanoTime() + SEARCH_TIME_LIMIT.toNanos();
     MailTrace.Query retained =
         new MailTrace.Query(
             query.sender(),
@@ -155,7 +157,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
     try {
       return TracePage.merge(
           List.of(
-              refusals.files().search(query, deadline - SEARCH_TIME.toNanos() / 2),
+              refusals.files().search(query, deadline - SEARCH_TIME_LIMIT.toNanos() / 2),
               deliveries.files().search(query, deadline)),
           query.limit());
     } catch (IOException e) {
@@ -164,11 +166,11 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
     }
   }
 
-  /** Logs what the last minute has left out, and deletes what has expired. */
+  /** Logs how many events were dropped in the last minute, and deletes expired files. */
   void endMinute() {
     throttle.endMinute().ifPresent(DeliveryLogger::log);
     forEachSeries(files -> files.deleteBefore(oldestMicros()));
-    long count = lost.getAndSet(0);
+    long count = lostEvents.getAndSet(0);
     if (count > 0) {
       log.warn(
           "{} events of the last minute are missing from the mail trace: {}", count, lastFailure);
@@ -201,10 +203,10 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
       if (hasDiskSpace.getAsBoolean()) {
         series.files().append(entries);
       } else {
-        lost.addAndGet(entries.size());
+        lostEvents.addAndGet(entries.size());
       }
     } catch (IOException e) {
-      lost.addAndGet(entries.size());
+      lostEvents.addAndGet(entries.size());
       lastFailure = e.toString();
     }
   }

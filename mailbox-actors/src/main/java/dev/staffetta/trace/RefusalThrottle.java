@@ -14,7 +14,7 @@ final class RefusalThrottle {
   static final int LOGGED_IN_ALL = 500;
   static final int STORED_PER_CLIENT = 2_000;
 
-  /** Further clients of a minute are counted as one. */
+  /** Further clients within a minute are counted together as one. */
   private static final int MAX_CLIENTS = 10_000;
 
   private static final int IPV6_NETWORK_GROUPS = 4;
@@ -27,44 +27,45 @@ final class RefusalThrottle {
   }
 
   /**
-   * What a minute has left out.
+   * The refusals of one minute that were not logged or not stored.
    *
    * @param busiestClient an address, or the first half of an IPv6 address
    */
   record Summary(long unlogged, long dropped, String busiestClient) {}
 
-  private final Map<String, Long> byClient = new HashMap<>();
-  private long logged;
-  private long unlogged;
-  private long dropped;
+  private final Map<String, Long> refusalsByClient = new HashMap<>();
+  private long loggedCount;
+  private long unloggedCount;
+  private long droppedCount;
 
   synchronized Decision admit(String client) {
     String network = network(client);
-    boolean isTracked = byClient.size() < MAX_CLIENTS || byClient.containsKey(network);
-    long count = byClient.merge(isTracked ? network : "others", 1L, Long::sum);
-    if (count <= LOGGED_PER_CLIENT && logged < LOGGED_IN_ALL) {
-      logged++;
+    boolean isTracked =
+        refusalsByClient.size() < MAX_CLIENTS || refusalsByClient.containsKey(network);
+    long count = refusalsByClient.merge(isTracked ? network : "others", 1L, Long::sum);
+    if (count <= LOGGED_PER_CLIENT && loggedCount < LOGGED_IN_ALL) {
+      loggedCount++;
       return Decision.LOG_AND_STORE;
     }
-    unlogged++;
+    unloggedCount++;
     if (count <= STORED_PER_CLIENT) {
       return Decision.STORE;
     }
-    dropped++;
+    droppedCount++;
     return Decision.DROP;
   }
 
-  /** Begins the next minute; empty: the last one left nothing out. */
+  /** Resets the counters for the next minute. Returns a summary unless every refusal was logged. */
   synchronized Optional<Summary> endMinute() {
     Optional<Summary> summary =
-        byClient.entrySet().stream()
-            .filter(any -> unlogged > 0)
+        refusalsByClient.entrySet().stream()
+            .filter(any -> unloggedCount > 0)
             .max(Map.Entry.comparingByValue())
-            .map(busiest -> new Summary(unlogged, dropped, busiest.getKey()));
-    byClient.clear();
-    logged = 0;
-    unlogged = 0;
-    dropped = 0;
+            .map(busiest -> new Summary(unloggedCount, droppedCount, busiest.getKey()));
+    refusalsByClient.clear();
+    loggedCount = 0;
+    unloggedCount = 0;
+    droppedCount = 0;
     return summary;
   }
 

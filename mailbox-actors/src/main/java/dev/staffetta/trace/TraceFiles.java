@@ -24,20 +24,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Entries in append-only segment files, of which the oldest are deleted by age and by total size.
+ * Stores trace entries in append-only segment files, of which the oldest are deleted by age and by
+ * total size.
  *
  * <p>A segment is named after the time of its first entry. A finished one gets a Bloom filter of
  * its search terms, so a search reads only segments that may match. Nothing is fsynced. One thread
  * appends and prunes; any other may search meanwhile.
  */
 final class TraceFiles {
-  private static final String SEGMENT = ".trace";
-  private static final String FILTER = ".filter";
+  private static final String SEGMENT_SUFFIX = ".trace";
+  private static final String FILTER_SUFFIX = ".filter";
   private static final long MAX_SEGMENT_BYTES = 4 << 20;
   private static final long MAX_SEGMENT_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final int MIN_SEGMENTS = 8;
-  private static final double FALSE_POSITIVES = 0.01;
-  private static final Funnel<CharSequence> TERMS = Funnels.unencodedCharsFunnel();
+  private static final double FALSE_POSITIVE_RATE = 0.01;
+  private static final Funnel<CharSequence> TERM_FUNNEL = Funnels.unencodedCharsFunnel();
 
   private final Path directory;
   private final String node;
@@ -45,10 +46,10 @@ final class TraceFiles {
   private final long segmentBytes;
 
   /** The size of each segment with its filter, by the time of its first entry. */
-  private final ConcurrentNavigableMap<Long, Long> segments = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<Long, Long> segmentSizes = new ConcurrentSkipListMap<>();
 
-  /** The segment that is appended to; 0: none. A restart begins a new one. */
-  private long current;
+  /** The start time of the segment being appended to; 0 if none. A restart begins a new segment. */
+  private long currentSegment;
 
   private final Set<String> currentTerms = new HashSet<>();
 
@@ -61,7 +62,7 @@ final class TraceFiles {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
         if (name.matches("[0-9]{1,18}\\.(trace|filter)")) {
-          segments.merge(
+          segmentSizes.merge(
               Long.valueOf(name.substring(0, name.indexOf('.'))), Files.size(file), Long::sum);
         }
       }
@@ -72,13 +73,13 @@ final class TraceFiles {
   void append(List<MailTrace.Entry> entries) throws IOException {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     for (MailTrace.Entry entry : entries) {
-      if (current == 0
-          || segments.get(current) + lines.size() >= segmentBytes
-          || Math.abs(entry.timeMicros() - current) >= MAX_SEGMENT_MICROS) {
+      if (currentSegment == 0
+          || segmentSizes.get(currentSegment) + lines.size() >= segmentBytes
+          || Math.abs(entry.timeMicros() - currentSegment) >= MAX_SEGMENT_MICROS) {
         write(lines);
         finishSegment();
-        current = entry.timeMicros();
-        segments.putIfAbsent(current, 0L);
+        currentSegment = entry.timeMicros();
+        segmentSizes.putIfAbsent(currentSegment, 0L);
       }
       lines.writeBytes(TraceLines.format(entry).getBytes(StandardCharsets.UTF_8));
       currentTerms.addAll(TraceTerms.of(entry.event()));
@@ -88,30 +89,31 @@ final class TraceFiles {
 
   /** Ends the current segment, and makes room for the next one. */
   void finishSegment() throws IOException {
-    long finished = current;
-    current = 0;
+    long finished = currentSegment;
+    currentSegment = 0;
     if (finished != 0) {
       BloomFilter<CharSequence> filter =
-          BloomFilter.create(TERMS, currentTerms.size(), FALSE_POSITIVES);
+          BloomFilter.create(TERM_FUNNEL, currentTerms.size(), FALSE_POSITIVE_RATE);
       currentTerms.forEach(filter::put);
       currentTerms.clear();
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       filter.writeTo(bytes);
-      segments.merge(finished, (long) bytes.size(), Long::sum);
-      Files.write(file(finished, FILTER), bytes.toByteArray());
+      segmentSizes.merge(finished, (long) bytes.size(), Long::sum);
+      Files.write(file(finished, FILTER_SUFFIX), bytes.toByteArray());
     }
-    long total = segments.values().stream().mapToLong(Long::longValue).sum();
-    // Twice a segment: its last entry and its filter come on top.
-    while (!segments.isEmpty() && total + 2 * segmentBytes > maxBytes) {
+    long total = segmentSizes.values().stream().mapToLong(Long::longValue).sum();
+    // Leave room for two segments, because a segment's last entry and its filter exceed the nominal
+    // size.
+    while (!segmentSizes.isEmpty() && total + 2 * segmentBytes > maxBytes) {
       total -= deleteOldest();
     }
   }
 
   /** Deletes the segments whose entries are all older than a time. */
   void deleteBefore(long micros) throws IOException {
-    while (!segments.isEmpty() && segments.firstKey() + MAX_SEGMENT_MICROS < micros) {
-      if (segments.firstKey() == current) {
-        current = 0;
+    while (!segmentSizes.isEmpty() && segmentSizes.firstKey() + MAX_SEGMENT_MICROS < micros) {
+      if (segmentSizes.firstKey() == currentSegment) {
+        currentSegment = 0;
         currentTerms.clear();
       }
       deleteOldest();
@@ -121,12 +123,12 @@ final class TraceFiles {
   /**
    * Finds the newest entries that match: more than the query's limit, if there are more.
    *
-   * @param deadlineNanos no further segment is begun after it
+   * @param deadlineNanos no further segment is read after this time
    */
   TracePage search(MailTrace.Query query, long deadlineNanos) throws IOException {
     TraceTerms terms = new TraceTerms(query);
     List<MailTrace.Entry> found = new ArrayList<>();
-    for (long first : segments.headMap(query.untilMicros()).descendingKeySet()) {
+    for (long first : segmentSizes.headMap(query.untilMicros()).descendingKeySet()) {
       if (first + MAX_SEGMENT_MICROS < query.sinceMicros()) {
         break;
       }
@@ -149,8 +151,9 @@ final class TraceFiles {
   }
 
   private boolean mayMatch(long segment, TraceTerms terms) {
-    try (InputStream in = new ByteArrayInputStream(Files.readAllBytes(file(segment, FILTER)))) {
-      return terms.mayMatch(BloomFilter.readFrom(in, TERMS)::mightContain);
+    try (InputStream in =
+        new ByteArrayInputStream(Files.readAllBytes(file(segment, FILTER_SUFFIX)))) {
+      return terms.mayMatch(BloomFilter.readFrom(in, TERM_FUNNEL)::mightContain);
     } catch (IOException missingOrIncomplete) {
       return true;
     }
@@ -158,7 +161,7 @@ final class TraceFiles {
 
   private String read(long segment) throws IOException {
     try {
-      return new String(Files.readAllBytes(file(segment, SEGMENT)), StandardCharsets.UTF_8);
+      return new String(Files.readAllBytes(file(segment, SEGMENT_SUFFIX)), StandardCharsets.UTF_8);
     } catch (NoSuchFileException deletedMeanwhile) {
       return "";
     }
@@ -166,9 +169,9 @@ final class TraceFiles {
 
   private void write(ByteArrayOutputStream lines) throws IOException {
     if (lines.size() > 0) {
-      segments.merge(current, (long) lines.size(), Long::sum);
+      segmentSizes.merge(currentSegment, (long) lines.size(), Long::sum);
       Files.write(
-          file(current, SEGMENT),
+          file(currentSegment, SEGMENT_SUFFIX),
           lines.toByteArray(),
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
@@ -177,10 +180,10 @@ final class TraceFiles {
   }
 
   private long deleteOldest() throws IOException {
-    long oldest = segments.firstKey();
-    Files.deleteIfExists(file(oldest, FILTER));
-    Files.deleteIfExists(file(oldest, SEGMENT));
-    return segments.remove(oldest);
+    long oldest = segmentSizes.firstKey();
+    Files.deleteIfExists(file(oldest, FILTER_SUFFIX));
+    Files.deleteIfExists(file(oldest, SEGMENT_SUFFIX));
+    return segmentSizes.remove(oldest);
   }
 
   private Path file(long segment, String suffix) {

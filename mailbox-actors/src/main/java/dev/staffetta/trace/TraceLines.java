@@ -6,14 +6,14 @@ import java.util.Optional;
 
 /** The stored form of an entry: a line of tab-separated fields, to which more may be appended. */
 final class TraceLines {
-  private static final int FIELDS = 13;
+  private static final int FIELD_COUNT = 13;
 
   /** Ends the fields, so that a line which a crash has cut off is recognized. */
-  private static final String END = ".";
+  private static final String END_MARKER = ".";
 
   private TraceLines() {}
 
-  /** Without the node, which is the one that has the file. */
+  /** Formats an entry as a line. The node is omitted, because it is the one that has the file. */
   static String format(MailTrace.Entry entry) {
     DeliveryEvent e = entry.event();
     return String.join(
@@ -30,33 +30,33 @@ final class TraceLines {
             e.id(),
             e.folder(),
             e.detail(),
-            END)
+            END_MARKER)
         + "\n";
   }
 
-  /** Empty: the line is damaged. */
+  /** Parses a line; empty if it is damaged. */
   static Optional<MailTrace.Entry> parse(String line, String node) {
-    String[] f = line.split("\t", -1);
-    if (f.length < FIELDS || !f[f.length - 1].equals(END)) {
+    String[] fields = line.split("\t", -1);
+    if (fields.length < FIELD_COUNT || !fields[fields.length - 1].equals(END_MARKER)) {
       return Optional.empty();
     }
     try {
       return Optional.of(
           new MailTrace.Entry(
-              Long.parseLong(f[0]),
+              Long.parseLong(fields[0]),
               node,
               new DeliveryEvent(
-                  DeliveryEvent.Outcome.valueOf(f[1]),
-                  f[2],
-                  f[3],
-                  f[4],
-                  f[5],
-                  f[6],
-                  f[7],
-                  f[8],
-                  f[9],
-                  f[10],
-                  f[11])));
+                  DeliveryEvent.Outcome.valueOf(fields[1]),
+                  fields[2],
+                  fields[3],
+                  fields[4],
+                  fields[5],
+                  fields[6],
+                  fields[7],
+                  fields[8],
+                  fields[9],
+                  fields[10],
+                  fields[11])));
     } catch (IllegalArgumentException damaged) {
       return Optional.empty();
     }

@@ -6,10 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The part of a search that one source has answered.
+ * One source's page of search results.
  *
  * @param entries newest first
- * @param searchedBackToMicros older entries were not searched; 0: all were
+ * @param searchedBackToMicros older entries were not searched; 0 if all were
  */
 record TracePage(List<MailTrace.Entry> entries, long searchedBackToMicros)
     implements EntityMessage {

@@ -12,56 +12,56 @@ import java.util.function.Predicate;
 
 /** The search terms of events and of queries. An event matches if it has all terms of a query. */
 final class TraceTerms {
-  private static final String SENDER = "s";
-  private static final String RECIPIENT = "r";
-  private static final String MESSAGE = "m";
-  private static final String DOMAIN = "d";
+  private static final String SENDER_PREFIX = "s";
+  private static final String RECIPIENT_PREFIX = "r";
+  private static final String MESSAGE_PREFIX = "m";
+  private static final String DOMAIN_PREFIX = "d";
   private static final String NULL_SENDER = "<>";
 
   private final MailTrace.Query query;
-  private final List<String> required = new ArrayList<>();
+  private final List<String> requiredTerms = new ArrayList<>();
   private final Set<String> domains;
 
   TraceTerms(MailTrace.Query query) {
     this.query = query;
     this.domains = Set.copyOf(query.domains());
     if (!query.sender().isEmpty()) {
-      required.add(SENDER + addressOrDomain(query.sender()));
+      requiredTerms.add(SENDER_PREFIX + addressOrDomain(query.sender()));
     }
     if (!query.recipient().isEmpty()) {
-      required.add(RECIPIENT + addressOrDomain(query.recipient()));
+      requiredTerms.add(RECIPIENT_PREFIX + addressOrDomain(query.recipient()));
     }
     if (!query.message().isEmpty()) {
-      required.add(MESSAGE + bare(query.message()));
+      requiredTerms.add(MESSAGE_PREFIX + bare(query.message()));
     }
   }
 
-  /** All terms that find an event. */
+  /** All search terms of an event. */
   static List<String> of(DeliveryEvent event) {
     List<String> terms = new ArrayList<>();
     if (event.sender().isEmpty()) {
-      terms.add(SENDER + NULL_SENDER);
+      terms.add(SENDER_PREFIX + NULL_SENDER);
     }
-    addAddress(terms, SENDER, event.sender());
-    addAddress(terms, SENDER, event.submitter());
-    addAddress(terms, RECIPIENT, event.recipient());
-    addAddress(terms, RECIPIENT, event.account());
-    terms.add(MESSAGE + bare(event.messageId()));
-    terms.add(MESSAGE + event.id());
+    addAddress(terms, SENDER_PREFIX, event.sender());
+    addAddress(terms, SENDER_PREFIX, event.submitter());
+    addAddress(terms, RECIPIENT_PREFIX, event.recipient());
+    addAddress(terms, RECIPIENT_PREFIX, event.account());
+    terms.add(MESSAGE_PREFIX + bare(event.messageId()));
+    terms.add(MESSAGE_PREFIX + event.id());
     for (String address : List.of(event.submitter(), event.recipient(), event.account())) {
-      terms.add(DOMAIN + DeliveryEvent.domainOf(address));
+      terms.add(DOMAIN_PREFIX + DeliveryEvent.domainOf(address));
     }
     return terms;
   }
 
-  /** Whether events with these terms among them can match. */
+  /** Whether a set of events with these terms can contain a match. */
   boolean mayMatch(Predicate<String> hasTerm) {
-    return required.stream().allMatch(hasTerm)
+    return requiredTerms.stream().allMatch(hasTerm)
         && (domains.isEmpty()
-            || domains.stream().anyMatch(domain -> hasTerm.test(DOMAIN + domain)));
+            || domains.stream().anyMatch(domain -> hasTerm.test(DOMAIN_PREFIX + domain)));
   }
 
-  /** The entry as the reader may see it, if it matches. What is hidden does not match. */
+  /** The entry as the searching user may see it, if it matches. Hidden fields never match. */
   Optional<MailTrace.Entry> select(MailTrace.Entry entry) {
     if (entry.timeMicros() < query.sinceMicros() || entry.timeMicros() >= query.untilMicros()) {
       return Optional.empty();
@@ -69,7 +69,7 @@ final class TraceTerms {
     return (domains.isEmpty()
             ? Optional.of(entry.event())
             : entry.event().visibleTo(domains::contains))
-        .filter(event -> required.isEmpty() || of(event).containsAll(required))
+        .filter(event -> requiredTerms.isEmpty() || of(event).containsAll(requiredTerms))
         .map(event -> new MailTrace.Entry(entry.timeMicros(), entry.node(), event));
   }
 
@@ -96,7 +96,7 @@ final class TraceTerms {
     return (at > 0 ? name.substring(0, at + 1) : "") + DomainName.normalize(name.substring(at + 1));
   }
 
-  /** In lower case, without angle brackets. */
+  /** Converts to lower case and strips angle brackets. */
   private static String bare(String text) {
     String name = text.strip().toLowerCase(Locale.ROOT);
     int end = name.lastIndexOf('>');
