@@ -34,24 +34,27 @@ import org.slf4j.LoggerFactory;
 final class AcmeAccount {
   private static final Logger log = LoggerFactory.getLogger(AcmeAccount.class);
 
-  private final URI directory;
+  private final URI directoryUrl;
   private final AcmeSettings settings;
-  private final BlockingCertificateStore papers;
+  private final BlockingCertificateStore certificateStore;
 
-  /** Of the paper with the account's place, empty at first, on a line, and its key below. */
-  private final String paper;
+  /**
+   * The name of the store entry that holds the account's URL (empty until it is registered) on the
+   * first line, and its key below.
+   */
+  private final String entryName;
 
-  AcmeAccount(AcmeSettings settings, BlockingCertificateStore papers) {
-    this.directory = settings.directory().orElseThrow();
+  AcmeAccount(AcmeSettings settings, BlockingCertificateStore certificateStore) {
+    this.directoryUrl = settings.directory().orElseThrow();
     this.settings = settings;
-    this.papers = papers;
-    this.paper = AcmeEntryNames.account(directory);
+    this.certificateStore = certificateStore;
+    this.entryName = AcmeEntryNames.account(directoryUrl);
   }
 
   Login login() throws AcmeException, IOException, InterruptedException {
-    Session session = new Session(directory, new CustomTrustProvider(settings.ca()));
-    Optional<String> known = papers.read(paper);
-    String text = known.isPresent() ? known.get() : begun();
+    Session session = new Session(directoryUrl, new CustomTrustProvider(settings.ca()));
+    Optional<String> stored = certificateStore.read(entryName);
+    String text = stored.isPresent() ? stored.get() : storeNewKey();
     int end = text.indexOf('\n');
     KeyPair keys = PemCodec.keys(text.substring(end + 1));
     if (end > 0) {
@@ -60,41 +63,47 @@ final class AcmeAccount {
     AccountBuilder account = new AccountBuilder().agreeToTermsOfService().useKeyPair(keys);
     settings.contact().ifPresent(account::addEmail);
     Login login = account.createLogin(session);
-    papers.write(paper, login.getAccountLocation() + text);
-    log.info("registered an ACME account at {}", directory.getHost());
+    certificateStore.write(entryName, login.getAccountLocation() + text);
+    log.info("registered an ACME account at {}", directoryUrl.getHost());
     return login;
   }
 
-  private String begun() throws IOException, InterruptedException {
+  private String storeNewKey() throws IOException, InterruptedException {
     String text = "\n" + PemCodec.text(PemCodec.newKeys(), List.of());
-    papers.write(paper, text);
+    certificateStore.write(entryName, text);
     return text;
   }
 
-  /** The authority has none at this place: the next login asks for it again, by the same key. */
+  /**
+   * Forgets the account's URL after the CA reports it unknown. The next login registers again with
+   * the same key.
+   */
   void forgetLocation() throws IOException, InterruptedException {
-    Optional<String> known = papers.read(paper);
-    if (known.isPresent()) {
-      papers.write(paper, known.get().substring(known.get().indexOf('\n')));
+    Optional<String> stored = certificateStore.read(entryName);
+    if (stored.isPresent()) {
+      certificateStore.write(entryName, stored.get().substring(stored.get().indexOf('\n')));
     }
   }
 
-  /** Any authority, whose own server may be vouched for by a file. */
+  /**
+   * A provider for any ACME CA, which can trust the CA's own server through a custom certificate
+   * file.
+   */
   private static final class CustomTrustProvider extends GenericAcmeProvider {
-    private final Optional<Path> ca;
+    private final Optional<Path> caFile;
 
-    CustomTrustProvider(Optional<Path> ca) {
-      this.ca = ca;
+    CustomTrustProvider(Optional<Path> caFile) {
+      this.caFile = caFile;
     }
 
     @Override
     public HttpClient createHttpClient(NetworkSettings network) {
-      if (ca.isEmpty()) {
+      if (caFile.isEmpty()) {
         return super.createHttpClient(network);
       }
       return HttpClient.newBuilder()
           .connectTimeout(network.getTimeout())
-          .sslContext(trusting(ca.get()))
+          .sslContext(trusting(caFile.get()))
           .build();
     }
 
@@ -102,8 +111,9 @@ final class AcmeAccount {
       try (InputStream in = Files.newInputStream(file)) {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-          store.setCertificateEntry("ca" + store.size(), one);
+        for (Certificate certificate :
+            CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+          store.setCertificateEntry("ca" + store.size(), certificate);
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);

@@ -26,33 +26,39 @@ import org.slf4j.LoggerFactory;
  * because an order takes minutes.
  */
 public final class AcmeCertificateManager implements AutoCloseable {
-  /** How often a node looks for new ones. */
+  /** How often a node polls for new certificates. */
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private static final Duration RENEWAL_CHECK_INTERVAL = Duration.ofMinutes(1);
   private static final Logger log = LoggerFactory.getLogger(AcmeCertificateManager.class);
 
-  private final CertificateStore common;
-  private final BlockingCertificateStore papers;
-  private final ServerCertificateProvider listeners;
-  private final ScheduledExecutorService looking =
+  private final CertificateStore sharedStore;
+  private final BlockingCertificateStore blockingStore;
+  private final ServerCertificateProvider serverCertificates;
+  private final ScheduledExecutorService pollExecutor =
       Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "certificates"));
-  private final ScheduledExecutorService keeping =
+  private final ScheduledExecutorService renewalExecutor =
       Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "acme"));
 
-  /** Of the papers that the listeners have; changed by the looking thread only. */
-  private long version = -1;
+  /**
+   * The store version whose certificates the listeners have. Changed only by the polling thread.
+   */
+  private long loadedVersion = -1;
 
-  /** When certificates were looked after; changed by the keeping thread only, as the next. */
-  private long keptNanos;
+  /** When renewals were last checked. Changed only by the renewal thread. */
+  private long lastRenewalCheckNanos;
 
-  /** Whether this node was the one that asks. */
-  private boolean wasMine;
+  /**
+   * Whether this node was responsible for ordering at the last check. Changed only by the renewal
+   * thread.
+   */
+  private boolean wasResponsible;
 
-  private AcmeCertificateManager(CertificateStore common, ServerCertificateProvider listeners) {
-    this.common = common;
-    this.papers = BlockingCertificateStore.of(common);
-    this.listeners = listeners;
+  private AcmeCertificateManager(
+      CertificateStore sharedStore, ServerCertificateProvider serverCertificates) {
+    this.sharedStore = sharedStore;
+    this.blockingStore = BlockingCertificateStore.of(sharedStore);
+    this.serverCertificates = serverCertificates;
   }
 
   private static Thread daemon(Runnable work, String name) {
@@ -62,61 +68,70 @@ public final class AcmeCertificateManager implements AutoCloseable {
   }
 
   /**
-   * Begins; returns when the listeners have what there is, unless the cluster takes too long.
+   * Starts the manager. Returns when the listeners have the stored certificates, unless the cluster
+   * takes too long.
    *
-   * @param wanted names of each certificate, the most important first
-   * @param domains whose certificates are kept apart once all nodes are upgraded
-   * @param isMine whether this node is the one that asks
+   * @param wantedNames the names of each certificate, the most important first
+   * @param domains the hosted domains, whose certificates are stored separately once all nodes are
+   *     upgraded
+   * @param isResponsible whether this node is responsible for ordering
    */
   public static AcmeCertificateManager start(
       AcmeSettings settings,
-      CertificateStore common,
-      ServerCertificateProvider listeners,
-      Supplier<CompletionStage<List<List<String>>>> wanted,
+      CertificateStore sharedStore,
+      ServerCertificateProvider serverCertificates,
+      Supplier<CompletionStage<List<List<String>>>> wantedNames,
       HostedDomains domains,
-      BooleanSupplier isMine) {
-    listeners.useOnDemand(new OnDemandCertificates(new DomainCertificateLoader(domains)));
-    AcmeCertificateManager certificates = new AcmeCertificateManager(common, listeners);
-    certificates.look();
-    var unusedLook =
-        certificates.looking.scheduleWithFixedDelay(
-            certificates::look,
+      BooleanSupplier isResponsible) {
+    serverCertificates.useOnDemand(new OnDemandCertificates(new DomainCertificateLoader(domains)));
+    AcmeCertificateManager manager = new AcmeCertificateManager(sharedStore, serverCertificates);
+    manager.poll();
+    var unusedPoll =
+        manager.pollExecutor.scheduleWithFixedDelay(
+            manager::poll,
             POLL_INTERVAL.toMillis(),
             POLL_INTERVAL.toMillis(),
             TimeUnit.MILLISECONDS);
-    CertificateRenewer keeper =
+    CertificateRenewer renewer =
         new CertificateRenewer(
-            settings, certificates.papers, wanted, isMine, InstantSource.system());
-    DomainCertificateRenewer ofDomains =
+            settings, manager.blockingStore, wantedNames, isResponsible, InstantSource.system());
+    DomainCertificateRenewer domainRenewer =
         new DomainCertificateRenewer(
-            settings, certificates.papers, domains, isMine, InstantSource.system());
-    var unusedKeep =
-        certificates.keeping.scheduleWithFixedDelay(
+            settings, manager.blockingStore, domains, isResponsible, InstantSource.system());
+    var unusedRenewal =
+        manager.renewalExecutor.scheduleWithFixedDelay(
             () ->
-                certificates.keep(
-                    keeper,
-                    Optional.of(ofDomains).filter(any -> domains.isUpgraded().getAsBoolean()),
-                    isMine.getAsBoolean()),
+                manager.renewIfDue(
+                    renewer,
+                    Optional.of(domainRenewer).filter(any -> domains.isUpgraded().getAsBoolean()),
+                    isResponsible.getAsBoolean()),
             1,
             POLL_INTERVAL.toSeconds(),
             TimeUnit.SECONDS);
-    return certificates;
+    return manager;
   }
 
-  /** At once where another node did it until now: that may have died while it asked. */
-  private void keep(
-      CertificateRenewer keeper, Optional<DomainCertificateRenewer> ofDomains, boolean isMine) {
-    boolean isTime = !wasMine || System.nanoTime() - keptNanos >= RENEWAL_CHECK_INTERVAL.toNanos();
-    wasMine = isMine;
-    if (!isMine || !isTime) {
+  /**
+   * Runs the renewals that are due. Runs at once if this node has just become responsible, since
+   * its predecessor may have died during an order.
+   */
+  private void renewIfDue(
+      CertificateRenewer renewer,
+      Optional<DomainCertificateRenewer> domainRenewer,
+      boolean isResponsible) {
+    boolean isDue =
+        !wasResponsible
+            || System.nanoTime() - lastRenewalCheckNanos >= RENEWAL_CHECK_INTERVAL.toNanos();
+    wasResponsible = isResponsible;
+    if (!isResponsible || !isDue) {
       return;
     }
     try {
-      keeper.renewIfNeeded();
-      if (ofDomains.isPresent()) {
-        ofDomains.get().renewDue();
+      renewer.renewIfNeeded();
+      if (domainRenewer.isPresent()) {
+        domainRenewer.get().renewDue();
       }
-      keptNanos = System.nanoTime();
+      lastRenewalCheckNanos = System.nanoTime();
     } catch (IOException e) {
       log.info("Renewal of the domains' certificates has to wait: {}", e.getMessage());
     } catch (InterruptedException e) {
@@ -126,13 +141,13 @@ public final class AcmeCertificateManager implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void poll() {
     try {
-      long now = BlockingCertificateStore.await(common.version());
-      if (now != version) {
-        listeners.useClusterCertificates(
-            texts(AcmeEntryNames.CERTIFICATE), texts(AcmeEntryNames.ALPN));
-        version = now;
+      long currentVersion = BlockingCertificateStore.await(sharedStore.version());
+      if (currentVersion != loadedVersion) {
+        serverCertificates.useClusterCertificates(
+            readEntries(AcmeEntryNames.CERTIFICATE), readEntries(AcmeEntryNames.ALPN));
+        loadedVersion = currentVersion;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -143,25 +158,27 @@ public final class AcmeCertificateManager implements AutoCloseable {
     }
   }
 
-  private Map<String, String> texts(String kind) throws IOException, InterruptedException {
+  private Map<String, String> readEntries(String prefix) throws IOException, InterruptedException {
     Map<String, String> texts = new TreeMap<>();
-    for (String name : BlockingCertificateStore.await(common.names())) {
-      if (name.startsWith(kind)) {
-        papers.read(name).ifPresent(text -> texts.put(name.substring(kind.length()), text));
+    for (String name : BlockingCertificateStore.await(sharedStore.names())) {
+      if (name.startsWith(prefix)) {
+        blockingStore
+            .read(name)
+            .ifPresent(text -> texts.put(name.substring(prefix.length()), text));
       }
     }
     return texts;
   }
 
-  /** The answer to a challenge over HTTP, for any node that is asked (RFC 8555 8.3). */
+  /** The response to an HTTP-01 challenge; any node can serve it (RFC 8555 8.3). */
   public static CompletionStage<Optional<String>> challengeResponse(
-      CertificateStore common, String token) {
-    return common.read(AcmeEntryNames.TOKEN + token);
+      CertificateStore sharedStore, String token) {
+    return sharedStore.read(AcmeEntryNames.TOKEN + token);
   }
 
   @Override
   public void close() {
-    looking.shutdownNow();
-    keeping.shutdownNow();
+    pollExecutor.shutdownNow();
+    renewalExecutor.shutdownNow();
   }
 }

@@ -25,46 +25,46 @@ import org.slf4j.LoggerFactory;
 final class AcmeClient {
   private static final Logger log = LoggerFactory.getLogger(AcmeClient.class);
 
-  /** For a look at a name, and for a certificate: authorities may be busy. */
+  /** How long to wait for a name's validation, and for a certificate; CAs may be busy. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final AcmeSettings settings;
   private final AcmeAccount account;
   private final AcmeOrders orders;
-  private final ChallengePublisher answers;
+  private final ChallengePublisher challengePublisher;
 
-  AcmeClient(AcmeSettings settings, BlockingCertificateStore papers) {
+  AcmeClient(AcmeSettings settings, BlockingCertificateStore certificateStore) {
     this.settings = settings;
-    this.account = new AcmeAccount(settings, papers);
-    this.orders = new AcmeOrders(papers);
-    this.answers = new ChallengePublisher(settings, papers);
+    this.account = new AcmeAccount(settings, certificateStore);
+    this.orders = new AcmeOrders(certificateStore);
+    this.challengePublisher = new ChallengePublisher(settings, certificateStore);
   }
 
   /**
-   * What was issued.
+   * An issued certificate and its order.
    *
-   * @param text certificates with a key
+   * @param text the key and certificate chain in PEM
    */
   record IssuedCertificate(String text, AcmeOrders.PlacedOrder placed) {}
 
   /**
-   * A certificate for these names, or for more. Once it is kept {@link #close} is to be called;
-   * where a node dies before, the next one to ask gets the same.
+   * Obtains a certificate that covers at least these names. Call {@link #close} once it is stored;
+   * if the node dies before that, the next caller gets the same certificate.
    *
-   * @param before what it replaces
+   * @param replacedPem the certificate that it replaces, in PEM
    */
-  IssuedCertificate issue(List<String> names, Optional<String> before)
+  IssuedCertificate issue(List<String> names, Optional<String> replacedPem)
       throws AcmeException, IOException, InterruptedException {
-    AcmeOrders.PlacedOrder placed = placed(names, before);
+    AcmeOrders.PlacedOrder placed = placeOrder(names, replacedPem);
     Order order = placed.order();
-    List<Authorization> answered = new ArrayList<>();
+    List<Authorization> toWithdraw = new ArrayList<>();
     try {
       for (Authorization authorization : order.getAuthorizations()) {
         if (authorization.getStatus() != Status.VALID) {
-          answered.add(authorization);
-          show(authorization);
+          toWithdraw.add(authorization);
+          validate(authorization);
         } else if (placed.isOld()) {
-          answered.add(authorization);
+          toWithdraw.add(authorization);
         }
       }
       if (order.waitUntilReady(TIMEOUT) == Status.READY) {
@@ -76,40 +76,40 @@ final class AcmeClient {
       return new IssuedCertificate(
           PemCodec.text(placed.keys(), order.getCertificate().getCertificateChain()), placed);
     } finally {
-      takeAway(answered);
+      withdrawResponses(toWithdraw);
     }
   }
 
-  /** What was issued is kept. */
+  /** Closes the order of a certificate that has been stored. */
   void close(IssuedCertificate issued) throws IOException, InterruptedException {
     orders.close(issued.placed());
   }
 
-  private AcmeOrders.PlacedOrder placed(List<String> names, Optional<String> before)
+  private AcmeOrders.PlacedOrder placeOrder(List<String> names, Optional<String> replacedPem)
       throws AcmeException, IOException, InterruptedException {
     try {
-      return orders.place(account.login(), names, before);
+      return orders.place(account.login(), names, replacedPem);
     } catch (AcmeServerException e) {
       if (!isUnknownAccount(e)) {
         throw e;
       }
       account.forgetLocation();
-      return orders.place(account.login(), names, before);
+      return orders.place(account.login(), names, replacedPem);
     }
   }
 
-  /** RFC 8555 6.7: authorities for trials forget who was there. */
+  /** Whether the CA does not know the account (RFC 8555 6.7); staging CAs forget their accounts. */
   static boolean isUnknownAccount(AcmeException e) {
-    return e instanceof AcmeServerException said
-        && said.getType().toString().endsWith(":accountDoesNotExist");
+    return e instanceof AcmeServerException serverError
+        && serverError.getType().toString().endsWith(":accountDoesNotExist");
   }
 
-  private void show(Authorization authorization)
+  private void validate(Authorization authorization)
       throws AcmeException, IOException, InterruptedException {
     String name = authorization.getIdentifier().getDomain();
     Challenge challenge =
         authorization
-            .findChallenge(answers.challengeType())
+            .findChallenge(challengePublisher.challengeType())
             .orElseThrow(
                 () ->
                     new IOException(
@@ -118,8 +118,8 @@ final class AcmeClient {
                                 settings.directory().orElseThrow().getHost(),
                                 name,
                                 settings.challenge().name().toLowerCase(Locale.ROOT))));
-    answers.publish(authorization.getIdentifier(), challenge);
-    // Else who asked before has said so, and died.
+    challengePublisher.publish(authorization.getIdentifier(), challenge);
+    // If it is not pending, a node that has since died already triggered it.
     if (challenge.getStatus() == Status.PENDING) {
       challenge.trigger();
     }
@@ -132,12 +132,13 @@ final class AcmeClient {
     return problem.map(Problem::toString).orElse("no reason is given");
   }
 
-  private void takeAway(List<Authorization> answered) throws InterruptedException {
-    for (Authorization one : answered) {
+  private void withdrawResponses(List<Authorization> toWithdraw) throws InterruptedException {
+    for (Authorization authorization : toWithdraw) {
       try {
-        Optional<? extends Challenge> challenge = one.findChallenge(answers.challengeType());
+        Optional<? extends Challenge> challenge =
+            authorization.findChallenge(challengePublisher.challengeType());
         if (challenge.isPresent()) {
-          answers.withdraw(one.getIdentifier(), challenge.get());
+          challengePublisher.withdraw(authorization.getIdentifier(), challenge.get());
         }
       } catch (IOException e) {
         log.warn("cannot remove an ACME challenge response: {}", e.getMessage());
@@ -145,7 +146,7 @@ final class AcmeClient {
     }
   }
 
-  /** What the authority says of a certificate's renewal (RFC 9773 4). */
+  /** The CA's renewal information for a certificate (RFC 9773 4). */
   RenewalInfo renewal(X509Certificate certificate)
       throws AcmeException, IOException, InterruptedException {
     RenewalInfo info = account.login().bindRenewalInfo(certificate);

@@ -6,24 +6,24 @@ import java.nio.charset.StandardCharsets;
 
 /** The names of the certificate store entries that ACME uses. */
 final class AcmeEntryNames {
-  /** A certificate with its issuers and its key follows, by its first name. */
+  /** The prefix of a certificate chain with its key, followed by the certificate's first name. */
   static final String CERTIFICATE = "certificate/";
 
-  /** The answer to a challenge over HTTP follows, by its token. */
+  /** The prefix of an HTTP-01 challenge response, followed by its token. */
   static final String TOKEN = "acme/token/";
 
-  /** The certificate that answers a challenge over TLS follows, by the name that it is for. */
+  /** The prefix of a TLS-ALPN-01 challenge certificate, followed by the name being validated. */
   static final String ALPN = "acme/alpn/";
 
-  /** An order that is open, by the first name of the certificate. */
+  /** The prefix of an open order, followed by the certificate's first name. */
   static final String ORDER = "acme/order/";
 
-  /** When the authority refused a certificate of late, by its first name. */
+  /** The prefix of a certificate's recent failures at the CA, followed by its first name. */
   static final String REFUSED = "acme/refused/";
 
   private AcmeEntryNames() {}
 
-  /** The key of the cluster's account at an authority, and where the account is. */
+  /** The name of the entry with the key and URL of the cluster's account at a CA. */
   static String account(URI directory) {
     return "acme/account/"
         + Hashing.sha256().hashString(directory.toString(), StandardCharsets.UTF_8);

@@ -12,7 +12,7 @@ import java.util.Optional;
  * count, because the CA counts failures too, and a restart or failover must not reset it.
  */
 final class AcmeFailureLimiter {
-  /** Let's Encrypt allows five an hour. */
+  /** Let's Encrypt allows five failures an hour. */
   private static final int MAX_FAILURES = 3;
 
   private static final Duration FAILURE_WINDOW = Duration.ofHours(1);
@@ -20,18 +20,18 @@ final class AcmeFailureLimiter {
   /** Let's Encrypt counts certificates per week. */
   private static final Duration MAX_WAIT = Duration.ofDays(8);
 
-  private final BlockingCertificateStore papers;
+  private final BlockingCertificateStore certificateStore;
 
-  AcmeFailureLimiter(BlockingCertificateStore papers) {
-    this.papers = papers;
+  AcmeFailureLimiter(BlockingCertificateStore certificateStore) {
+    this.certificateStore = certificateStore;
   }
 
   /**
-   * What a paper says: seconds since 1970, one a line.
+   * A stored failure history: times in epoch seconds, one per line.
    *
-   * @param notBefore the authority wants to hear nothing before; 0: it did not say
+   * @param notBefore the earliest retry that the CA allows; 0 if it named none
    */
-  private record FailureHistory(long notBefore, List<Long> refused) {
+  private record FailureHistory(long notBefore, List<Long> failureTimes) {
     static FailureHistory parse(String text) {
       List<Long> lines = text.lines().map(Long::valueOf).toList();
       return new FailureHistory(lines.get(0), lines.subList(1, lines.size()));
@@ -39,50 +39,56 @@ final class AcmeFailureLimiter {
 
     String text() {
       StringBuilder text = new StringBuilder().append(notBefore);
-      refused.forEach(time -> text.append('\n').append(time));
+      failureTimes.forEach(time -> text.append('\n').append(time));
       return text.toString();
     }
 
-    /** Leaves out what a clock that was ahead has recorded. */
+    /** The failures within the window, ignoring those recorded by a clock that was far ahead. */
     List<Long> recent(Instant now) {
-      return refused.stream()
+      return failureTimes.stream()
           .filter(then -> Math.abs(now.getEpochSecond() - then) < FAILURE_WINDOW.toSeconds())
           .toList();
     }
   }
 
-  /** A wait that is longer than any rate limit was set while the clock was ahead. */
+  /**
+   * Whether a retry must wait. A wait longer than any rate limit is ignored: it was set while the
+   * clock was ahead.
+   */
   static boolean mustWait(Instant now, Instant notBefore) {
     return now.isBefore(notBefore) && notBefore.isBefore(now.plus(MAX_WAIT));
   }
 
-  /** Whether it may be asked again. */
+  /** Whether the certificate may be ordered again now. */
   boolean mayRetry(String name, Instant now) throws IOException, InterruptedException {
-    Optional<FailureHistory> paper =
-        papers.read(AcmeEntryNames.REFUSED + name).map(FailureHistory::parse);
-    return paper.isEmpty()
-        || (!mustWait(now, Instant.ofEpochSecond(paper.get().notBefore()))
-            && paper.get().recent(now).size() < MAX_FAILURES);
+    Optional<FailureHistory> history =
+        certificateStore.read(AcmeEntryNames.REFUSED + name).map(FailureHistory::parse);
+    return history.isEmpty()
+        || (!mustWait(now, Instant.ofEpochSecond(history.get().notBefore()))
+            && history.get().recent(now).size() < MAX_FAILURES);
   }
 
   /**
-   * It has refused.
+   * Records that the CA refused a certificate.
    *
-   * @param notBefore when it may be asked again, if it says so
+   * @param notBefore the earliest retry, if the CA named one
    */
   void recordFailure(String name, Instant now, Optional<Instant> notBefore)
       throws IOException, InterruptedException {
-    String paper = AcmeEntryNames.REFUSED + name;
-    List<Long> refused = new ArrayList<>();
-    papers.read(paper).map(FailureHistory::parse).ifPresent(p -> refused.addAll(p.recent(now)));
-    refused.add(now.getEpochSecond());
-    papers.write(
-        paper,
-        new FailureHistory(notBefore.map(Instant::getEpochSecond).orElse(0L), refused).text());
+    String entryName = AcmeEntryNames.REFUSED + name;
+    List<Long> failureTimes = new ArrayList<>();
+    certificateStore
+        .read(entryName)
+        .map(FailureHistory::parse)
+        .ifPresent(p -> failureTimes.addAll(p.recent(now)));
+    failureTimes.add(now.getEpochSecond());
+    certificateStore.write(
+        entryName,
+        new FailureHistory(notBefore.map(Instant::getEpochSecond).orElse(0L), failureTimes).text());
   }
 
-  /** There is a certificate. */
+  /** Clears the failures once a certificate has been obtained. */
   void reset(String name) throws IOException, InterruptedException {
-    papers.delete(AcmeEntryNames.REFUSED + name);
+    certificateStore.delete(AcmeEntryNames.REFUSED + name);
   }
 }

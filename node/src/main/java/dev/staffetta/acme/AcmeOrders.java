@@ -24,27 +24,27 @@ import org.slf4j.LoggerFactory;
 final class AcmeOrders {
   private static final Logger log = LoggerFactory.getLogger(AcmeOrders.class);
 
-  private final BlockingCertificateStore papers;
+  private final BlockingCertificateStore certificateStore;
 
-  AcmeOrders(BlockingCertificateStore papers) {
-    this.papers = papers;
+  AcmeOrders(BlockingCertificateStore certificateStore) {
+    this.certificateStore = certificateStore;
   }
 
   /**
-   * What was ordered.
+   * An order placed at the CA.
    *
-   * @param note where it stands
-   * @param keys that the certificate is for
-   * @param isOld whether another may have begun to work on it
+   * @param note the name of its store entry
+   * @param keys the key pair that the certificate is for
+   * @param isOld whether it is resumed, so that another node may have begun to work on it
    */
   record PlacedOrder(String note, Order order, KeyPair keys, boolean isOld) {}
 
   /**
-   * A note: where the order is and its names on a line, its key below.
+   * An order's store entry: its URL and names on the first line, its key below.
    *
-   * @param place of the order, at the authority
+   * @param url the order's URL at the CA
    */
-  private record StoredOrder(String place, List<String> names, String keys) {
+  private record StoredOrder(String url, List<String> names, String keysPem) {
     static StoredOrder parse(String text) {
       int end = text.indexOf('\n');
       List<String> words = List.of(text.substring(0, end).split(" "));
@@ -52,50 +52,50 @@ final class AcmeOrders {
     }
 
     String text() {
-      return place + " " + String.join(" ", names) + "\n" + keys;
+      return url + " " + String.join(" ", names) + "\n" + keysPem;
     }
   }
 
   /**
-   * An open order that is for these names, or a new one.
+   * Resumes an open order for these names, or places a new one.
    *
-   * @param before the certificate with its key that it is to replace
+   * @param replacedPem the certificate and key that it is to replace, in PEM
    */
-  PlacedOrder place(Login login, List<String> names, Optional<String> before)
+  PlacedOrder place(Login login, List<String> names, Optional<String> replacedPem)
       throws AcmeException, IOException, InterruptedException {
-    for (String paper : papers.names(AcmeEntryNames.ORDER)) {
-      Optional<StoredOrder> note = papers.read(paper).map(StoredOrder::parse);
-      if (note.filter(noted -> noted.names().containsAll(names)).isPresent()) {
-        Order order = login.bindOrder(URI.create(note.get().place()).toURL());
-        if (isOpen(order, note.get().names().size() == names.size(), before)) {
-          log.info("resuming the ACME order for {}", String.join(", ", note.get().names()));
-          return new PlacedOrder(paper, order, PemCodec.keys(note.get().keys()), true);
+    for (String entryName : certificateStore.names(AcmeEntryNames.ORDER)) {
+      Optional<StoredOrder> stored = certificateStore.read(entryName).map(StoredOrder::parse);
+      if (stored.filter(candidate -> candidate.names().containsAll(names)).isPresent()) {
+        Order order = login.bindOrder(URI.create(stored.get().url()).toURL());
+        if (isOpen(order, stored.get().names().size() == names.size(), replacedPem)) {
+          log.info("resuming the ACME order for {}", String.join(", ", stored.get().names()));
+          return new PlacedOrder(entryName, order, PemCodec.keys(stored.get().keysPem()), true);
         }
       }
     }
-    // The same key as before: what DNS says of it (TLSA) stays right.
-    KeyPair keys = before.isPresent() ? PemCodec.keys(before.get()) : PemCodec.newKeys();
-    Order order = make(login, names, before);
-    String paper = AcmeEntryNames.ORDER + names.get(0);
-    papers.write(
-        paper,
+    // Reuse the previous key, so that TLSA records stay valid.
+    KeyPair keys = replacedPem.isPresent() ? PemCodec.keys(replacedPem.get()) : PemCodec.newKeys();
+    Order order = createOrder(login, names, replacedPem);
+    String entryName = AcmeEntryNames.ORDER + names.get(0);
+    certificateStore.write(
+        entryName,
         new StoredOrder(order.getLocation().toString(), names, PemCodec.text(keys, List.of()))
             .text());
-    return new PlacedOrder(paper, order, keys, false);
+    return new PlacedOrder(entryName, order, keys, false);
   }
 
-  /** The certificate is kept: there is nothing to go on with. */
+  /** Deletes an order's entry once its certificate is stored. */
   void close(PlacedOrder placed) throws IOException, InterruptedException {
-    papers.delete(placed.note());
+    certificateStore.delete(placed.note());
   }
 
   /**
-   * Whether an order can still become a certificate.
+   * Whether an order can still yield a certificate.
    *
-   * @param isForThese whether it is for no other names: those of a node that is down could not be
-   *     shown to be here now
+   * @param hasSameNames whether it has no other names; those of a node that is down could not be
+   *     validated now
    */
-  private static boolean isOpen(Order order, boolean isForThese, Optional<String> before)
+  private static boolean isOpen(Order order, boolean hasSameNames, Optional<String> replacedPem)
       throws AcmeException, IOException {
     try {
       order.fetch();
@@ -109,30 +109,30 @@ final class AcmeOrders {
       return false;
     }
     return switch (order.getStatus()) {
-      case PENDING -> isForThese;
+      case PENDING -> hasSameNames;
       case READY, PROCESSING -> true;
-      // Who died after he had kept the certificate could not close its order.
-      case VALID -> before.isEmpty() || !isFor(order, before.get());
+      // A node that died after storing the certificate could not close its order.
+      case VALID -> replacedPem.isEmpty() || !hasIssued(order, replacedPem.get());
       default -> false;
     };
   }
 
-  private static boolean isFor(Order order, String before) throws IOException {
-    return order.getCertificate().getCertificate().equals(PemCodec.chain(before).get(0));
+  private static boolean hasIssued(Order order, String replacedPem) throws IOException {
+    return order.getCertificate().getCertificate().equals(PemCodec.chain(replacedPem).get(0));
   }
 
-  private static Order make(Login login, List<String> names, Optional<String> before)
+  private static Order createOrder(Login login, List<String> names, Optional<String> replacedPem)
       throws AcmeException, IOException {
-    if (before.isPresent()
+    if (replacedPem.isPresent()
         && login.getSession().resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
-      X509Certificate replaced = PemCodec.chain(before.get()).get(0);
+      X509Certificate replaced = PemCodec.chain(replacedPem.get()).get(0);
       try {
-        // RFC 9773 5: authorities may let who renews pass their limits.
+        // RFC 9773 5: a CA may exempt renewals from its rate limits.
         return login.newOrder().domains(names).replaces(replaced).create();
       } catch (AcmeRateLimitedException e) {
         throw e;
       } catch (AcmeServerException | IllegalArgumentException e) {
-        // RFC 9773 7.4: it was replaced already; or it is another authority's.
+        // RFC 9773 7.4: the certificate was already replaced, or another CA issued it.
         log.debug("cannot name the replaced certificate in an ACME order", e);
       }
     }

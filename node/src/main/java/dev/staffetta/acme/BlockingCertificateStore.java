@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A blocking view of the cluster's certificate store. Stored entries outlive this node. */
 interface BlockingCertificateStore {
-  /** Refused for now: the cluster has no answer. */
+  /** Thrown when the cluster does not respond; the operation can be retried later. */
   final class ClusterUnavailableException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -22,45 +22,45 @@ interface BlockingCertificateStore {
 
   Optional<String> read(String name) throws ClusterUnavailableException, InterruptedException;
 
-  /** What begins with this, ascending. */
-  List<String> names(String beginning) throws ClusterUnavailableException, InterruptedException;
+  /** The entry names with a prefix, in ascending order. */
+  List<String> names(String prefix) throws ClusterUnavailableException, InterruptedException;
 
   void write(String name, String text) throws ClusterUnavailableException, InterruptedException;
 
   void delete(String name) throws ClusterUnavailableException, InterruptedException;
 
-  /** Those of this node's cluster. */
-  static BlockingCertificateStore of(CertificateStore papers) {
+  /** A blocking view of the given store. */
+  static BlockingCertificateStore of(CertificateStore store) {
     return new BlockingCertificateStore() {
       @Override
       public Optional<String> read(String name)
           throws ClusterUnavailableException, InterruptedException {
-        return await(papers.read(name));
+        return await(store.read(name));
       }
 
       @Override
-      public List<String> names(String beginning)
+      public List<String> names(String prefix)
           throws ClusterUnavailableException, InterruptedException {
-        return await(papers.names()).stream().filter(name -> name.startsWith(beginning)).toList();
+        return await(store.names()).stream().filter(name -> name.startsWith(prefix)).toList();
       }
 
       @Override
       public void write(String name, String text)
           throws ClusterUnavailableException, InterruptedException {
-        await(papers.put(name, text));
+        await(store.put(name, text));
       }
 
       @Override
       public void delete(String name) throws ClusterUnavailableException, InterruptedException {
-        await(papers.remove(name));
+        await(store.remove(name));
       }
     };
   }
 
-  static <T> T await(CompletionStage<T> answer)
+  static <T> T await(CompletionStage<T> stage)
       throws ClusterUnavailableException, InterruptedException {
     try {
-      return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
+      return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new ClusterUnavailableException(e);
     }

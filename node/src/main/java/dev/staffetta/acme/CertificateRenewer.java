@@ -30,49 +30,51 @@ import org.slf4j.LoggerFactory;
 final class CertificateRenewer {
   private static final Logger log = LoggerFactory.getLogger(CertificateRenewer.class);
 
-  /** Authorities count failures, and stop to answer who has too many. */
+  /** CAs count failures, and block clients that have too many. */
   private static final Duration FAILURE_BACKOFF = Duration.ofHours(1);
 
   private static final Duration WRONG_CLOCK_BACKOFF = Duration.ofDays(2);
 
-  private final Supplier<CompletionStage<List<List<String>>>> wanted;
-  private final BooleanSupplier isMine;
-  private final BlockingCertificateStore papers;
-  private final AcmeClient authority;
-  private final RenewalSchedule renewals;
-  private final AcmeFailureLimiter refused;
+  private final Supplier<CompletionStage<List<List<String>>>> wantedNames;
+  private final BooleanSupplier isResponsible;
+  private final BlockingCertificateStore certificateStore;
+  private final AcmeClient acmeClient;
+  private final RenewalSchedule renewalSchedule;
+  private final AcmeFailureLimiter failureLimiter;
   private final InstantSource clock;
 
-  /** By first name: not tried again by this node before. */
-  private final Map<String, Instant> notBefore = new HashMap<>();
+  /** The earliest time at which this node retries each certificate, by its first name. */
+  private final Map<String, Instant> nextAttemptByName = new HashMap<>();
 
   /**
-   * @param wanted names of each certificate, the most important first
-   * @param isMine whether this node is the one that asks
+   * Creates a renewer.
+   *
+   * @param wantedNames the names of each certificate, the most important first
+   * @param isResponsible whether this node is responsible for ordering
    */
   CertificateRenewer(
       AcmeSettings settings,
-      BlockingCertificateStore papers,
-      Supplier<CompletionStage<List<List<String>>>> wanted,
-      BooleanSupplier isMine,
+      BlockingCertificateStore certificateStore,
+      Supplier<CompletionStage<List<List<String>>>> wantedNames,
+      BooleanSupplier isResponsible,
       InstantSource clock) {
-    this.wanted = wanted;
-    this.isMine = isMine;
-    this.papers = papers;
-    this.authority = new AcmeClient(settings, papers);
-    this.renewals = new RenewalSchedule(authority);
-    this.refused = new AcmeFailureLimiter(papers);
+    this.wantedNames = wantedNames;
+    this.isResponsible = isResponsible;
+    this.certificateStore = certificateStore;
+    this.acmeClient = new AcmeClient(settings, certificateStore);
+    this.renewalSchedule = new RenewalSchedule(acmeClient);
+    this.failureLimiter = new AcmeFailureLimiter(certificateStore);
     this.clock = clock;
   }
 
-  /** Looks at all of them, and asks for what is missing or ends soon. */
+  /** Checks all wanted certificates, and orders those that are missing or due for renewal. */
   void renewIfNeeded() throws InterruptedException {
-    if (!isMine.getAsBoolean()) {
+    if (!isResponsible.getAsBoolean()) {
       return;
     }
     try {
-      for (List<String> names : BlockingCertificateStore.await(wanted.get())) {
-        if (!names.isEmpty() && isMine.getAsBoolean()) {
+      for (List<String> names : BlockingCertificateStore.await(wantedNames.get())) {
+        if (!names.isEmpty() && isResponsible.getAsBoolean()) {
           renewIfNeeded(names);
         }
       }
@@ -83,95 +85,102 @@ final class CertificateRenewer {
 
   /** When a certificate is to be renewed, as far as the CA says now. */
   Instant renewalTime(X509Certificate certificate) throws InterruptedException {
-    return renewals.due(certificate, clock.instant());
+    return renewalSchedule.due(certificate, clock.instant());
   }
 
   /**
-   * Orders a certificate for these names unless there is a good one; returns when to look again.
+   * Orders a certificate for these names unless there is a valid one that is not yet due; returns
+   * when to check again.
    */
   Instant renewIfNeeded(List<String> names) throws InterruptedException {
-    String first = names.get(0);
+    String firstName = names.get(0);
     Instant now = clock.instant();
-    if (AcmeFailureLimiter.mustWait(now, notBefore.getOrDefault(first, Instant.MIN))) {
-      return notBefore.get(first);
+    if (AcmeFailureLimiter.mustWait(now, nextAttemptByName.getOrDefault(firstName, Instant.MIN))) {
+      return nextAttemptByName.get(firstName);
     }
     try {
-      Optional<String> own = papers.read(AcmeEntryNames.CERTIFICATE + first);
-      Optional<String> there =
-          own.isPresent() && isGood(own.get(), names, now) ? own : lasting(names).or(() -> own);
-      if (there.isPresent() && isGood(there.get(), names, now)) {
-        return renewalTime(PemCodec.chain(there.get()).get(0));
+      Optional<String> stored = certificateStore.read(AcmeEntryNames.CERTIFICATE + firstName);
+      Optional<String> current =
+          stored.isPresent() && isUsable(stored.get(), names, now)
+              ? stored
+              : longestLived(names).or(() -> stored);
+      if (current.isPresent() && isUsable(current.get(), names, now)) {
+        return renewalTime(PemCodec.chain(current.get()).get(0));
       }
-      if (!refused.mayRetry(first, now)) {
+      if (!failureLimiter.mayRetry(firstName, now)) {
         return now.plus(FAILURE_BACKOFF);
       }
       log.info("requesting a certificate for {}", String.join(", ", names));
-      AcmeClient.IssuedCertificate issued = authority.issue(names, there);
-      papers.write(AcmeEntryNames.CERTIFICATE + first, issued.text());
-      authority.close(issued);
-      refused.reset(first);
+      AcmeClient.IssuedCertificate issued = acmeClient.issue(names, current);
+      certificateStore.write(AcmeEntryNames.CERTIFICATE + firstName, issued.text());
+      acmeClient.close(issued);
+      failureLimiter.reset(firstName);
       log.info("obtained a certificate for {}", String.join(", ", names));
       Instant renewal = RenewalSchedule.twoThirds(PemCodec.chain(issued.text()).get(0));
       if (renewal.isAfter(now)) {
         return renewal;
       }
       // Ordering again at once would use up the CA's limit of duplicate certificates.
-      log.warn("the new certificate for {} is due for renewal already; check the clock", first);
-      notBefore.put(first, now.plus(WRONG_CLOCK_BACKOFF));
-      return notBefore.get(first);
+      log.warn("the new certificate for {} is due for renewal already; check the clock", firstName);
+      nextAttemptByName.put(firstName, now.plus(WRONG_CLOCK_BACKOFF));
+      return nextAttemptByName.get(firstName);
     } catch (BlockingCertificateStore.ClusterUnavailableException e) {
-      // Partitions change their leaders: the next look goes on where this one stopped.
-      log.info("the certificate for {} has to wait: {}", first, e.getMessage());
+      // Partition leaders change; the next check resumes where this one stopped.
+      log.info("the certificate for {} has to wait: {}", firstName, e.getMessage());
       return now;
     } catch (IOException | AcmeException | RuntimeException e) {
-      failed(names, now, e);
-      return notBefore.get(first);
+      recordFailure(names, now, e);
+      return nextAttemptByName.get(firstName);
     }
   }
 
-  private void failed(List<String> names, Instant now, Exception failure)
+  private void recordFailure(List<String> names, Instant now, Exception failure)
       throws InterruptedException {
-    Optional<Instant> said =
+    Optional<Instant> retryAfter =
         failure instanceof AcmeRateLimitedException limited
             ? limited.getRetryAfter()
             : Optional.empty();
-    Instant again = now.plus(FAILURE_BACKOFF);
-    boolean isLater = said.filter(again::isBefore).isPresent();
-    notBefore.put(names.get(0), isLater ? said.orElseThrow() : again);
+    Instant nextAttempt = now.plus(FAILURE_BACKOFF);
+    boolean isLater = retryAfter.filter(nextAttempt::isBefore).isPresent();
+    nextAttemptByName.put(names.get(0), isLater ? retryAfter.orElseThrow() : nextAttempt);
     log.warn(
         "no certificate for {}: {}; it is tried again {}",
         String.join(", ", names),
         failure.getMessage(),
-        isLater ? "after " + said.orElseThrow() : "in an hour");
+        isLater ? "after " + retryAfter.orElseThrow() : "in an hour");
     try {
-      refused.recordFailure(names.get(0), now, said);
+      failureLimiter.recordFailure(names.get(0), now, retryAfter);
     } catch (IOException e) {
       log.debug("cannot notify the other nodes of the certificate", e);
     }
   }
 
-  /** Of all that are good for these names the one that ends last: it may have more of them. */
-  private Optional<String> lasting(List<String> names) throws IOException, InterruptedException {
+  /**
+   * The stored certificate that covers these names and expires last; it may cover other names too.
+   */
+  private Optional<String> longestLived(List<String> names)
+      throws IOException, InterruptedException {
     Optional<String> last = Optional.empty();
     Instant end = Instant.MIN;
-    for (String paper : papers.names(AcmeEntryNames.CERTIFICATE)) {
-      Optional<String> text = papers.read(paper);
+    for (String entryName : certificateStore.names(AcmeEntryNames.CERTIFICATE)) {
+      Optional<String> text = certificateStore.read(entryName);
       if (text.isPresent()) {
         X509Certificate certificate = PemCodec.chain(text.get()).get(0);
-        Instant ends = certificate.getNotAfter().toInstant();
-        if (namesOf(certificate).containsAll(names) && ends.isAfter(end)) {
+        Instant expiry = certificate.getNotAfter().toInstant();
+        if (namesOf(certificate).containsAll(names) && expiry.isAfter(end)) {
           last = text;
-          end = ends;
+          end = expiry;
         }
       }
     }
     return last;
   }
 
-  private boolean isGood(String text, Collection<String> names, Instant now)
+  private boolean isUsable(String text, Collection<String> names, Instant now)
       throws IOException, InterruptedException {
     X509Certificate certificate = PemCodec.chain(text).get(0);
-    return namesOf(certificate).containsAll(names) && now.isBefore(renewals.due(certificate, now));
+    return namesOf(certificate).containsAll(names)
+        && now.isBefore(renewalSchedule.due(certificate, now));
   }
 
   private static Set<String> namesOf(X509Certificate certificate) throws IOException {

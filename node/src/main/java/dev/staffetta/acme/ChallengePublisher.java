@@ -17,18 +17,21 @@ import org.shredzone.acme4j.util.KeyPairUtils;
 final class ChallengePublisher {
   private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(5);
 
-  /** Of a certificate that nobody but the authority sees, and that the library signs by RSA. */
+  /**
+   * The key size of the TLS-ALPN-01 certificate, which only the CA sees and which the library signs
+   * with RSA.
+   */
   private static final int RSA_BITS = 2048;
 
   private final AcmeSettings settings;
-  private final BlockingCertificateStore papers;
+  private final BlockingCertificateStore certificateStore;
 
-  ChallengePublisher(AcmeSettings settings, BlockingCertificateStore papers) {
+  ChallengePublisher(AcmeSettings settings, BlockingCertificateStore certificateStore) {
     this.settings = settings;
-    this.papers = papers;
+    this.certificateStore = certificateStore;
   }
 
-  /** The way in which a name is shown to be the cluster's. */
+  /** The challenge type that proves the cluster's control of a name. */
   Class<? extends Challenge> challengeType() {
     return switch (settings.challenge()) {
       case HTTP_01 -> Http01Challenge.class;
@@ -37,35 +40,38 @@ final class ChallengePublisher {
     };
   }
 
-  /** Lays out an answer; returns when every node has it, or DNS. May be done again. */
+  /** Publishes a challenge response, and returns when every node, or DNS, has it. Idempotent. */
   void publish(Identifier name, Challenge challenge) throws IOException, InterruptedException {
     if (challenge instanceof Http01Challenge http) {
-      papers.write(AcmeEntryNames.TOKEN + http.getToken(), http.getAuthorization());
+      certificateStore.write(AcmeEntryNames.TOKEN + http.getToken(), http.getAuthorization());
     } else if (challenge instanceof TlsAlpn01Challenge tls) {
       KeyPair key = KeyPairUtils.createKeyPair(RSA_BITS);
-      papers.write(
+      certificateStore.write(
           AcmeEntryNames.ALPN + name.getDomain(),
           PemCodec.text(key, List.of(tls.createCertificate(key, name))));
-      // Each node looks so often, and TLS cannot wait for one that asks.
+      // Wait until every node has polled, since a TLS handshake cannot wait for the store.
       TimeUnit.MILLISECONDS.sleep(AcmeCertificateManager.POLL_INTERVAL.multipliedBy(2).toMillis());
     } else if (challenge instanceof Dns01Challenge dns) {
-      hook("add", dns.getRRName(name), dns.getDigest());
+      runDnsHook("add", dns.getRRName(name), dns.getDigest());
     }
   }
 
-  /** Takes it away again, whoever laid it. */
+  /** Removes a challenge response, whichever node published it. */
   void withdraw(Identifier name, Challenge challenge) throws IOException, InterruptedException {
     if (challenge instanceof Http01Challenge http) {
-      papers.delete(AcmeEntryNames.TOKEN + http.getToken());
+      certificateStore.delete(AcmeEntryNames.TOKEN + http.getToken());
     } else if (challenge instanceof TlsAlpn01Challenge) {
-      papers.delete(AcmeEntryNames.ALPN + name.getDomain());
+      certificateStore.delete(AcmeEntryNames.ALPN + name.getDomain());
     } else if (challenge instanceof Dns01Challenge dns) {
-      hook("remove", dns.getRRName(name), dns.getDigest());
+      runDnsHook("remove", dns.getRRName(name), dns.getDigest());
     }
   }
 
-  /** The program gets what to do, the record's name and its text; it returns when DNS has it. */
-  private void hook(String action, String record, String text)
+  /**
+   * Runs the DNS hook with the action, the record's name and its text. The hook exits once DNS has
+   * the change.
+   */
+  private void runDnsHook(String action, String record, String text)
       throws IOException, InterruptedException {
     String program = settings.dnsHook().orElseThrow().toString();
     Process process =

@@ -20,18 +20,18 @@ final class DomainCertificateLoader implements OnDemandCertificates.CertificateS
   private static final Logger log = LoggerFactory.getLogger(DomainCertificateLoader.class);
 
   private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(30);
-  private static final int MAX_REMEMBERED = 1_000;
+  private static final int MAX_RECENT_DOMAINS = 1_000;
 
   /** Anybody can send any name, so a flood must not become a flood of writes. */
   private static final int REQUESTS_PER_SECOND = 10;
 
   private final HostedDomains domains;
-  private final Cache<String, Boolean> requested =
+  private final Cache<String, Boolean> recentlyRequestedDomains =
       CacheBuilder.newBuilder()
-          .maximumSize(MAX_REMEMBERED)
+          .maximumSize(MAX_RECENT_DOMAINS)
           .expireAfterWrite(REQUEST_INTERVAL)
           .build();
-  private final Cache<String, Boolean> lastSecond =
+  private final Cache<String, Boolean> requestsInLastSecond =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(1)).build();
 
   DomainCertificateLoader(HostedDomains domains) {
@@ -76,12 +76,13 @@ final class DomainCertificateLoader implements OnDemandCertificates.CertificateS
   }
 
   private synchronized boolean mayRequest(String domain) {
-    lastSecond.cleanUp();
-    if (lastSecond.size() >= REQUESTS_PER_SECOND || requested.getIfPresent(domain) != null) {
+    requestsInLastSecond.cleanUp();
+    if (requestsInLastSecond.size() >= REQUESTS_PER_SECOND
+        || recentlyRequestedDomains.getIfPresent(domain) != null) {
       return false;
     }
-    lastSecond.put(domain, true);
-    requested.put(domain, true);
+    requestsInLastSecond.put(domain, true);
+    recentlyRequestedDomains.put(domain, true);
     return true;
   }
 }

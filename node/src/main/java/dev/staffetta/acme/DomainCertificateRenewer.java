@@ -26,13 +26,14 @@ import org.slf4j.LoggerFactory;
  * resumes after a crash. Used by one thread, which may block.
  */
 final class DomainCertificateRenewer {
-  /** Of each queue, in one round. */
+  /** Maximum number of checks per queue in one round. */
   static final int MAX_CHECKS = 100;
 
   private static final Logger log = LoggerFactory.getLogger(DomainCertificateRenewer.class);
 
   /**
-   * After a domain was added, its DNS records may follow; later, a client's request starts a check.
+   * The delays between checks of a new domain, whose DNS records may be published later. After the
+   * last, only a client's request starts a check.
    */
   private static final List<Duration> DISCOVERY_DELAYS =
       List.of(
@@ -48,28 +49,30 @@ final class DomainCertificateRenewer {
 
   private static final Duration RETRY_DELAY = Duration.ofHours(1);
 
-  /** The cluster's own certificate is renewed between rounds. */
-  private static final Duration MAX_ROUND = Duration.ofMinutes(5);
+  /** The time limit of a round, since the cluster's own certificate is renewed between rounds. */
+  private static final Duration MAX_ROUND_DURATION = Duration.ofMinutes(5);
 
   private final AcmeSettings settings;
-  private final BlockingCertificateStore shared;
+  private final BlockingCertificateStore sharedStore;
   private final HostedDomains domains;
-  private final BooleanSupplier isMine;
+  private final BooleanSupplier isResponsible;
   private final InstantSource clock;
 
   /**
-   * @param isMine whether this node is the one that orders
+   * Creates a renewer.
+   *
+   * @param isResponsible whether this node is responsible for ordering
    */
   DomainCertificateRenewer(
       AcmeSettings settings,
-      BlockingCertificateStore shared,
+      BlockingCertificateStore sharedStore,
       HostedDomains domains,
-      BooleanSupplier isMine,
+      BooleanSupplier isResponsible,
       InstantSource clock) {
     this.settings = settings;
-    this.shared = shared;
+    this.sharedStore = sharedStore;
     this.domains = domains;
-    this.isMine = isMine;
+    this.isResponsible = isResponsible;
     this.clock = clock;
   }
 
@@ -84,25 +87,28 @@ final class DomainCertificateRenewer {
     for (int i = 0; i < MAX_CHECKS; i++) {
       for (List<CertificateCheck> queue : queues) {
         if (i < queue.size()
-            && isMine.getAsBoolean()
-            && clock.instant().isBefore(start.plus(MAX_ROUND))) {
+            && isResponsible.getAsBoolean()
+            && clock.instant().isBefore(start.plus(MAX_ROUND_DURATION))) {
           await(domains.certificates().finish(queue.get(i), checkOrPostpone(queue.get(i))));
         }
       }
     }
   }
 
-  /** Moves what the previous release kept in the shared entity. An entry is deleted there last. */
+  /**
+   * Moves the entries that the previous release kept in the shared store to their domains. Each is
+   * deleted there only after it is copied.
+   */
   private void moveSharedEntries() throws IOException, InterruptedException {
-    for (String name : shared.names("")) {
+    for (String name : sharedStore.names("")) {
       Optional<String> domain = DomainEntries.ownerOf(name);
       if (domain.isPresent() && await(domains.listing().hasDomain(domain.get()))) {
-        Optional<String> text = shared.read(name);
+        Optional<String> text = sharedStore.read(name);
         if (text.isPresent() && entriesOf(domain.get()).read(name).isEmpty()) {
           entriesOf(domain.get()).write(name, text.get());
         }
         await(domains.certificates().schedule(CertificateCheck.now(Queue.RENEWAL, domain.get())));
-        shared.delete(name);
+        sharedStore.delete(name);
       }
     }
   }
@@ -120,7 +126,7 @@ final class DomainCertificateRenewer {
     }
   }
 
-  /** Returns the next check. */
+  /** Runs a check, and returns the domain's next check, if any. */
   private Optional<CertificateCheck> check(CertificateCheck check)
       throws IOException, InterruptedException {
     String domain = check.domain();
@@ -131,7 +137,11 @@ final class DomainCertificateRenewer {
     }
     CertificateRenewer renewer =
         new CertificateRenewer(
-            settings, entries, () -> CompletableFuture.completedStage(List.of()), isMine, clock);
+            settings,
+            entries,
+            () -> CompletableFuture.completedStage(List.of()),
+            isResponsible,
+            clock);
     Optional<X509Certificate> current = newestValid(entries);
     Instant due = current.isPresent() ? renewer.renewalTime(current.get()) : Instant.MIN;
     Instant now = clock.instant();
@@ -185,6 +195,6 @@ final class DomainCertificateRenewer {
   }
 
   private DomainEntries entriesOf(String domain) {
-    return new DomainEntries(domain, domains.certificates(), shared);
+    return new DomainEntries(domain, domains.certificates(), sharedStore);
   }
 }

@@ -14,7 +14,7 @@ record DomainEntries(String domain, DomainCertificateStore own, BlockingCertific
   private static final List<String> OWN_PREFIXES =
       List.of(AcmeEntryNames.CERTIFICATE, AcmeEntryNames.ORDER, AcmeEntryNames.REFUSED);
 
-  /** The domain that an entry belongs to, by its name; empty: it is the cluster's. */
+  /** The domain that an entry belongs to, by its name; empty if it belongs to the cluster. */
   static Optional<String> ownerOf(String name) {
     return OWN_PREFIXES.stream()
         .filter(name::startsWith)
@@ -31,9 +31,9 @@ record DomainEntries(String domain, DomainCertificateStore own, BlockingCertific
   }
 
   @Override
-  public List<String> names(String beginning)
+  public List<String> names(String prefix)
       throws ClusterUnavailableException, InterruptedException {
-    return List.copyOf(BlockingCertificateStore.await(own.entries(domain, beginning)).keySet());
+    return List.copyOf(BlockingCertificateStore.await(own.entries(domain, prefix)).keySet());
   }
 
   @Override

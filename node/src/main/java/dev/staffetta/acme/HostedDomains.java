@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * What ACME needs to know of the hosted domains.
+ * What ACME needs to know about the hosted domains.
  *
- * @param servedNames those of a domain's host names that lead to this cluster, by DNS
+ * @param servedNames looks up which of a domain's host names resolve to this cluster
  * @param isUpgraded whether all nodes can read {@code certificates}
  */
 public record HostedDomains(

@@ -30,7 +30,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 final class PemCodec {
   private PemCodec() {}
 
-  /** New ones, of the kind that every client takes. */
+  /** Generates an EC P-256 key pair, which all clients support. */
   static KeyPair newKeys() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -53,25 +53,25 @@ final class PemCodec {
     return text.toString();
   }
 
-  /** Both halves of a key. */
+  /** Parses the private and the public key. */
   static KeyPair keys(String text) throws IOException {
     JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-    Optional<PrivateKey> own = Optional.empty();
-    Optional<PublicKey> shown = Optional.empty();
+    Optional<PrivateKey> privateKey = Optional.empty();
+    Optional<PublicKey> publicKey = Optional.empty();
     for (Object found : objects(text)) {
       if (found instanceof PrivateKeyInfo key) {
-        own = Optional.of(converter.getPrivateKey(key));
+        privateKey = Optional.of(converter.getPrivateKey(key));
       } else if (found instanceof SubjectPublicKeyInfo key) {
-        shown = Optional.of(converter.getPublicKey(key));
+        publicKey = Optional.of(converter.getPublicKey(key));
       }
     }
-    if (own.isEmpty() || shown.isEmpty()) {
+    if (privateKey.isEmpty() || publicKey.isEmpty()) {
       throw new IOException("the text contains no complete key");
     }
-    return new KeyPair(shown.get(), own.get());
+    return new KeyPair(publicKey.get(), privateKey.get());
   }
 
-  /** The server's own certificate first, then those of its issuers. */
+  /** Parses the certificate chain: the server's certificate first, then its issuers. */
   static List<X509Certificate> chain(String text) throws IOException {
     List<X509Certificate> chain = new ArrayList<>();
     try {

@@ -20,77 +20,82 @@ import org.slf4j.LoggerFactory;
 final class RenewalSchedule {
   private static final Logger log = LoggerFactory.getLogger(RenewalSchedule.class);
 
-  /** Where the authority does not say when it wants to be asked again. */
+  /** How long renewal information is cached if the CA sends no Retry-After. */
   private static final Duration DEFAULT_RETRY_AFTER = Duration.ofHours(6);
 
-  /** RFC 9773 4.3.2: what it says of that is believed within reason. */
+  /** RFC 9773 4.3.2: the CA's Retry-After is clamped to reasonable bounds. */
   private static final Duration MIN_RETRY_AFTER = Duration.ofMinutes(1);
 
   private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
 
-  private static final int PARTS = 1000;
+  private static final int WINDOW_SLOTS = 1000;
 
-  private final AcmeClient authority;
+  private final AcmeClient acmeClient;
 
-  /** By serial number. */
+  /** Cached renewal times, by certificate serial number. */
   private final Map<BigInteger, Renewal> renewals = new HashMap<>();
 
   /**
-   * What is known.
+   * A cached renewal time.
    *
-   * @param believedUntil then the authority is asked again
+   * @param cachedUntil when the CA is asked again
    */
-  private record Renewal(Instant due, Instant believedUntil) {}
+  private record Renewal(Instant due, Instant cachedUntil) {}
 
-  RenewalSchedule(AcmeClient authority) {
-    this.authority = authority;
+  RenewalSchedule(AcmeClient acmeClient) {
+    this.acmeClient = acmeClient;
   }
 
-  /** When this one is to be renewed, as far as can be told now. */
+  /** When a certificate is due for renewal, by the latest information. */
   Instant due(X509Certificate certificate, Instant now) throws InterruptedException {
-    Renewal known = renewals.get(certificate.getSerialNumber());
-    if (known == null || !now.isBefore(known.believedUntil())) {
-      Instant before = known == null ? twoThirds(certificate) : known.due();
-      known = asked(certificate, now).orElse(new Renewal(before, now.plus(DEFAULT_RETRY_AFTER)));
-      renewals.put(certificate.getSerialNumber(), known);
+    Renewal cached = renewals.get(certificate.getSerialNumber());
+    if (cached == null || !now.isBefore(cached.cachedUntil())) {
+      Instant before = cached == null ? twoThirds(certificate) : cached.due();
+      cached =
+          fetchRenewal(certificate, now).orElse(new Renewal(before, now.plus(DEFAULT_RETRY_AFTER)));
+      renewals.put(certificate.getSerialNumber(), cached);
     }
-    return known.due();
+    return cached.due();
   }
 
-  /** Empty: the authority does not say, or nothing that makes sense. */
-  private Optional<Renewal> asked(X509Certificate certificate, Instant now)
+  /** Asks the CA for the renewal time; empty if it gives none, or an unusable one. */
+  private Optional<Renewal> fetchRenewal(X509Certificate certificate, Instant now)
       throws InterruptedException {
     try {
-      RenewalInfo info = authority.renewal(certificate);
+      RenewalInfo info = acmeClient.renewal(certificate);
       Instant begin = info.getSuggestedWindowStart();
       Duration window = Duration.between(begin, info.getSuggestedWindowEnd());
-      // Always the same moment for a certificate, somewhere in the window.
-      int part = certificate.getSerialNumber().mod(BigInteger.valueOf(PARTS)).intValue();
-      Instant due = begin.plus(window.multipliedBy(part).dividedBy(PARTS));
+      // Pick a moment within the window that is always the same for a certificate.
+      int slot = certificate.getSerialNumber().mod(BigInteger.valueOf(WINDOW_SLOTS)).intValue();
+      Instant due = begin.plus(window.multipliedBy(slot).dividedBy(WINDOW_SLOTS));
       if (window.isNegative()
           || window.isZero()
           || due.isAfter(certificate.getNotAfter().toInstant())) {
         log.warn("ignoring the CA's unusable renewal time {}", due);
         return Optional.empty();
       }
-      Instant again = info.getRetryAfter().orElse(now.plus(DEFAULT_RETRY_AFTER));
+      Instant retryAfter = info.getRetryAfter().orElse(now.plus(DEFAULT_RETRY_AFTER));
       return Optional.of(
-          new Renewal(due, within(now.plus(MIN_RETRY_AFTER), again, now.plus(MAX_RETRY_AFTER))));
+          new Renewal(
+              due, clamp(now.plus(MIN_RETRY_AFTER), retryAfter, now.plus(MAX_RETRY_AFTER))));
     } catch (AcmeException | IOException | RuntimeException e) {
       log.debug("the CA provides no renewal information for a certificate", e);
       return Optional.empty();
     }
   }
 
-  private static Instant within(Instant soonest, Instant moment, Instant latest) {
+  private static Instant clamp(Instant soonest, Instant moment, Instant latest) {
     Instant notTooSoon = moment.isBefore(soonest) ? soonest : moment;
     return notTooSoon.isAfter(latest) ? latest : notTooSoon;
   }
 
-  /** Time enough for some failures, however short a certificate's life is. */
+  /**
+   * The default renewal time, after two thirds of the lifetime. It leaves time for some failures,
+   * however short the lifetime is.
+   */
   static Instant twoThirds(X509Certificate certificate) {
     Instant begin = certificate.getNotBefore().toInstant();
-    Duration life = Duration.between(begin, certificate.getNotAfter().toInstant());
-    return begin.plus(life.multipliedBy(2).dividedBy(3));
+    Duration lifetime = Duration.between(begin, certificate.getNotAfter().toInstant());
+    return begin.plus(lifetime.multipliedBy(2).dividedBy(3));
   }
 }
