@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * need stored data. Nothing is cached, so a revocation takes effect on all nodes at once.
  */
 public final class AccessControl {
-  /** The most domains of one token or account; each costs a lookup per request. */
+  /** Maximum number of domains per token or account; each costs a lookup per request. */
   static final int MAX_DOMAINS = 200;
 
   static final String TOKEN_PREFIX = "stf_";
@@ -39,7 +39,7 @@ public final class AccessControl {
   private static final Pattern TOKEN =
       Pattern.compile(TOKEN_PREFIX + "([0-9a-f]{16})_([A-Za-z0-9_-]{43})");
 
-  private static final CompletionStage<Optional<Caller>> NOBODY =
+  private static final CompletionStage<Optional<Caller>> NO_CALLER =
       CompletableFuture.completedStage(Optional.empty());
 
   final TokenStore tokens;
@@ -59,16 +59,18 @@ public final class AccessControl {
     this.clock = clock;
   }
 
-  /** Whether a bearer token has the form of a named one. */
+  /** Whether a bearer token has the format of a named token. */
   public static boolean isNamedToken(String text) {
     return TOKEN.matcher(text).matches();
   }
 
-  /** Empty if the token is wrong, revoked or expired, or has no scope left. */
+  /**
+   * Authenticates a named token. Empty if it is wrong, revoked or expired, or has no scope left.
+   */
   public CompletionStage<Optional<Caller>> authenticateToken(String text) {
     Matcher parts = TOKEN.matcher(text);
     if (!parts.matches()) {
-      return NOBODY;
+      return NO_CALLER;
     }
     byte[] digest = RandomSecret.digest(parts.group(2)).getBytes(StandardCharsets.UTF_8);
     return tokens
@@ -81,10 +83,12 @@ public final class AccessControl {
                             MessageDigest.isEqual(
                                 digest, token.digest().getBytes(StandardCharsets.UTF_8)))
                     .map(this::callerOf)
-                    .orElse(NOBODY));
+                    .orElse(NO_CALLER));
   }
 
-  /** Empty if the session has ended, or its account administers no domain. */
+  /**
+   * Authenticates a console session. Empty if it has ended, or its account administers no domain.
+   */
   public CompletionStage<Optional<Caller>> authenticateSession(String token, InetAddress client) {
     return sessions
         .resume(token, client, () -> {})
@@ -96,25 +100,26 @@ public final class AccessControl {
         .exceptionallyCompose(
             failure ->
                 Refusal.of(failure).code() == Refusal.Code.NOPERM
-                    ? NOBODY
+                    ? NO_CALLER
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Empty if an account, which the caller has authenticated, administers no domain. */
+  /** The caller for an already authenticated account; empty if it administers no domain. */
   public CompletionStage<Optional<Caller>> authenticateAccount(AccountId account) {
     return callerOf(account, Long.MAX_VALUE);
   }
 
   /**
-   * Refuses a change to an account that administers a domain outside the caller's scope. Its
-   * password, its mail or its second factor would open that domain to the caller.
+   * Refuses a change to an account that administers a domain outside the caller's scope. Control of
+   * its password, mail or TOTP would give the caller access to that domain.
    */
   public CompletionStage<Void> requireAuthorityOver(Caller caller, AccountId account) {
     return administrators
         .grantsOf(account)
         .thenAccept(
             grants -> {
-              if (!grants.stream().allMatch(one -> caller.administers(one.tenancy().domain()))) {
+              if (!grants.stream()
+                  .allMatch(grant -> caller.administers(grant.tenancy().domain()))) {
                 throw new Refusal(
                     Refusal.Code.NOPERM,
                     account + " administers a domain that you do not; ask the operator");
@@ -151,21 +156,23 @@ public final class AccessControl {
   /** The access that a token gives now. */
   CompletionStage<Optional<Caller>> callerOf(StoredToken token) {
     if (token.hasExpired(clock.instant())) {
-      return NOBODY;
+      return NO_CALLER;
     }
     return issuerOf(token)
-        .thenCompose(issuer -> issuer.map(known -> limitedTo(token, known)).orElse(NOBODY));
+        .thenCompose(issuer -> issuer.map(known -> limitedTo(token, known)).orElse(NO_CALLER));
   }
 
-  /** The access that an account has now, through grants that it has held since a time. */
+  /**
+   * The access that an account has now, counting only grants made at or before {@code sinceMillis}.
+   */
   CompletionStage<Optional<Caller>> callerOf(AccountId account, long sinceMillis) {
     return administrators
         .grantsOf(account)
-        .thenApply(all -> all.stream().filter(one -> one.sinceMillis() <= sinceMillis).toList())
+        .thenApply(all -> all.stream().filter(grant -> grant.sinceMillis() <= sinceMillis).toList())
         .thenCompose(
             grants ->
                 grants.isEmpty()
-                    ? NOBODY
+                    ? NO_CALLER
                     : findActive(account)
                         .thenApply(found -> found.map(active -> administrator(active, grants))));
   }
@@ -187,13 +194,13 @@ public final class AccessControl {
 
   private CompletionStage<Optional<Caller>> issuerOf(StoredToken token) {
     return switch (token.issuer().kind()) {
-      case NONE -> NOBODY;
+      case NONE -> NO_CALLER;
       case FILE -> CompletableFuture.completedStage(Optional.of(Caller.ROOT));
       case ACCOUNT -> callerOf(AccountId.ofKey(token.issuer().id()), token.createdMillis());
       case TOKEN ->
           tokens
               .find(token.issuer().id())
-              .thenCompose(parent -> parent.map(this::callerOf).orElse(NOBODY));
+              .thenCompose(parent -> parent.map(this::callerOf).orElse(NO_CALLER));
     };
   }
 
@@ -205,8 +212,8 @@ public final class AccessControl {
             : CompletableFuture.completedStage(
                 token.tenancies().stream().filter(issuer.tenancies()::contains).toList());
     return scope.thenApply(
-        left ->
-            left.isEmpty() && !isOperator
+        remainingScope ->
+            remainingScope.isEmpty() && !isOperator
                 ? Optional.empty()
                 : Optional.of(
                     new Caller(
@@ -214,7 +221,7 @@ public final class AccessControl {
                         token.id(),
                         token.name(),
                         isOperator,
-                        left,
+                        remainingScope,
                         token.readOnly(),
                         token.expires())));
   }
@@ -228,7 +235,7 @@ public final class AccessControl {
         grants.stream().map(Grant::tenancy).toList(),
         false,
         grants.stream()
-            .flatMap(one -> one.expiresMillis().stream())
+            .flatMap(grant -> grant.expiresMillis().stream())
             .min(Comparator.naturalOrder())
             .map(Instant::ofEpochMilli));
   }

@@ -59,7 +59,7 @@ final class Administrators {
   /** The stored JSON format. */
   record Stored(List<Grant> grants) {}
 
-  /** An entry of a domain's list. The account's address may be out of date. */
+  /** An entry in a domain's list of administrators. The account's address may be out of date. */
   record Administrator(AccountId account, Grant grant) {}
 
   Administrators(
@@ -72,7 +72,7 @@ final class Administrators {
 
   /** An account's grants that have not expired and whose tenancy has not ended. */
   CompletionStage<List<Grant>> grantsOf(AccountId account) {
-    return unexpired(account)
+    return unexpiredGrants(account)
         .thenCompose(
             grants ->
                 tenancies
@@ -84,19 +84,21 @@ final class Administrators {
                                 .toList()));
   }
 
-  /** A domain's administrators. */
   CompletionStage<List<Administrator>> list(Tenancy tenancy) {
-    return indexed(tenancy)
+    return indexedAccounts(tenancy)
         .thenCompose(accounts -> Stages.flatMap(accounts, account -> entry(account, tenancy)));
   }
 
-  /** Appoints an account. Repeating it can extend a grant, but never shortens one. */
+  /**
+   * Makes an account an administrator. Repeating the call can extend a grant, but never shortens
+   * one.
+   */
   CompletionStage<Void> grant(AccountId account, Tenancy tenancy, Optional<Instant> expires) {
     Grant grant = new Grant(tenancy, clock.millis(), expires.map(Instant::toEpochMilli));
-    return requireRoom(account, tenancy)
+    return requireBelowLimit(account, tenancy)
         .thenCompose(
             ok -> records.write(WriteBatch.builder().put(indexKey(tenancy, account), new byte[0])))
-        .thenCompose(indexed -> change(account, grants -> with(grants, grant)))
+        .thenCompose(indexed -> change(account, grants -> withGrant(grants, grant)))
         .thenAccept(before -> {});
   }
 
@@ -120,7 +122,7 @@ final class Administrators {
             });
   }
 
-  private CompletionStage<Void> requireRoom(AccountId account, Tenancy tenancy) {
+  private CompletionStage<Void> requireBelowLimit(AccountId account, Tenancy tenancy) {
     return list(tenancy)
         .thenAccept(
             present -> {
@@ -133,7 +135,7 @@ final class Administrators {
             });
   }
 
-  private List<Grant> with(List<Grant> grants, Grant added) {
+  private List<Grant> withGrant(List<Grant> grants, Grant added) {
     List<Grant> result = new ArrayList<>();
     Grant merged = added;
     for (Grant old : grants) {
@@ -155,13 +157,13 @@ final class Administrators {
     return result;
   }
 
-  /** Returns the grants before the change. */
+  /** Atomically updates an account's grants and returns the previous ones. */
   private CompletionStage<List<Grant>> change(
       AccountId account, UnaryOperator<List<Grant>> change) {
     return accountData.change(account, CODEC, before -> Change.to(change.apply(before), before));
   }
 
-  private CompletionStage<List<AccountId>> indexed(Tenancy tenancy) {
+  private CompletionStage<List<AccountId>> indexedAccounts(Tenancy tenancy) {
     return records
         .scan(
             KeyRange.beginningWith(AdminRecords.key(AdminRecords.ADMINISTRATORS, tenancy.id())),
@@ -174,7 +176,7 @@ final class Administrators {
   }
 
   private CompletionStage<List<Administrator>> entry(AccountId account, Tenancy tenancy) {
-    return unexpired(account)
+    return unexpiredGrants(account)
         .thenApply(
             grants ->
                 grants.stream()
@@ -183,7 +185,7 @@ final class Administrators {
                     .toList());
   }
 
-  private CompletionStage<List<Grant>> unexpired(AccountId account) {
+  private CompletionStage<List<Grant>> unexpiredGrants(AccountId account) {
     return accountData
         .read(account, CODEC)
         .thenApply(grants -> grants.stream().filter(one -> !hasExpired(one)).toList());

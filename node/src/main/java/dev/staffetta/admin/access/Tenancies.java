@@ -27,7 +27,10 @@ final class Tenancies {
     this.removals = removals;
   }
 
-  /** Empty if the domain does not exist, or access to it was never granted. */
+  /**
+   * A domain's current tenancy; empty if the domain does not exist, or access to it was never
+   * granted.
+   */
   CompletionStage<Optional<Tenancy>> find(String domain) {
     return settingsOf(domain)
         .thenApply(
@@ -44,7 +47,7 @@ final class Tenancies {
             found -> found.map(CompletableFuture::completedStage).orElseGet(() -> begin(domain)));
   }
 
-  /** Those that have not ended. */
+  /** Filters out the tenancies that have ended. */
   CompletionStage<List<Tenancy>> current(List<Tenancy> granted) {
     return Stages.filter(
         granted, tenancy -> find(tenancy.domain()).thenApply(Optional.of(tenancy)::equals));
@@ -54,7 +57,10 @@ final class Tenancies {
     return settingsOf(domain).thenApply(Optional::isPresent);
   }
 
-  /** Of concurrent calls the first wins, since the setting cannot be changed once it is set. */
+  /**
+   * Creates a domain's tenancy. The first of several concurrent calls wins, since the setting
+   * cannot be changed once it is set.
+   */
   private CompletionStage<Tenancy> begin(String domain) {
     return removals
         .last(domain)

@@ -75,27 +75,30 @@ record SharePlanner(
         .grantsBy(owner)
         .thenCompose(
             grants -> {
-              CompletionStage<Boolean> all = CompletableFuture.completedStage(false);
+              CompletionStage<Boolean> chain = CompletableFuture.completedStage(false);
               for (Access grant : grants) {
                 if (grant.team().isPresent() && !wanted.containsKey(grant.user().mailAddress())) {
-                  all = all.thenCompose(done -> ports.sharing().unshare(owner, grant.user()));
+                  chain = chain.thenCompose(done -> ports.sharing().unshare(owner, grant.user()));
                 }
               }
               Map<MailAddress, TeamGrant> before = teamGrants(grants);
-              for (Map.Entry<MailAddress, TeamGrant> one : wanted.entrySet()) {
-                if (!one.getValue().equals(before.get(one.getKey()))) {
-                  all =
-                      all.thenCompose(done -> ports.directory().requireAccount(one.getKey()))
-                          .thenCompose(user -> ports.sharing().share(owner, user, one.getValue()));
+              for (Map.Entry<MailAddress, TeamGrant> entry : wanted.entrySet()) {
+                if (!entry.getValue().equals(before.get(entry.getKey()))) {
+                  chain =
+                      chain
+                          .thenCompose(done -> ports.directory().requireAccount(entry.getKey()))
+                          .thenCompose(
+                              user -> ports.sharing().share(owner, user, entry.getValue()));
                 }
               }
-              return all;
+              return chain;
             });
   }
 
   private static Map<MailAddress, TeamGrant> teamGrants(List<Access> grants) {
     Map<MailAddress, TeamGrant> byUser = new HashMap<>();
-    grants.forEach(one -> one.team().ifPresent(team -> byUser.put(one.user().mailAddress(), team)));
+    grants.forEach(
+        grant -> grant.team().ifPresent(team -> byUser.put(grant.user().mailAddress(), team)));
     return byUser;
   }
 }

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * One change that a file may call for.
+ * One change that applying a file may require.
  *
- * @param rank orders the steps of a phase: all of a lower rank come first
- * @param isNeeded asked just before, where the comparison is too slow for planning
+ * @param rank orders the steps of a phase; lower ranks run first
+ * @param isNeeded evaluated just before the action, for comparisons that are too slow for planning
  */
 public record Step(
     Phase phase,
@@ -18,7 +18,8 @@ public record Step(
     Supplier<CompletionStage<?>> action) {
 
   /**
-   * In order. Data is removed last, unless it is in the way, so a run that fails removes little.
+   * The phases, in execution order. Data is removed last unless it blocks another step, so a failed
+   * run removes little.
    */
   enum Phase {
     ADD_DOMAINS(16),
@@ -28,13 +29,13 @@ public record Step(
     CLEAR_ACCOUNTS(64),
     LINK_ALIAS_DOMAINS(16),
     ADD_ACCOUNTS(16),
-    /** Few, since they share the hashing threads with logins. */
+    /** Low parallelism, since these steps share the hashing threads with logins. */
     PASSWORDS(2),
     QUOTAS(16),
-    /** Few, since the grants to one user are all written to that user's note. */
+    /** Low parallelism, since all grants to one user are written to the same record. */
     SHARES(4),
     ALIASES(16),
-    /** Many, since each waits until all nodes know of it. */
+    /** High parallelism, since each step waits until all nodes have seen it. */
     FORWARDS_AND_SUSPENSIONS(256),
     REMOVE_ALIASES(16),
     REMOVE_ACCOUNTS(64),

@@ -28,7 +28,9 @@ import org.yaml.snakeyaml.reader.ReaderException;
  */
 final class YamlReader {
 
-  /** Counted while reading, since anchors can repeat a node many times. */
+  /**
+   * Maximum number of values, counted while reading, since anchors can repeat a node many times.
+   */
   private static final int MAX_ITEMS = 1_000_000;
 
   private static final int MAX_ANCHOR_USES = 100_000;
@@ -38,7 +40,7 @@ final class YamlReader {
   private static final Pattern ESCAPE = Pattern.compile("\\\\.");
 
   private final Problems problems;
-  private int items;
+  private int itemCount;
 
   YamlReader(Problems problems) {
     this.problems = problems;
@@ -47,7 +49,7 @@ final class YamlReader {
   /**
    * A named item of a section.
    *
-   * @param body empty: it has only a name
+   * @param body empty if the item has only a name
    */
   record Entry(int line, String name, Optional<Node> body) {}
 
@@ -67,7 +69,7 @@ final class YamlReader {
                   new IllegalArgumentException(
                       "the file is empty; it must have the key 'domains'"));
     } catch (MarkedYAMLException e) {
-      // Its message quotes the line, which may hold a password.
+      // Do not use the exception's message: it quotes the line, which may hold a password.
       problems.add(
           e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1,
           "not valid YAML or JSON: "
@@ -110,7 +112,7 @@ final class YamlReader {
   List<Entry> entries(Node node) {
     return node instanceof MappingNode
         ? pairs(node)
-        : items(node).stream().flatMap(item -> listed(item).stream()).toList();
+        : items(node).stream().flatMap(item -> listEntry(item).stream()).toList();
   }
 
   /** The keys and values of a mapping. */
@@ -141,7 +143,7 @@ final class YamlReader {
     return all;
   }
 
-  /** A scalar, converted by a function that throws for text which is not a value. */
+  /** Converts a scalar. If the function rejects the text, records a problem and returns empty. */
   <T> Optional<At<T>> value(Optional<Node> node, Function<String, T> convert) {
     return node.flatMap(this::text)
         .flatMap(
@@ -174,7 +176,7 @@ final class YamlReader {
     return Optional.of(new At<>(line(node), scalar.getValue()));
   }
 
-  private Optional<Entry> listed(Node item) {
+  private Optional<Entry> listEntry(Node item) {
     if (!(item instanceof MappingNode mapping)) {
       return text(item).map(name -> new Entry(name.line(), name.value().strip(), Optional.empty()));
     }
@@ -198,9 +200,9 @@ final class YamlReader {
         .map(name -> new Entry(name.line(), name.value().strip(), Optional.of(body)));
   }
 
-  private void count(Node node, int more) {
-    items += more;
-    if (items > MAX_ITEMS) {
+  private void count(Node node, int added) {
+    itemCount += added;
+    if (itemCount > MAX_ITEMS) {
       problems.add(line(node), "the file expands to more than " + MAX_ITEMS + " values");
       throw problems.toException();
     }

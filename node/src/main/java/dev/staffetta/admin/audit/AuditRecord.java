@@ -10,9 +10,9 @@ import java.util.Optional;
  *
  * @param id unique among the records of a millisecond
  * @param action the id of the endpoint
- * @param account that the request concerned
- * @param details parameters and those body fields that the endpoint declares as audited
- * @param status of the response; empty while the request runs, or if its node died
+ * @param account the account that the request concerned
+ * @param details parameters, and the body fields that the endpoint declares as audited
+ * @param status the HTTP status; empty while the request runs, or if its node died
  */
 record AuditRecord(
     long millis,
@@ -37,12 +37,15 @@ record AuditRecord(
   /** An account, with its address at the time. */
   record Account(String key, String address) {}
 
-  /** Sorts as the records are ordered in time, and is the cursor of queries. */
+  /** The record's chronological sort key, also used as the query cursor. */
   String position() {
     return "%016x%016x".formatted(millis, id);
   }
 
-  /** One of ok, denied, failed and unknown. After a timeout, the change may have been made. */
+  /**
+   * The result: ok, denied, failed or unknown. Unknown covers timeouts, after which the change may
+   * have been made.
+   */
   String result() {
     int code = status.orElse(500);
     if (code < 400) {

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 public final class AuditRoutes {
   private static final int PAGE_SIZE = 100;
   private static final int MAX_PAGE_SIZE = 500;
-  private static final String END = "f".repeat(32);
+  private static final String MAX_POSITION = "f".repeat(32);
 
   private final Supplier<Auditor> auditor;
   private final Directory directory;
@@ -55,8 +55,8 @@ public final class AuditRoutes {
         request
             .query("until")
             .map(text -> AuditLog.positionAt(TimeInput.past("until", text, now)))
-            .orElse(END);
-    String after = request.query("after").orElse(END);
+            .orElse(MAX_POSITION);
+    String after = request.query("after").orElse(MAX_POSITION);
     if (!after.matches("[0-9a-f]{32}")) {
       throw new IllegalArgumentException("'after' is not the 'next' of a page");
     }
@@ -96,22 +96,25 @@ public final class AuditRoutes {
     return indexes;
   }
 
-  /** A tenant learns that a request concerned their domain, and nothing about any other. */
-  private CompletionStage<AuditEntry> show(AuditRecord record, Caller reader) {
+  /**
+   * Renders a record for a caller. A tenant learns that a request concerned their domain, and
+   * nothing about any other domain.
+   */
+  private CompletionStage<AuditEntry> show(AuditRecord record, Caller caller) {
     Instant time = Instant.ofEpochMilli(record.millis());
     List<String> domains =
-        record.domains().stream().filter(domain -> reader.maySee(domain, time)).toList();
-    boolean isOwn = domains.size() == record.domains().size();
+        record.domains().stream().filter(domain -> caller.maySee(domain, time)).toList();
+    boolean seesAllDomains = domains.size() == record.domains().size();
     AuditRecord.Actor actor = record.actor();
     CompletionStage<String> name =
         actor.kind() == Caller.Kind.ACCOUNT
-            ? address(new AuditRecord.Account(actor.id(), actor.name()), reader)
+            ? address(new AuditRecord.Account(actor.id(), actor.name()), caller)
             : CompletableFuture.completedStage(actor.name());
     CompletionStage<Optional<String>> account =
         record
             .account()
-            .filter(any -> isOwn)
-            .map(one -> address(one, reader).thenApply(Optional::of))
+            .filter(any -> seesAllDomains)
+            .map(recorded -> address(recorded, caller).thenApply(Optional::of))
             .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
     return name.thenCombine(
         account,
@@ -122,23 +125,24 @@ public final class AuditRoutes {
                 actor.kind().name().toLowerCase(Locale.ROOT),
                 Optional.of(actor.id()).filter(id -> actor.kind() == Caller.Kind.TOKEN),
                 Optional.of(record.client())
-                    .filter(any -> reader.isOperator() || !actor.operator()),
+                    .filter(any -> caller.isOperator() || !actor.operator()),
                 record.node(),
                 record.action(),
                 domains,
                 address,
-                isOwn ? record.details() : Map.of(),
+                seesAllDomains ? record.details() : Map.of(),
                 record.result(),
                 record.status()));
   }
 
   /**
-   * The current address; the recorded one if the account is gone, or has left the reader's scope.
+   * The account's current address; the recorded address if the account is gone or has left the
+   * caller's scope.
    */
-  private CompletionStage<String> address(AuditRecord.Account account, Caller reader) {
+  private CompletionStage<String> address(AuditRecord.Account account, Caller caller) {
     return directory
         .withCurrentAddress(new AccountId(account.address(), account.key()))
-        .thenApply(now -> reader.administers(now.domain()) ? now.address() : account.address());
+        .thenApply(now -> caller.administers(now.domain()) ? now.address() : account.address());
   }
 
   /**

@@ -37,28 +37,32 @@ public final class Auditor {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(30);
   private static final int MAX_UNWRITTEN = 1000;
-  private static final int DAILY_DENIALS = 1000;
+  private static final int MAX_DAILY_DENIALS = 1000;
 
   final AuditLog log;
   final Clock clock;
 
   private final String node;
-  private final DailyBudget changes;
-  private final DailyBudget denials = new DailyBudget(DAILY_DENIALS);
-  private final Queue<AuditRecord> unwritten = new LinkedBlockingQueue<>(MAX_UNWRITTEN);
+  private final DailyBudget changeBudget;
+  private final DailyBudget denialBudget = new DailyBudget(MAX_DAILY_DENIALS);
+  private final Queue<AuditRecord> unwrittenRecords = new LinkedBlockingQueue<>(MAX_UNWRITTEN);
   private final AtomicBoolean isMaintaining = new AtomicBoolean();
 
-  /** Increasing, to order one node's records; it starts at random, to differ from other nodes'. */
-  private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong(1, 1L << 62));
+  /**
+   * The source of record ids: increasing, to order this node's records, from a random start, to
+   * differ from other nodes' ids.
+   */
+  private final AtomicLong recordIds =
+      new AtomicLong(ThreadLocalRandom.current().nextLong(1, 1L << 62));
 
   public Auditor(AdminRecords records, AdminSettings.Audit limits, String node, Clock clock) {
     this.log = new AuditLog(records, limits);
-    this.changes = new DailyBudget(limits.maxDailyChanges());
+    this.changeBudget = new DailyBudget(limits.maxDailyChanges());
     this.node = node;
     this.clock = clock;
   }
 
-  /** Starts the maintenance, which ends with the actor system. */
+  /** Schedules periodic retries and pruning, which end with the actor system. */
   public void start(ActorSystem<?> system, Clock expiryClock) {
     system
         .scheduler()
@@ -84,11 +88,11 @@ public final class Auditor {
           .get()
           .thenCompose(
               response ->
-                  request.actor().kind() != Caller.Kind.NONE && changes.take(request.actor())
+                  request.actor().kind() != Caller.Kind.NONE && changeBudget.take(request.actor())
                       ? finish(describer, response, false)
                       : CompletableFuture.completedStage(response));
     }
-    if (!caller.isOperator() && !changes.take(caller)) {
+    if (!caller.isOperator() && !changeBudget.take(caller)) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "too many changes within a day; try again later, or ask the operator");
@@ -106,13 +110,13 @@ public final class Auditor {
     boolean isRecorded =
         caller.kind() != Caller.Kind.NONE
             && response.status().intValue() < 500
-            && (caller.kind() == Caller.Kind.FILE || denials.take(caller));
+            && (caller.kind() == Caller.Kind.FILE || denialBudget.take(caller));
     return isRecorded
         ? finish(describer(request), response, false)
         : CompletableFuture.completedStage(response);
   }
 
-  /** Retries unwritten records and prunes the log, unless the previous call still does. */
+  /** Retries unwritten records and prunes the log, unless the previous call is still running. */
   CompletionStage<Void> maintain(Instant now) {
     if (!isMaintaining.compareAndSet(false, true)) {
       return CompletableFuture.completedStage(null);
@@ -123,20 +127,20 @@ public final class Auditor {
   }
 
   private CompletionStage<Void> retry() {
-    AuditRecord oldest = unwritten.peek();
+    AuditRecord oldest = unwrittenRecords.peek();
     if (oldest == null) {
       return CompletableFuture.completedStage(null);
     }
     return log.finish(oldest, false)
         .thenCompose(
             written -> {
-              unwritten.remove(oldest);
+              unwrittenRecords.remove(oldest);
               return retry();
             });
   }
 
   private RequestDescriber describer(AdminRequest request) {
-    return new RequestDescriber(request, node, clock.millis(), ids.incrementAndGet());
+    return new RequestDescriber(request, node, clock.millis(), recordIds.incrementAndGet());
   }
 
   private CompletionStage<HttpResponse> finish(
@@ -149,14 +153,17 @@ public final class Auditor {
                   if (failure != null) {
                     LOG.warn(
                         "cannot write to the audit log{}: {}",
-                        unwritten.offer(record) ? ", will retry" : "",
+                        unwrittenRecords.offer(record) ? ", will retry" : "",
                         AdminJson.write(record));
                   }
                 });
     return orFalse(written).thenApply(done -> response);
   }
 
-  /** Does not wait long for a write, which goes on. */
+  /**
+   * The write's result, or false if it fails or times out. A write that timed out continues in the
+   * background.
+   */
   private static CompletionStage<Boolean> orFalse(CompletionStage<Boolean> write) {
     return write
         .exceptionally(failure -> false)

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class DailyBudget {
   private final int limit;
-  private final ConcurrentMap<String, AtomicInteger> used =
+  private final ConcurrentMap<String, AtomicInteger> countsByTenant =
       CacheBuilder.newBuilder()
           .expireAfterWrite(Duration.ofDays(1))
           .maximumSize(100_000)
@@ -23,12 +23,15 @@ final class DailyBudget {
     this.limit = limit;
   }
 
-  /** Counts a record by domain, since a tenant can create more tokens. False if none is left. */
+  /**
+   * Charges one record to the caller's domain, not to the token, since a tenant can create more
+   * tokens. False if the budget is used up.
+   */
   boolean take(Caller caller) {
     String key = caller.domains().stream().findFirst().orElse(caller.id());
-    AtomicInteger count = used.get(key);
+    AtomicInteger count = countsByTenant.get(key);
     if (count == null) {
-      count = used.computeIfAbsent(key, first -> new AtomicInteger());
+      count = countsByTenant.computeIfAbsent(key, first -> new AtomicInteger());
     }
     return count.getAndUpdate(before -> Math.min(limit, before + 1)) < limit;
   }

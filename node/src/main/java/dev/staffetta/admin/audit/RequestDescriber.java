@@ -20,7 +20,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
   private static final int MAX_VALUE_LENGTH = 300;
   private static final int MAX_DOMAINS = 1000;
 
-  /** Somebody may pass a token where its name belongs. */
+  /** Matches a token, to redact its secret: a caller may pass the token instead of its name. */
   private static final Pattern TOKEN = Pattern.compile("(stf_[0-9a-f]{16})_[A-Za-z0-9_-]+");
 
   /** The record as of now; the handler adds domains and details while it runs. */
@@ -63,7 +63,7 @@ record RequestDescriber(AdminRequest request, String node, long millis, long id)
     try {
       body = AdminJson.read(request.text(), JsonNode.class);
     } catch (IllegalArgumentException e) {
-      return; // Not read, or malformed: the status says so.
+      return; // The body was not read or is malformed; the status shows that.
     }
     for (String field : request.endpoint().auditedFields()) {
       if (body.hasNonNull(field)) {

@@ -15,62 +15,63 @@ public interface AdminOperations {
   /** The services that are bound once the node has joined its cluster. */
   AdminServices services();
 
-  /** How the cluster stands. */
+  /** The cluster's status as this node sees it. */
   CompletionStage<ClusterStatus> status();
 
   /**
-   * Wants something else of a node of the cluster.
+   * Requests a state change for a node of the cluster.
    *
-   * @param force also where fewer replicas are left than there should be
-   * @return a line that says what is being done; fails with a refusal that says why not
+   * @param force proceed even if too few replicas remain
+   * @return a description of what is being done; fails with a refusal that gives the reason
    */
   CompletionStage<String> changeNode(String name, NodeChange change, boolean force);
 
   /**
-   * Has all replicas verify their data, in the background.
+   * Starts background verification of the replicas' data.
    *
-   * @param partition empty: all partitions
+   * @param partition empty for all partitions
    */
   CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition);
 
   /**
-   * Has partitions split in the background.
+   * Starts splitting partitions in the background.
    *
-   * @param target how many there are to be; empty: the next number at which all have equal shares
-   * @return fails with a refusal that says why not
+   * @param target the desired number of partitions; empty for the next number at which all have
+   *     equal shares
+   * @return fails with a refusal that gives the reason
    */
   CompletionStage<SplitTarget> splitStore(Optional<Integer> target);
 
-  /** Whether the node takes mail: its store is there and its listeners are open. */
+  /** Whether the node accepts mail: its store is available and its listeners are open. */
   boolean isReady();
 
   /**
-   * Lets a machine become a node.
+   * Creates an invitation with which a machine can join the cluster.
    *
-   * @param name of the new node; empty: one is chosen
+   * @param name the new node's name; empty to have one chosen
    */
   CompletionStage<NodeInvitation> inviteNode(Optional<String> name);
 
-  /** What DNS should say of the domains, and whether it does. */
+  /** Recommends and checks the DNS records of domains. */
   DomainDnsAdvisor domainAdvice();
 
-  /** What is known of mail from other servers. */
+  /** Queries about inbound mail. */
   InboundMailQueries incomingMail();
 
   AppPasswords appPasswords();
 
   TwoFactorAuth secondFactors();
 
-  /** Rules by which accounts have their mail sorted. */
+  /** The accounts' Sieve scripts. */
   SieveScriptStore scripts();
 
   /** The allow and block lists of accounts. */
   SenderListStore senderLists();
 
   /**
-   * Reads the certificate's files again; new connections get the new one.
+   * Reloads the certificate files; new connections use the new certificate.
    *
-   * @return a sentence that says which certificate it is now
+   * @return a description of the certificate now in use
    */
   CompletionStage<String> reloadTls();
 }

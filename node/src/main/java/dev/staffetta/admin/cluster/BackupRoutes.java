@@ -33,21 +33,21 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What {@code staffetta backup create} reads and {@code staffetta restore} writes. Only operators
- * with a writable token may use these. Bodies are the protobuf messages of export.proto and
- * restore.proto. No destination, passphrase or S3 credential ever reaches a node this way.
+ * Admin API routes for {@code staffetta backup create} and {@code staffetta restore}. Only
+ * operators with a writable token may use them. Bodies are the protobuf messages of export.proto
+ * and restore.proto. No destination, passphrase or S3 credential ever reaches a node this way.
  */
 public final class BackupRoutes {
   private static final String BINARY = "application/octet-stream";
   private static final int MAX_REQUEST_BYTES = 4 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(55);
 
-  private final Supplier<BackupSource> source;
-  private final Supplier<RestoreTarget> target;
+  private final Supplier<BackupSource> backupSource;
+  private final Supplier<RestoreTarget> restoreTarget;
 
   public BackupRoutes(AdminServices services) {
-    this.source = services.supplier(BackupSource.class);
-    this.target = services.supplier(RestoreTarget.class);
+    this.backupSource = services.supplier(BackupSource.class);
+    this.restoreTarget = services.supplier(RestoreTarget.class);
   }
 
   public List<Endpoint> endpoints() {
@@ -57,19 +57,19 @@ public final class BackupRoutes {
                 "/v1/backup/begin",
                 "beginBackup",
                 "Describe the cluster for a backup, with its settings and keys"),
-            (request, body) -> source.get().describe()),
+            (request, body) -> backupSource.get().describe()),
         binary(
             Endpoint.post(
                     "/v1/backup/records",
                     "readBackupRecords",
                     "Read a partition's records for a backup")
                 .unaudited(),
-            (request, body) -> source.get().records(parse(RecordsRequest.parser(), body))),
+            (request, body) -> backupSource.get().records(parse(RecordsRequest.parser(), body))),
         binary(
             Endpoint.post(
                     "/v1/backup/contents", "readBackupContents", "Read message bytes for a backup")
                 .unaudited(),
-            (request, body) -> source.get().contents(parse(ContentsRequest.parser(), body))),
+            (request, body) -> backupSource.get().contents(parse(ContentsRequest.parser(), body))),
         binary(
             Endpoint.post(
                 "/v1/backup/end", "endBackup", "Record a complete backup for the metrics"),
@@ -87,7 +87,7 @@ public final class BackupRoutes {
                     "Find or create the folder for a backup's messages")
                 .unaudited(),
             (request, body) ->
-                target
+                restoreTarget
                     .get()
                     .apply(
                         RestoreStep.newBuilder()
@@ -99,12 +99,12 @@ public final class BackupRoutes {
                     "appendRestoredMessages",
                     "Add messages of a backup to a folder")
                 .unaudited(),
-            (request, body) -> target.get().append(() -> body)));
+            (request, body) -> restoreTarget.get().append(() -> body)));
   }
 
   private MessageLite end(InputStream body) {
     BackupStatus status = parse(BackupStatus.parser(), body);
-    source.get().recordSuccess(Instant.ofEpochMilli(status.getLastSuccessMillis()));
+    backupSource.get().recordSuccess(Instant.ofEpochMilli(status.getLastSuccessMillis()));
     return status;
   }
 
@@ -123,10 +123,10 @@ public final class BackupRoutes {
           case FINISH -> step.getFinish().getAccount() + step.getFinish().getDomain();
           case CLUSTER, STEP_NOT_SET -> "";
         });
-    return target.get().apply(step);
+    return restoreTarget.get().apply(step);
   }
 
-  /** Runs a handler where it may block. */
+  /** An endpoint with protobuf bodies, whose handler runs on the blocking dispatcher. */
   private static Endpoint binary(
       EndpointBuilder endpoint, BiFunction<AdminRequest, InputStream, MessageLite> handler) {
     return endpoint

@@ -6,13 +6,13 @@ import java.util.Optional;
 /**
  * The status of a cluster, as one of its nodes sees it.
  *
- * @param nodes the members, and those that are away
- * @param spread how evenly what there is lies on the nodes that are up; none: none is
- * @param partitions by number
- * @param listeners of the node that was asked
- * @param moves what is being moved
- * @param queue what waits for other servers; none: nobody can tell now
- * @param split none: no partition is waiting to be split, or cleaning up after a split
+ * @param nodes all nodes, including those that are down
+ * @param spread how evenly the load is balanced over the nodes that are up; empty if none is up
+ * @param partitions ordered by number
+ * @param listeners the listeners of the queried node
+ * @param moves the moves in progress
+ * @param queue the outbound queue; empty if it cannot be queried now
+ * @param split empty if no partition is waiting to be split or cleaning up after a split
  */
 public record ClusterStatus(
     List<NodeStatus> nodes,
@@ -30,7 +30,7 @@ public record ClusterStatus(
     moves = List.copyOf(moves);
   }
 
-  /** Of a cluster that is not splitting partitions. */
+  /** Creates the status of a cluster that is not splitting partitions. */
   public ClusterStatus(
       List<NodeStatus> nodes,
       List<BalanceStatus> spread,
@@ -42,27 +42,26 @@ public record ClusterStatus(
   }
 
   /**
-   * A node.
+   * A node's status.
    *
-   * @param state up, or what else it is
-   * @param wanted what an administrator wants of it: joined, draining, removing, removed; unknown
-   *     while nobody can tell
-   * @param member its status in the actors' cluster; none: it is not in it
-   * @param reachable whether the other members hear of it
-   * @param version of the software
-   * @param pid of its process on its machine
-   * @param uptimeSeconds since its start
-   * @param leads partitions that it leads
-   * @param replicas partitions that it has a replica of
-   * @param bytes of its replicas on its disk
-   * @param freeBytes on that disk; 0: not known
-   * @param totalBytes of that disk, used and free
-   * @param roomBytes of partitions that may still come to it
-   * @param lastHeard when the node that was asked last heard of it, in UTC; none: not known, or it
-   *     is that node
-   * @param placement empty: it has the default settings for that
-   * @param clockOffsetSeconds how far its clock is ahead of the expected time; negative: behind; 0:
-   *     it is trusted
+   * @param state up, or another state
+   * @param wanted the state that an administrator requested: joined, draining, removing or removed;
+   *     unknown while it cannot be read
+   * @param member its Pekko cluster member status; none if it is not a member
+   * @param reachable whether the other members can reach it
+   * @param version its software version
+   * @param pid its process id
+   * @param leads the number of partitions that it leads
+   * @param replicas the number of partitions of which it has a replica
+   * @param bytes the size of its replicas on disk
+   * @param freeBytes the free space on that disk; 0 if unknown
+   * @param totalBytes the capacity of that disk
+   * @param roomBytes the space left for further replicas
+   * @param lastHeard when the queried node last heard from it, in UTC; empty if unknown, or for the
+   *     queried node itself
+   * @param placement empty if it has the default placement settings
+   * @param clockOffsetSeconds how far its clock is ahead of the expected time; negative if behind;
+   *     0 if the clock is trusted
    */
   public record NodeStatus(
       String name,
@@ -82,7 +81,7 @@ public record ClusterStatus(
       Optional<String> lastHeard,
       Optional<PlacementStatus> placement,
       long clockOffsetSeconds) {
-    /** The node that is asked itself, or one of which it never heard. */
+    /** Creates the status of the queried node itself, or of a node that it has never heard from. */
     public NodeStatus(
         String name,
         String state,
@@ -120,26 +119,26 @@ public record ClusterStatus(
   }
 
   /**
-   * How much of something the node has that has most.
+   * How unevenly one resource is spread over the nodes.
    *
-   * @param of replicas, leads, bytes
-   * @param most of one node
-   * @param node which
-   * @param mean of all nodes
-   * @param overMean by how many hundredths of the mean it has more
+   * @param of the resource: replicas, leads or bytes
+   * @param most the largest amount on one node
+   * @param node the node with that amount
+   * @param mean the mean over all nodes
+   * @param overMean the percentage by which that node exceeds the mean
    */
   public record BalanceStatus(String of, long most, String node, double mean, double overMean) {}
 
   /**
-   * A slice of the store.
+   * A partition's status.
    *
-   * @param leader name of the node that leads it; {@code none} while there is none
-   * @param state ready, or why it takes no writes
-   * @param term Raft's
-   * @param appliedIndex of the last write that the leader has applied, or who else can tell
-   * @param lag writes that the replica furthest behind has still to take
-   * @param bytes of the leader's replica on its disk
-   * @param replicas each of them
+   * @param leader the leader's node name; {@code none} while there is no leader
+   * @param state ready, or the reason why it accepts no writes
+   * @param term the Raft term
+   * @param appliedIndex the last log index applied by the leader, or else by another replica that
+   *     reports one
+   * @param lag the number of entries by which the slowest replica is behind
+   * @param bytes the size of the leader's replica on disk
    */
   public record PartitionStatus(
       int number,
@@ -156,11 +155,12 @@ public record ClusterStatus(
   }
 
   /**
-   * A copy of a partition.
+   * A replica's status.
    *
    * @param state ready, or what is wrong with it
-   * @param lag writes that it has still to take, as the leader says; -1: not known
-   * @param verification none: it does not run, or its release does not verify
+   * @param lag the number of entries by which it is behind, according to the leader; -1 if unknown
+   * @param verification empty if the replica is not running, or its release does not support
+   *     verification
    */
   public record ReplicaStatus(
       String node,
@@ -169,7 +169,7 @@ public record ClusterStatus(
       long lag,
       long bytes,
       Optional<VerificationStatus> verification) {
-    /** One that reports no verification. */
+    /** Creates the status of a replica that reports no verification. */
     public ReplicaStatus(String node, String state, long appliedIndex, long lag, long bytes) {
       this(node, state, appliedIndex, lag, bytes, Optional.empty());
     }
@@ -178,14 +178,14 @@ public record ClusterStatus(
   /**
    * What a replica's scrubber has found.
    *
-   * @param round of the last verification that finished; 0: none has
-   * @param finishedAt when that was, in UTC
-   * @param running whether a later one is in progress
-   * @param compared whether the last one could compare the data with another replica's
-   * @param differs whether it differed, and no majority confirmed this replica
-   * @param repairedChunks replaced by another replica's copy, in the life of this one
-   * @param damagedChunks that no other replica could supply so far
-   * @param metadataDamaged whether the last one ended at damage in LevelDB
+   * @param round the last verification round that finished; 0 if none has
+   * @param finishedAt when that round finished, in UTC
+   * @param running whether a later round is in progress
+   * @param compared whether the last round could compare the data with another replica's
+   * @param differs whether the data differed, and no majority confirmed this replica
+   * @param repairedChunks chunks replaced by another replica's copy during this replica's lifetime
+   * @param damagedChunks chunks that no other replica could supply so far
+   * @param metadataDamaged whether the last round stopped at damage in LevelDB
    */
   public record VerificationStatus(
       long round,
@@ -198,22 +198,23 @@ public record ClusterStatus(
       boolean metadataDamaged) {}
 
   /**
-   * Something that is on its way.
+   * A move in progress.
    *
-   * @param what in words
-   * @param bytes copied so far
-   * @param ofBytes in all; 0: not known, or nothing is copied
-   * @param secondsLeft at the speed so far; -1: not known
+   * @param what a human-readable description
+   * @param bytes bytes copied so far
+   * @param ofBytes total bytes; 0 if unknown, or if nothing is copied
+   * @param secondsLeft estimated from the speed so far; -1 if unknown
    */
   public record MoveStatus(
       int partition, String node, String what, long bytes, long ofBytes, long secondsLeft) {}
 
   /**
-   * How far the splitting of partitions is.
+   * The progress of splitting partitions.
    *
-   * @param target the number of partitions that the cluster is to have
-   * @param next the partition that splits next; none: the target is reached
-   * @param cleaningUp the partitions that are still deleting what the other half of their split got
+   * @param target the desired number of partitions
+   * @param next the partition that splits next; empty once the target is reached
+   * @param cleaningUp the partitions that are still deleting the data that went to the other half
+   *     of their split
    */
   public record SplitStatus(int target, Optional<Integer> next, List<Integer> cleaningUp) {
     public SplitStatus {
@@ -222,12 +223,12 @@ public record ClusterStatus(
   }
 
   /**
-   * Mail that waits for other servers.
+   * A summary of the outbound queue.
    *
-   * @param messages one for several destinations counts for each of them
-   * @param oldestSeconds how long the oldest has waited; 0: nothing waits
-   * @param top the destinations with most messages
-   * @param silent queues that did not answer; what is in them is not counted
+   * @param messages a message with several destinations counts once for each
+   * @param oldestSeconds the age of the oldest message; 0 if the queue is empty
+   * @param top the destinations with the most messages
+   * @param silent the number of queues that did not respond, and whose messages are not counted
    */
   public record QueueStatus(
       long messages,
@@ -242,16 +243,16 @@ public record ClusterStatus(
     }
   }
 
-  /** Mail that waits for one destination. */
+  /** A summary of the mail queued for one destination. */
   public record DestinationStatus(
       String destination, long messages, long recipients, long held, long oldestSeconds) {}
 
   /**
-   * A port.
+   * A listener's status.
    *
-   * @param host an address; {@code *}: all of the machine
+   * @param host the bound address; {@code *} for all addresses
    * @param tls starttls or implicit
-   * @param connections open now
+   * @param connections the number of open connections
    */
   public record ListenerStatus(
       String node, String name, String host, int port, String tls, long connections) {}
@@ -259,10 +260,10 @@ public record ClusterStatus(
   /**
    * A node's settings that decide where replicas go.
    *
-   * @param zone empty: none
+   * @param zone empty if it has none
    * @param failureDomain the same for nodes that are expected to fail together
-   * @param replicas that it asks for each partition
-   * @param selfHealAfterSeconds 0: never
+   * @param replicas the configured number of replicas per partition
+   * @param selfHealAfterSeconds 0 disables self-healing
    */
   public record PlacementStatus(
       String zone,

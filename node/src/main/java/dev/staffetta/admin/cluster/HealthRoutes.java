@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /** Admin API routes for load balancers and monitoring. */
 public final class HealthRoutes {
-  /** Without a version, Prometheus reads it as its text format 0.0.4. */
+  /** Prometheus reads this content type, which has no version, as its text format 0.0.4. */
   private static final Payload TEXT = new Payload.Text("text/plain");
 
   private final AdminOperations operations;

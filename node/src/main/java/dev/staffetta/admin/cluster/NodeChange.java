@@ -2,10 +2,10 @@ package dev.staffetta.admin.cluster;
 
 /** A state change that an administrator can request for a node. */
 public enum NodeChange {
-  /** That it leads nothing and takes no connections; its replicas stay. */
+  /** The node gives up leadership and accepts no connections; its replicas stay. */
   DRAIN,
-  /** That it takes part again. */
+  /** The node returns to service. */
   RESUME,
-  /** That its replicas are rebuilt elsewhere, and it goes. */
+  /** The node's replicas are rebuilt elsewhere, and it leaves the cluster. */
   REMOVE
 }

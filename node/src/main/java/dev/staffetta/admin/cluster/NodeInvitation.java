@@ -5,19 +5,19 @@ import java.util.Optional;
 /**
  * An invitation for a machine to join this cluster as a node.
  *
- * @param node the name that it will have, if no other one that was invited joins before
- * @param invitation for {@code staffetta setup --join}; whoever has it can read all mail
- * @param minutes that it is good for
- * @param others invitations of before that nobody has used yet, and whose machines may get the name
+ * @param node the name that the node will get, unless another invited machine joins first
+ * @param invitation the secret for {@code staffetta setup --join}; whoever has it can read all mail
+ * @param minutes how long it is valid
+ * @param others the number of earlier, unused invitations whose machines may take the name
  */
 public record NodeInvitation(
     String node, String invitation, long minutes, Optional<Integer> others) {
-  /** The only one. */
+  /** Creates an invitation when no other is outstanding. */
   public NodeInvitation(String node, String invitation, long minutes) {
     this(node, invitation, minutes, Optional.empty());
   }
 
-  /** Without the invitation. */
+  /** Omits the secret invitation. */
   @Override
   public String toString() {
     return "InvitedNode[" + node + "]";

@@ -58,7 +58,7 @@ public final class NodeRoutes {
     return operations.changeNode(request.path("node"), change, force).thenApply(NodeChanged::new);
   }
 
-  /** Writes a file, so it is done on a thread of its own. */
+  /** Runs asynchronously, because confirming the clock writes a file. */
   private CompletionStage<ConfirmedClock> confirmClock() {
     ClockGuard clock = operations.services().supplier(ClockGuard.class).get();
     return CompletableFuture.supplyAsync(clock::confirm)

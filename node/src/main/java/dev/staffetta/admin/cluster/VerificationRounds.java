@@ -8,7 +8,10 @@ import java.util.List;
  * @param partitions by number
  */
 public record VerificationRounds(List<Started> partitions) {
-  /** A replica has finished when the status gives at least this round for it. */
+  /**
+   * The verification round started for a partition. A replica has finished once its status shows at
+   * least this round.
+   */
   public record Started(int number, long round) {}
 
   public VerificationRounds {

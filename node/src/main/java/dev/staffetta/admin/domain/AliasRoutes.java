@@ -63,7 +63,8 @@ public final class AliasRoutes {
         Endpoint.get(alias, "getAlias", "Show an alias and its list settings")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returns(
-                AliasBody.class, request -> require(request.address()).thenApply(AliasBody::of)),
+                AliasBody.class,
+                request -> requireAlias(request.address()).thenApply(AliasBody::of)),
         Endpoint.patch(
                 alias + "/list",
                 "changeListSettings",
@@ -115,7 +116,7 @@ public final class AliasRoutes {
                         .thenApply(PostmasterLookup.PostmasterBody::of)));
   }
 
-  private CompletionStage<Aliases.Alias> require(MailAddress address) {
+  private CompletionStage<Aliases.Alias> requireAlias(MailAddress address) {
     String name = AccountId.fold(address.localPart()) + "@" + address.domain();
     return directory
         .listing()
@@ -132,7 +133,7 @@ public final class AliasRoutes {
 
   private CompletionStage<AliasBody> changeList(AdminRequest request) {
     ListPolicyBody changes = request.body(ListPolicyBody.class);
-    return require(request.address())
+    return requireAlias(request.address())
         .thenCompose(
             alias ->
                 withPlainSenders(request, alias.policy(), changes.applyTo(alias.policy()))
@@ -195,17 +196,17 @@ public final class AliasRoutes {
   }
 
   /**
-   * A request's body that leads mail on.
+   * The request body that sets the targets of an alias or a forward.
    *
-   * @param keep whether a copy stays, where it is an account's
+   * @param keep for a forward, whether the account keeps a copy
    */
   record TargetsBody(Optional<List<String>> targets, Optional<Boolean> keep) {
     List<MailAddress> required() {
-      List<String> named = targets.orElse(List.of());
-      if (named.isEmpty()) {
+      List<String> addresses = targets.orElse(List.of());
+      if (addresses.isEmpty()) {
         throw new IllegalArgumentException("'targets' names no address");
       }
-      return named.stream().map(ForwardTargetParser::address).toList();
+      return addresses.stream().map(ForwardTargetParser::address).toList();
     }
   }
 

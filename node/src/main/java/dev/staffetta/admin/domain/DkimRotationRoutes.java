@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /** Admin API routes for the rotation of a domain's DKIM keys. */
 public record DkimRotationRoutes(Supplier<DkimRotation> rotation) {
   /**
-   * How far a rotation is.
+   * The progress of a key rotation.
    *
    * @param pending new keys, which sign once their records are published
    * @param retiring old keys, which are removed at {@code retireAt}

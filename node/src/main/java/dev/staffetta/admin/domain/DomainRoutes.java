@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 /** Admin API routes for domains and their DKIM keys. */
 public final class DomainRoutes {
   private final Directory directory;
-  private final Supplier<DomainDnsAdvisor> advice;
+  private final Supplier<DomainDnsAdvisor> dnsAdvisor;
 
-  public DomainRoutes(Directory directory, Supplier<DomainDnsAdvisor> advice) {
+  public DomainRoutes(Directory directory, Supplier<DomainDnsAdvisor> dnsAdvisor) {
     this.directory = directory;
-    this.advice = advice;
+    this.dnsAdvisor = dnsAdvisor;
   }
 
   public List<Endpoint> endpoints() {
@@ -44,11 +44,11 @@ public final class DomainRoutes {
                 "getDnsRecords",
                 "Show the DNS records that a domain should have")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(DomainZone.class, request -> advice.get().records(request.domain())),
+            .returns(DomainZone.class, request -> dnsAdvisor.get().records(request.domain())),
         Endpoint.get(
                 domain + "/check", "checkDns", "Check a domain's DNS records; takes some seconds")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(DomainCheckReport.class, request -> advice.get().check(request.domain())),
+            .returns(DomainCheckReport.class, request -> dnsAdvisor.get().check(request.domain())),
         Endpoint.get(
                 domain + "/dkim",
                 "listDkimKeys",
@@ -84,7 +84,7 @@ public final class DomainRoutes {
         .thenApply(DkimKeyBody::of);
   }
 
-  /** A request's body that makes a key. */
+  /** The request body that creates a DKIM key. */
   record DkimBody(Optional<String> selector, Optional<String> algorithm) {
     DkimAlgorithm required() {
       String wanted = algorithm.orElse(DkimAlgorithm.RSA_SHA256.keyType());
@@ -98,7 +98,7 @@ public final class DomainRoutes {
     }
   }
 
-  /** A key as the API shows it. */
+  /** A DKIM key as the API shows it. */
   record DkimKeyBody(
       String selector, String algorithm, boolean active, String name, String record) {
     static DkimKeyBody of(DkimKeys.Key key) {

@@ -49,10 +49,10 @@ public final class DomainSettingsRoutes {
   /** The settings that are set, without the values of secrets. */
   public record DomainSettingsBody(String domain, Map<String, String> settings) {}
 
-  /** Changes of settings; an empty or null value unsets. */
+  /** The request body that changes settings; an empty or null value unsets a setting. */
   record SettingChanges(Optional<Map<String, String>> settings) {}
 
-  /** An account's own sending limits; a missing one has its default. */
+  /** An account's own sending limits; a missing limit means the default. */
   public record SendingLimitsBody(
       Optional<Integer> recipientsPerHour, Optional<Integer> recipientsPerDay) {}
 
@@ -77,7 +77,7 @@ public final class DomainSettingsRoutes {
                         DomainSettings.table().stream().map(SettingDefinition::of).toList())),
         Endpoint.get(domain, "getDomainSettings", "Show the settings of a domain that are set")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returns(DomainSettingsBody.class, request -> shown(request.domain())),
+            .returns(DomainSettingsBody.class, request -> settingsBody(request.domain())),
         Endpoint.patch(
                 domain,
                 "changeDomainSettings",
@@ -133,10 +133,10 @@ public final class DomainSettingsRoutes {
     return settings
         .get()
         .change(request.domain(), changes)
-        .thenCompose(changed -> shown(request.domain()));
+        .thenCompose(changed -> settingsBody(request.domain()));
   }
 
-  private CompletionStage<DomainSettingsBody> shown(String domain) {
+  private CompletionStage<DomainSettingsBody> settingsBody(String domain) {
     return settings
         .get()
         .current(domain)

@@ -26,7 +26,10 @@ public record ListPolicyBody(
         Optional.of(policy.rewritesFrom()));
   }
 
-  /** Naming senders closes an open list, and opening a list drops its senders. */
+  /**
+   * Applies these changes to a policy. Naming senders restricts an open list, and opening a list
+   * drops its senders.
+   */
   public ListPolicy applyTo(ListPolicy before) {
     boolean closes = !before.isRestricted() && !senders.orElse(List.of()).isEmpty();
     ListPolicy.Posting posting =

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Looks up who receives each domain's postmaster mail, for the domains that respond in time. */
 public final class PostmasterLookup {
-  /** A status names no more domains. */
+  /** Maximum number of domains in a postmaster list. */
   private static final int MAX_DOMAINS = 20;
 
   private static final Duration TIMEOUT = Duration.ofMillis(2_500);
@@ -25,10 +25,11 @@ public final class PostmasterLookup {
   }
 
   /**
-   * Who gets a postmaster's mail, as the API shows it.
+   * The recipients of a domain's postmaster mail, as the API shows them.
    *
-   * @param targets none: nobody, the domain has no account
-   * @param named whether somebody named them; else it is the domain's first account
+   * @param targets empty if the domain has no account
+   * @param named whether they were set explicitly; otherwise the domain's first account receives
+   *     the mail
    */
   public record PostmasterBody(String domain, List<String> targets, boolean named) {
     static PostmasterBody of(Aliases.Postmaster postmaster) {
@@ -40,9 +41,9 @@ public final class PostmasterLookup {
   }
 
   /**
-   * Those of the first domains.
+   * The postmasters of the first domains.
    *
-   * @param domains how many there are in all
+   * @param domains the total number of domains
    */
   public record PostmasterList(int domains, List<PostmasterBody> postmasters) {
     public PostmasterList {
@@ -56,28 +57,28 @@ public final class PostmasterLookup {
         .domains(DirectoryListing.Query.ALL.withLimit(MAX_DOMAINS))
         .thenCompose(
             page -> {
-              List<CompletableFuture<Optional<PostmasterBody>>> asked =
-                  page.items().stream().map(this::soon).toList();
+              List<CompletableFuture<Optional<PostmasterBody>>> lookups =
+                  page.items().stream().map(this::lookUpWithTimeout).toList();
               CompletionStage<Long> domains =
                   page.next().isEmpty()
-                      ? CompletableFuture.completedStage((long) asked.size())
+                      ? CompletableFuture.completedStage((long) lookups.size())
                       : directory.listing().totals().thenApply(DirectoryListing.Totals::domains);
-              return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+              return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
                   .thenCombine(
                       domains,
                       (done, count) ->
                           new PostmasterList(
                               count.intValue(),
-                              asked.stream().flatMap(one -> one.join().stream()).toList()));
+                              lookups.stream().flatMap(lookup -> lookup.join().stream()).toList()));
             });
   }
 
-  private CompletableFuture<Optional<PostmasterBody>> soon(String domain) {
+  private CompletableFuture<Optional<PostmasterBody>> lookUpWithTimeout(String domain) {
     return directory
         .postmaster(domain)
         .thenApply(postmaster -> Optional.of(PostmasterBody.of(postmaster)))
         .toCompletableFuture()
         .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(unknown -> Optional.empty());
+        .exceptionally(failure -> Optional.empty());
   }
 }

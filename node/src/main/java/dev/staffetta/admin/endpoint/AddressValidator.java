@@ -23,9 +23,9 @@ public final class AddressValidator {
 
   private AddressValidator() {}
 
-  /** The domain as it is kept: lower-case, ASCII. */
-  public static String domain(String written) {
-    String ascii = DomainName.normalize(written.strip());
+  /** Validates a domain and returns its stored form: lower-case ASCII. */
+  public static String domain(String text) {
+    String ascii = DomainName.normalize(text.strip());
     boolean isHostName =
         ascii.length() <= MAX_DOMAIN_LENGTH
             && !ascii.isEmpty()
@@ -34,19 +34,18 @@ public final class AddressValidator {
                 .splitAsStream(ascii)
                 .allMatch(l -> LABEL.matcher(l).matches());
     if (!isHostName) {
-      throw new IllegalArgumentException(
-          "'" + written + "' is not a domain; write it as example.com");
+      throw new IllegalArgumentException("'" + text + "' is not a domain; write it as example.com");
     }
     return ascii;
   }
 
-  /** An address that may be an account's or an alias's. */
-  public static MailAddress address(String written) {
-    String trimmed = written.strip();
+  /** Validates and normalizes the address of an account or alias. */
+  public static MailAddress address(String text) {
+    String trimmed = text.strip();
     int at = trimmed.lastIndexOf('@');
     if (at < 1 || at == trimmed.length() - 1) {
       throw new IllegalArgumentException(
-          "'" + written + "' is not an address; write it as alice@example.com");
+          "'" + text + "' is not an address; write it as alice@example.com");
     }
     String localPart = AccountId.fold(trimmed.substring(0, at));
     if (!LOCAL_PART.matcher(localPart).matches()
@@ -60,20 +59,20 @@ public final class AddressValidator {
     return new MailAddress(localPart, domain(trimmed.substring(at + 1)));
   }
 
-  /** An address that may be an account's, as accounts are named. */
-  public static AccountId account(String written) {
-    return new AccountId(address(written).toString());
+  /** Validates an address and returns it as an account id. */
+  public static AccountId account(String text) {
+    return new AccountId(address(text).toString());
   }
 
-  /** A password that people can type and protocols can carry. */
-  public static String password(String written) {
-    if (written.isEmpty()) {
+  /** Validates that a password can be typed, and carried by the mail protocols. */
+  public static String password(String text) {
+    if (text.isEmpty()) {
       throw new IllegalArgumentException("the password is empty");
     }
-    if (written.length() > 256 || written.chars().anyMatch(Character::isISOControl)) {
+    if (text.length() > 256 || text.chars().anyMatch(Character::isISOControl)) {
       throw new IllegalArgumentException(
           "a password has at most 256 characters and no control characters");
     }
-    return written;
+    return text;
   }
 }

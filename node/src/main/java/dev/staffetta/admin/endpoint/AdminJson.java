@@ -32,12 +32,12 @@ public final class AdminJson {
 
   private AdminJson() {}
 
-  /** The fields that {@link #write} gives a type. */
+  /** The properties that {@link #write} serializes for a type. */
   public static List<BeanPropertyDefinition> properties(JavaType type) {
     return MAPPER.getSerializationConfig().introspect(type).findProperties();
   }
 
-  /** One line of JSON. */
+  /** Serializes a value as one line of JSON. */
   public static String write(Object value) {
     try {
       return MAPPER.writeValueAsString(value);
@@ -47,9 +47,9 @@ public final class AdminJson {
   }
 
   /**
-   * A value of a type.
+   * Parses JSON as the given type.
    *
-   * @throws IllegalArgumentException with what is wrong with the text
+   * @throws IllegalArgumentException if the text is malformed or does not fit the type
    */
   public static <T> T read(String json, Class<T> type) {
     return read(MAPPER, json, type);

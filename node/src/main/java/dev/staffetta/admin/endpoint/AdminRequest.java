@@ -30,7 +30,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class AdminRequest {
   private final Endpoint endpoint;
-  private final Map<String, String> path;
+  private final Map<String, String> pathParameters;
   private final HttpRequest http;
   private final boolean isHttps;
   private final Caller caller;
@@ -40,10 +40,13 @@ public final class AdminRequest {
   private final Map<String, String> auditDetails = new ConcurrentSkipListMap<>();
   private final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
 
-  /** Set by the dispatcher once the request is authorized, before the handler runs. */
+  /**
+   * The request body. Set by the dispatcher once the request is authorized, before the handler
+   * runs.
+   */
   private volatile String text = "";
 
-  /** Set like {@link #text}. */
+  /** The account that the path names. Set by the dispatcher before the handler runs. */
   private volatile Optional<AccountId> account = Optional.empty();
 
   private volatile Optional<AccountId> auditedAccount = Optional.empty();
@@ -60,7 +63,7 @@ public final class AdminRequest {
     this.services = services;
     this.actor = caller;
     this.endpoint = match.endpoint();
-    this.path = match.parameters();
+    this.pathParameters = match.parameters();
     this.http = http;
     this.caller = caller;
     this.materializer = materializer;
@@ -75,7 +78,7 @@ public final class AdminRequest {
     return clientOf(http);
   }
 
-  /** Whether it came through the public web listener, and not the admin port. */
+  /** Whether the request came through the public web listener rather than the admin port. */
   public boolean isHttps() {
     return isHttps;
   }
@@ -97,10 +100,11 @@ public final class AdminRequest {
 
   /** A path parameter, decoded. */
   public String path(String name) {
-    return Optional.ofNullable(path.get(name)).orElseThrow(() -> undeclared("{" + name + "}"));
+    return Optional.ofNullable(pathParameters.get(name))
+        .orElseThrow(() -> undeclared("{" + name + "}"));
   }
 
-  /** A query parameter. One that is declared as required is present. */
+  /** A query parameter; always present if it is declared as required. */
   public Optional<String> query(String name) {
     if (endpoint.parameters().stream().noneMatch(declared -> declared.name().equals(name))) {
       throw undeclared("the parameter " + name);
@@ -190,7 +194,10 @@ public final class AdminRequest {
     }
   }
 
-  /** See {@link AccessControl#requireAuthorityOver}. It is checked already for {@link #account}. */
+  /**
+   * See {@link AccessControl#requireAuthorityOver}. The dispatcher has already checked this for
+   * {@link #account}.
+   */
   public CompletionStage<Void> requireAuthorityOver(AccountId other) {
     return caller.isOperator()
         ? CompletableFuture.completedStage(null)
@@ -236,10 +243,10 @@ public final class AdminRequest {
   }
 
   public Map<String, String> pathParameters() {
-    return path;
+    return pathParameters;
   }
 
-  /** The caller, or who has logged in by this request. */
+  /** The caller, or the account that this request logged in. */
   public Caller actor() {
     return actor;
   }
@@ -277,7 +284,7 @@ public final class AdminRequest {
         .orElseGet(InetAddress::getLoopbackAddress);
   }
 
-  private IllegalStateException undeclared(String what) {
-    return new IllegalStateException(endpoint + " does not declare " + what);
+  private IllegalStateException undeclared(String description) {
+    return new IllegalStateException(endpoint + " does not declare " + description);
   }
 }

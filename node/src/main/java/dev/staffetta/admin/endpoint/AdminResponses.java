@@ -43,13 +43,13 @@ public final class AdminResponses {
     return json(status, Map.of("message", text));
   }
 
-  /** RFC 6750 3. */
+  /** The 401 response with a bearer challenge (RFC 6750 3). */
   public static HttpResponse unauthorized() {
     return message(StatusCodes.UNAUTHORIZED, "the admin token is missing or wrong")
         .addHeader(WWWAuthenticate.create(HttpChallenge.create("Bearer", "staffetta")));
   }
 
-  /** The answer to a request that failed: a mistake in it, a refusal, or trouble here. */
+  /** Maps a failure to its response: a bad request, a refusal, or a server-side error. */
   public static HttpResponse failure(Throwable failure) {
     if (failure instanceof CompletionException && failure.getCause() != null) {
       return failure(failure.getCause());

@@ -11,19 +11,22 @@ import java.util.function.Supplier;
  * cluster, so services are bound later than the routes that use them. Thread-safe.
  */
 public final class AdminServices {
-  private final Map<Class<?>, Object> bound = new ConcurrentHashMap<>();
+  private final Map<Class<?>, Object> servicesByType = new ConcurrentHashMap<>();
 
   /** Makes a service available. */
   public <T> void bind(Class<T> type, T service) {
-    bound.put(type, service);
+    servicesByType.put(type, service);
   }
 
   /** The service, if it is bound. */
   public <T> Optional<T> find(Class<T> type) {
-    return Optional.ofNullable(bound.get(type)).map(type::cast);
+    return Optional.ofNullable(servicesByType.get(type)).map(type::cast);
   }
 
-  /** For handlers. Until the service is bound, the supplier refuses the request with status 503. */
+  /**
+   * A supplier of the service, for use in handlers. Until the service is bound, it refuses the
+   * request with status 503.
+   */
   public <T> Supplier<T> supplier(Class<T> type) {
     return () ->
         find(type)

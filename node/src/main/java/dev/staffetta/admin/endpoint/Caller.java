@@ -26,7 +26,7 @@ public record Caller(
   /** How a caller has authenticated. */
   public enum Kind {
     NONE,
-    /** With the content of {@code admin.token-file}. */
+    /** Authenticated with the token in {@code admin.token-file}. */
     FILE,
     TOKEN,
     ACCOUNT
@@ -44,7 +44,7 @@ public record Caller(
     tenancies = tenancies.stream().sorted(Comparator.comparing(Tenancy::domain)).toList();
   }
 
-  /** The names of {@link #tenancies}. */
+  /** The domain names of {@link #tenancies}. */
   public List<String> domains() {
     return tenancies.stream().map(Tenancy::domain).toList();
   }
@@ -56,11 +56,14 @@ public record Caller(
 
   /** Whether the caller may learn of something that happened in a domain at a time. */
   public boolean maySee(String domain, Instant time) {
-    return isOperator || tenancy(domain).filter(own -> !time.isBefore(own.start())).isPresent();
+    return isOperator
+        || tenancy(domain).filter(candidate -> !time.isBefore(candidate.start())).isPresent();
   }
 
-  /** Empty for an operator, and for a domain outside the scope. */
+  /**
+   * The caller's tenancy of a domain; empty for an operator, and for a domain outside the scope.
+   */
   public Optional<Tenancy> tenancy(String domain) {
-    return tenancies.stream().filter(own -> own.domain().equals(domain)).findFirst();
+    return tenancies.stream().filter(candidate -> candidate.domain().equals(domain)).findFirst();
   }
 }

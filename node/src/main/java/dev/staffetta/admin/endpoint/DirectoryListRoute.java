@@ -33,14 +33,14 @@ public record DirectoryListRoute<T>(
   /** The response header with the {@code after} of the next page, percent-encoded. */
   public static final String NEXT_CURSOR = "Next-Cursor";
 
-  /** Finishes an endpoint whose elements are made by {@code convert}. */
+  /** Completes an endpoint that responds with a JSON array of the converted items. */
   public <B> Endpoint serve(EndpointBuilder endpoint, Class<B> element, Function<T, B> convert) {
     return declare(endpoint)
         .streamsList(
             element, request -> items(request).thenApply(items -> items.map(convert::apply)));
   }
 
-  /** Finishes an endpoint that responds with CSV: a heading, and a row for each item. */
+  /** Completes an endpoint that responds with CSV: a header row, and a row for each item. */
   public Endpoint serveCsv(
       EndpointBuilder endpoint, List<String> columns, Function<T, List<String>> cells) {
     return declare(endpoint)
@@ -70,7 +70,10 @@ public record DirectoryListRoute<T>(
             "With 'limit': the percent-encoded 'after' of the next page; absent on the last page");
   }
 
-  /** The first page is fetched before the response begins, so that its failure has a status. */
+  /**
+   * The items for a request. The first page is fetched before the response begins, so that a
+   * failure can still set the HTTP status.
+   */
   private CompletionStage<Source<T, NotUsed>> items(AdminRequest request) {
     request.queryDomain().ifPresent(request::requireDomain);
     Optional<Integer> limit = request.integer("limit");
@@ -84,7 +87,7 @@ public record DirectoryListRoute<T>(
         request.caller().isOperator() || query.domain().isPresent()
             ? this::page
             : wanted ->
-                inTurn(
+                pageAcrossDomains(
                     request.caller().domains().stream()
                         .filter(domain -> domain.compareTo(domainOf(wanted.after())) >= 0)
                         .iterator(),
@@ -118,7 +121,8 @@ public record DirectoryListRoute<T>(
   }
 
   /** Fills a page from one domain after another. */
-  private CompletionStage<Page<T>> inTurn(Iterator<String> domains, Query query, List<T> found) {
+  private CompletionStage<Page<T>> pageAcrossDomains(
+      Iterator<String> domains, Query query, List<T> found) {
     if (!domains.hasNext()) {
       return CompletableFuture.completedStage(Page.last(found));
     }
@@ -127,7 +131,7 @@ public record DirectoryListRoute<T>(
             page -> {
               List<T> all = Stream.concat(found.stream(), page.items().stream()).toList();
               return page.next().isEmpty() && all.size() <= query.limit()
-                  ? inTurn(domains, query, all)
+                  ? pageAcrossDomains(domains, query, all)
                   : CompletableFuture.completedStage(
                       new Page<>(
                           all.subList(0, query.limit()),

@@ -14,7 +14,7 @@ public enum DomainSource {
   /** The query parameter {@code domain}. Only operators may leave it out. */
   QUERY,
   /**
-   * The handler limits its answer to {@link Caller#domains()}, and calls {@link
+   * The handler limits its response to {@link Caller#domains()}, and calls {@link
    * AdminRequest#requireDomain} for each domain that the request names.
    */
   HANDLER

@@ -63,7 +63,7 @@ public record Endpoint(
     }
   }
 
-  /** Begins an entry that changes nothing. */
+  /** Starts building a GET endpoint, which must change nothing. */
   public static EndpointBuilder get(String path, String id, String summary) {
     return new EndpointBuilder(HttpMethods.GET, path, id, summary);
   }

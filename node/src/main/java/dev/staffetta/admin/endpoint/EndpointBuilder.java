@@ -53,7 +53,7 @@ public final class EndpointBuilder {
     this.domainSource = this.path.namesDomain() ? DomainSource.PATH : DomainSource.NONE;
   }
 
-  /** Sets who may use it, and how a request's domain is found. */
+  /** Sets who may use the endpoint, and how a request's domain is found. */
   public EndpointBuilder allow(Role role, DomainSource domainSource) {
     this.role = role;
     this.domainSource = domainSource;

@@ -10,45 +10,48 @@ import java.util.regex.Pattern;
  * interprets the local part (RFC 5321 2.3.11), so the local part is kept as written.
  */
 public final class ForwardTargetParser {
-  /** What must stand in quotes, if at all (RFC 5321 4.1.2). */
+  /** Characters that a local part may contain only if it is quoted (RFC 5321 4.1.2). */
   private static final Pattern SPECIAL = Pattern.compile("[\\s\"(),:;<>@\\[\\]\\\\]");
 
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
 
-  /** A path with its domain has 256 octets (RFC 5321 4.5.3.1.3). */
+  /** A whole path, including its domain, is limited to 256 octets (RFC 5321 4.5.3.1.3). */
   private static final int MAX_LOCAL_PART_IN_BYTES = 250;
 
   private ForwardTargetParser() {}
 
-  public static MailAddress address(String written) {
-    String trimmed = written.strip();
+  public static MailAddress address(String input) {
+    String trimmed = input.strip();
     int at = trimmed.lastIndexOf('@');
     if (at < 1 || at == trimmed.length() - 1) {
       throw new IllegalArgumentException(
-          "'" + written + "' is not an address; write it as alice@example.com");
+          "'" + input + "' is not an address; write it as alice@example.com");
     }
     return new MailAddress(
         localPart(trimmed.substring(0, at)), AddressValidator.domain(trimmed.substring(at + 1)));
   }
 
-  private static String localPart(String written) {
-    boolean isQuoted = QUOTED.matcher(written).matches();
+  private static String localPart(String input) {
+    boolean isQuoted = QUOTED.matcher(input).matches();
     String localPart =
-        isQuoted ? written.substring(1, written.length() - 1).replaceAll("\\\\(.)", "$1") : written;
+        isQuoted ? input.substring(1, input.length() - 1).replaceAll("\\\\(.)", "$1") : input;
     if (localPart.isEmpty()
         || localPart.getBytes(StandardCharsets.UTF_8).length > MAX_LOCAL_PART_IN_BYTES
         || localPart.chars().anyMatch(Character::isISOControl)
         || (!isQuoted && SPECIAL.matcher(localPart).find())) {
       throw new IllegalArgumentException(
           "'"
-              + written
+              + input
               + "' cannot be the name before the @; what has spaces or one of \" ( ) , : ; < > @ ["
               + " ] \\ in it is written in double quotes");
     }
     return localPart;
   }
 
-  /** As they can be written again. */
+  /**
+   * Formats addresses so that {@link #address} can parse them again, quoting local parts where
+   * needed.
+   */
   public static List<String> texts(List<MailAddress> addresses) {
     return addresses.stream().map(ForwardTargetParser::text).toList();
   }

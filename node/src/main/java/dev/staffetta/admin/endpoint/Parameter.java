@@ -27,7 +27,7 @@ public record Parameter(String name, Kind kind, boolean isRequired, String descr
     return new Parameter(name, Kind.FLAG, false, description);
   }
 
-  /** The same parameter, but a request without it is rejected. */
+  /** A copy of this parameter that a request must include. */
   public Parameter required() {
     return new Parameter(name, kind, true, description);
   }

@@ -35,7 +35,7 @@ public record PathTemplate(List<String> segments) {
     return parameters().stream().anyMatch(List.of(DOMAIN, ACCOUNT, ADDRESS)::contains);
   }
 
-  /** The values of the parameters, if the decoded segments of a path fit. */
+  /** The parameter values if the decoded path segments match this template; otherwise empty. */
   Optional<Map<String, String>> match(List<String> path) {
     if (path.size() != segments.size()) {
       return Optional.empty();
@@ -51,7 +51,7 @@ public record PathTemplate(List<String> segments) {
     return Optional.of(values);
   }
 
-  /** The path without its parameters' names. In this order, literal segments come first. */
+  /** The path without parameter names. Sorting by shape puts literal segments before parameters. */
   public String shape() {
     return segments.stream()
         .map(segment -> isParameter(segment) ? "{}" : segment)

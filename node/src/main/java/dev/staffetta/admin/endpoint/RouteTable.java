@@ -12,10 +12,12 @@ import org.apache.pekko.http.javadsl.model.Uri;
 public final class RouteTable {
   private final List<Endpoint> endpoints;
 
-  /** An endpoint whose path fits a request, with the values of its path parameters. */
+  /** An endpoint whose path matches a request, with the values of its path parameters. */
   public record Match(Endpoint endpoint, Map<String, String> parameters) {}
 
   /**
+   * Creates the table.
+   *
    * @throws IllegalStateException if two entries have the same id, or the same method and path
    */
   public RouteTable(List<Endpoint> entries) {
@@ -38,7 +40,7 @@ public final class RouteTable {
     return endpoints;
   }
 
-  /** The entries of any method that fit a path, the most specific first. */
+  /** The entries of any method that match a path, the most specific first. */
   public List<Match> find(Uri uri) {
     // Ignoring an empty segment would turn "remove this one" into "remove all".
     if (uri.getPathString().endsWith("/") || uri.getPathString().contains("//")) {

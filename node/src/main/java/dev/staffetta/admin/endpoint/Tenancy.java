@@ -9,7 +9,7 @@ import java.time.Instant;
  * @param id when the previous tenancy ended, in milliseconds, then a dash and a random part
  */
 public record Tenancy(String domain, String id) {
-  /** What happened before this time belongs to an earlier tenant. */
+  /** When the previous tenancy ended. Events before this time belong to an earlier tenant. */
   public Instant start() {
     return Instant.ofEpochMilli(Long.parseLong(id.substring(0, id.indexOf('-'))));
   }

@@ -15,12 +15,12 @@ public final class TimeInput {
 
   private TimeInput() {}
 
-  /** A duration counts forwards. */
+  /** Parses a time; a duration is added to {@code now}. */
   public static Instant future(String field, String text, Instant now) {
     return duration(text).map(now::plus).orElseGet(() -> absolute(field, text.strip()));
   }
 
-  /** A duration counts backwards. */
+  /** Parses a time; a duration is subtracted from {@code now}. */
   public static Instant past(String field, String text, Instant now) {
     return duration(text).map(now::minus).orElseGet(() -> absolute(field, text.strip()));
   }

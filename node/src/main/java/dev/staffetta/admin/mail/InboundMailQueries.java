@@ -9,13 +9,15 @@ import java.util.concurrent.CompletionStage;
 
 /** The admin API's queries about inbound mail: spam verdicts and received DMARC reports. */
 public interface InboundMailQueries {
-  /** Why a message is taken for junk, or is not; empty: the account has none of this Message-ID. */
+  /**
+   * Explains a message's spam verdict; empty if the account has no message with this Message-ID.
+   */
   CompletionStage<Optional<SpamVerdictExplainer.VerdictExplanation>> explain(
       AccountId account, String messageId);
 
-  /** What others told a domain of the mail in its name, the latest first. */
+  /** The DMARC aggregate reports that a domain has received, newest first. */
   CompletionStage<List<ReceivedDmarcReport>> reports(String domain);
 
-  /** The domains that have received reports, ascending. */
+  /** The domains that have received DMARC reports, in ascending order. */
   CompletionStage<List<String>> reportedDomains();
 }

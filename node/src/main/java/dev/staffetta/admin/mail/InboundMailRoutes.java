@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for inbound mail. */
 public final class InboundMailRoutes {
-  private final InboundMailQueries incoming;
+  private final InboundMailQueries inboundMail;
 
-  public InboundMailRoutes(InboundMailQueries incoming) {
-    this.incoming = incoming;
+  public InboundMailRoutes(InboundMailQueries inboundMail) {
+    this.inboundMail = inboundMail;
   }
 
   public List<Endpoint> endpoints() {
@@ -37,7 +37,7 @@ public final class InboundMailRoutes {
                 "/v1/reported-domains",
                 "listReportedDomains",
                 "List the domains that have received DMARC reports")
-            .returnsList(String.class, request -> incoming.reportedDomains()),
+            .returnsList(String.class, request -> inboundMail.reportedDomains()),
         Endpoint.get(
                 "/v1/domains/{domain}/reports",
                 "listDmarcReports",
@@ -48,7 +48,7 @@ public final class InboundMailRoutes {
 
   private CompletionStage<SpamVerdictExplainer.VerdictExplanation> explain(
       AccountId account, String messageId) {
-    return incoming
+    return inboundMail
         .explain(account, messageId)
         .thenApply(
             found ->
@@ -63,7 +63,7 @@ public final class InboundMailRoutes {
   }
 
   private CompletionStage<List<ReportBody>> reports(Caller caller, String domain) {
-    return incoming
+    return inboundMail
         .reports(domain)
         .thenApply(
             all ->
@@ -76,9 +76,9 @@ public final class InboundMailRoutes {
   /**
    * A DMARC report as the API shows it.
    *
-   * @param organization as it calls itself
-   * @param sender the domain that vouches for the report
-   * @param omitted messages of rows that were too many to keep
+   * @param organization the name that the reporter gives itself
+   * @param sender the authenticated domain that sent the report
+   * @param omitted the number of messages in rows that were dropped because there were too many
    */
   record ReportBody(
       String domain,
@@ -103,11 +103,11 @@ public final class InboundMailRoutes {
   }
 
   /**
-   * Messages that are alike.
+   * A report row: messages with the same source and results.
    *
-   * @param from the author's domain
-   * @param dkim whether a signature vouches for it
-   * @param spf whether the sender does
+   * @param from the domain of the From header
+   * @param dkim whether DKIM passed with an aligned domain
+   * @param spf whether SPF passed with an aligned domain
    */
   record ReportRowBody(
       String client, long count, String from, String disposition, boolean dkim, boolean spf) {

@@ -11,14 +11,15 @@ import java.util.Optional;
 /**
  * A queued message for one destination, as the API shows it. Times are in RFC 3339 format.
  *
- * @param id of the item: one message has one for each destination
- * @param queue number of the queue it is or was in
- * @param sender of the envelope; empty text: the null sender
- * @param submitter the account that submitted it; none: it came from another server, or was made
- *     here
+ * @param id the queue ID; a message has one for each destination
+ * @param queue the number of the queue that it is or was in
+ * @param sender the envelope sender; empty text for the null sender
+ * @param submitter the account that submitted it; empty if it came from another server or was
+ *     generated here
  * @param state waiting, held, delivered or failed
- * @param nextAttempt when it is due; none: it is held, or waits no more
- * @param waitsForDestination its last failure was not its own
+ * @param nextAttempt when the next attempt is due; empty if it is held or no longer queued
+ * @param waitsForDestination whether its last failure concerned the whole destination rather than
+ *     this message
  */
 public record QueueMessage(
     String id,
@@ -43,11 +44,11 @@ public record QueueMessage(
   }
 
   /**
-   * What its sender asked for.
+   * The envelope options that the sender requested.
    *
-   * @param tlsOptional the message's header has TLS-Required: No
-   * @param returned RET: full or hdrs
-   * @param envelopeId ENVID
+   * @param tlsOptional whether the message has the header TLS-Required: No
+   * @param returned the DSN RET parameter: full or hdrs
+   * @param envelopeId the DSN ENVID parameter
    */
   public record Options(
       boolean eightBit,
@@ -72,13 +73,13 @@ public record QueueMessage(
   }
 
   /**
-   * A recipient.
+   * A recipient's delivery state.
    *
    * @param state waiting, delivered or failed
-   * @param reply what was said last
-   * @param host who said it; none: it was decided here
-   * @param reports NOTIFY; none: it was not given; no words: never
-   * @param originalRecipient ORCPT
+   * @param reply the last reply
+   * @param host the host that gave the reply; empty if it was generated locally
+   * @param reports the DSN NOTIFY parameter; absent if not given, an empty list for NEVER
+   * @param originalRecipient the DSN ORCPT parameter
    */
   public record Recipient(
       String address,
@@ -90,19 +91,19 @@ public record QueueMessage(
       Optional<String> originalRecipient) {}
 
   /**
-   * An attempt.
+   * A delivery attempt.
    *
-   * @param recipient none: all that waited
+   * @param recipient empty if it concerns all waiting recipients
    * @param result delivered, temporary or permanent
    */
   public record Attempt(
       String at, Optional<String> host, Optional<String> recipient, String result, String reply) {}
 
   /**
-   * Some messages.
+   * A page of queued messages.
    *
-   * @param next where the next page begins; none: this was the last
-   * @param silent queues that did not answer, and were passed over
+   * @param next the cursor of the next page; empty on the last
+   * @param silent the number of queues that did not respond and were skipped
    */
   public record Page(List<QueueMessage> messages, Optional<String> next, int silent) {
     public Page {
@@ -147,14 +148,14 @@ public record QueueMessage(
   }
 
   private static Recipient recipient(QueuedMessage mail, QueuedMessage.Recipient recipient) {
-    EnvelopeOptions.ForRecipient asked = mail.options().of(recipient.address());
+    EnvelopeOptions.ForRecipient recipientOptions = mail.options().of(recipient.address());
     return new Recipient(
         recipient.address().toString(),
         recipient.stage().name().toLowerCase(Locale.ROOT),
         recipient.reply(),
         recipient.host(),
         text(recipient.lastAttempt()),
-        asked
+        recipientOptions
             .reports()
             .map(
                 all ->
@@ -162,7 +163,7 @@ public record QueueMessage(
                         .map(report -> report.name().toLowerCase(Locale.ROOT))
                         .sorted()
                         .toList()),
-        asked.originalRecipient());
+        recipientOptions.originalRecipient());
   }
 
   private static Attempt attempt(QueuedMessage.Attempt attempt) {
@@ -174,7 +175,7 @@ public record QueueMessage(
         attempt.reply());
   }
 
-  /** To the second: nobody reads more. */
+  /** Formats a time, truncated to seconds. */
   private static String text(Instant time) {
     return Instant.ofEpochSecond(time.getEpochSecond()).toString();
   }

@@ -93,7 +93,10 @@ public final class QueueRoutes {
             .thenCompose(page -> endingAtOwnMessage(page, Math.max(1, limit)));
   }
 
-  /** A tenant's page may be short or empty and still have a next one. */
+  /**
+   * Reads a page of the messages that a tenant may see. It may be short or empty and still have a
+   * next page.
+   */
   private CompletionStage<QueueAdmin.Page> tenantPage(
       AdminRequest request, Predicate<QueuedMessage> isWanted, Optional<String> after, int reads) {
     return queues
@@ -113,32 +116,39 @@ public final class QueueRoutes {
                     : CompletableFuture.completedStage(page));
   }
 
-  /** A cursor has a queue ID, which would confirm a guess of another tenant's destination. */
+  /**
+   * Ends a page at one of the tenant's own messages. A cursor contains a queue ID, which could
+   * otherwise confirm a guess of another tenant's destination.
+   */
   private CompletionStage<QueueAdmin.Page> endingAtOwnMessage(QueueAdmin.Page page, int limit) {
-    List<QueuedMessage> own = page.messages().stream().limit(limit).toList();
+    List<QueuedMessage> visibleMessages = page.messages().stream().limit(limit).toList();
     boolean isAtEndOfQueue = page.next().isEmpty() || page.silent() > 0;
-    return own.isEmpty() || (isAtEndOfQueue && own.size() == page.messages().size())
+    return visibleMessages.isEmpty()
+            || (isAtEndOfQueue && visibleMessages.size() == page.messages().size())
         ? CompletableFuture.completedStage(page)
         : queues
-            .cursorAfter(own.get(own.size() - 1))
-            .thenApply(next -> new QueueAdmin.Page(own, Optional.of(next), 0));
+            .cursorAfter(visibleMessages.get(visibleMessages.size() - 1))
+            .thenApply(next -> new QueueAdmin.Page(visibleMessages, Optional.of(next), 0));
   }
 
   private CompletionStage<QueueAdmin.Page> visible(AdminRequest request, QueueAdmin.Page page) {
     return scope
         .visible(request.caller(), page.messages())
-        .thenApply(own -> new QueueAdmin.Page(own, page.next(), page.silent()));
+        .thenApply(
+            visibleMessages -> new QueueAdmin.Page(visibleMessages, page.next(), page.silent()));
   }
 
-  /** Another tenant's message gets the same answer as one that does not exist. */
+  /**
+   * Finds a message. Another tenant's message gets the same response as one that does not exist.
+   */
   private CompletionStage<QueuedMessage> show(AdminRequest request) {
     ContentId id = id(request.path("name"));
     return queues
         .show(id)
         .thenCompose(message -> scope.visible(request.caller(), List.of(message)))
         .thenApply(
-            own ->
-                own.stream()
+            visibleMessages ->
+                visibleMessages.stream()
                     .findFirst()
                     .orElseThrow(
                         () ->
@@ -147,19 +157,20 @@ public final class QueueRoutes {
   }
 
   private CompletionStage<QueueAdmin.Changed> changeOne(AdminRequest request) {
-    Change change = permitted(request, request.path("change"));
-    Selection one = new Selection.Single(id(request.path("name")));
+    Change change = permittedChange(request, request.path("change"));
+    Selection selection = new Selection.Single(id(request.path("name")));
     return request.caller().isOperator()
-        ? queues.change(change, one, Optional.empty())
+        ? queues.change(change, selection, Optional.empty())
         : show(request)
             .thenCompose(
-                own -> directory.withCurrentAddress(own.options().submitter().orElseThrow()))
+                message ->
+                    directory.withCurrentAddress(message.options().submitter().orElseThrow()))
             .thenAccept(submitter -> request.requireDomain(submitter.domain()))
-            .thenCompose(allowed -> queues.change(change, one, Optional.empty()));
+            .thenCompose(allowed -> queues.change(change, selection, Optional.empty()));
   }
 
   private CompletionStage<QueueAdmin.Changed> changeMany(AdminRequest request) {
-    Change change = permitted(request, request.path("name"));
+    Change change = permittedChange(request, request.path("name"));
     Optional<String> domain = request.query("domain");
     Optional<String> submitter = request.query("submitter");
     Optional<String> after = request.query("after");
@@ -185,7 +196,10 @@ public final class QueueRoutes {
     return queues.flush(after);
   }
 
-  /** A tenant changes only what the list shows them, not what others forward of their mail. */
+  /**
+   * Changes only the messages that the tenant's list shows, not copies of their mail that other
+   * tenants forward.
+   */
   private CompletionStage<QueueAdmin.Changed> changeVisible(
       AdminRequest request, Change change, AccountId submitter) {
     Predicate<QueuedMessage> isSubmitted =
@@ -207,7 +221,10 @@ public final class QueueRoutes {
                                 done.changed(), done.busy(), page.next(), page.silent())));
   }
 
-  /** An operator may also name a removed account, whose key is usually its address. */
+  /**
+   * Resolves a submitter. An operator may also name a removed account, whose key is usually its
+   * address.
+   */
   private CompletionStage<AccountId> submitter(AdminRequest request, MailAddress address) {
     request.requireDomain(address.domain());
     return request.caller().isOperator()
@@ -217,8 +234,11 @@ public final class QueueRoutes {
         : directory.requireAccount(address);
   }
 
-  /** A hold is the operator's means against abuse, so a tenant must not lift it. */
-  private static Change permitted(AdminRequest request, String word) {
+  /**
+   * Parses a change and checks that the caller may make it. Operators hold messages to stop abuse,
+   * so a tenant may neither hold nor release.
+   */
+  private static Change permittedChange(AdminRequest request, String word) {
     Change change = change(word);
     if (change == Change.HOLD || change == Change.RELEASE) {
       request.requireOperator("hold or release messages");
@@ -236,22 +256,25 @@ public final class QueueRoutes {
         "'" + word + "' is neither a message's id nor retry, hold, release, cancel or bounce");
   }
 
-  private static ContentId id(String written) {
-    if (!written.matches("[0-9a-fA-F]{32}")) {
+  private static ContentId id(String text) {
+    if (!text.matches("[0-9a-fA-F]{32}")) {
       throw new IllegalArgumentException(
-          "'" + written + "' is not the id of a message: 32 hexadecimal digits");
+          "'" + text + "' is not the id of a message: 32 hexadecimal digits");
     }
     return new ContentId(
-        Long.parseUnsignedLong(written.substring(0, 16), 16),
-        Long.parseUnsignedLong(written.substring(16), 16));
+        Long.parseUnsignedLong(text.substring(0, 16), 16),
+        Long.parseUnsignedLong(text.substring(16), 16));
   }
 
   private static Optional<String> destination(AdminRequest request) {
     return request.query("domain").map(QueueRoutes::destination);
   }
 
-  /** As envelopes have it: any text, since mail may wait for what no administrator would write. */
-  private static String destination(String written) {
-    return DomainName.normalize(written.strip());
+  /**
+   * Normalizes a destination without validating it, since mail may be queued for a malformed
+   * domain.
+   */
+  private static String destination(String text) {
+    return DomainName.normalize(text.strip());
   }
 }

@@ -23,7 +23,7 @@ public final class QueueScope {
     this.directory = directory;
   }
 
-  /** The caller's part of one page of messages. */
+  /** Filters a page down to the messages that the caller may see. */
   public CompletionStage<List<QueuedMessage>> visible(Caller caller, List<QueuedMessage> page) {
     if (caller.isOperator()) {
       return CompletableFuture.completedStage(page);
@@ -51,8 +51,9 @@ public final class QueueScope {
   }
 
   /**
-   * For messages that an earlier release queued. Forwarding always left an ORCPT (RFC 3461 5.2.7),
-   * but the client may have chosen it, so it does not say whose alias that was.
+   * Guesses whether a message queued by an earlier release was forwarded. Forwarding always left an
+   * ORCPT (RFC 3461 5.2.7), but the client may have chosen it, so it does not identify the alias's
+   * owner.
    */
   private static boolean mayBeForwarded(QueuedMessage message) {
     return message.recipients().stream()

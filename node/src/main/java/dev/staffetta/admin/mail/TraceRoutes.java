@@ -64,7 +64,7 @@ public final class TraceRoutes {
    *
    * @param events newest first
    * @param next the {@code until} that continues the search
-   * @param silentNodes did not answer
+   * @param silentNodes the nodes that did not respond
    */
   public record TraceEvents(
       List<TraceEvent> events, Optional<String> next, List<String> silentNodes) {}

@@ -86,8 +86,8 @@ public final class OpenApiDescription {
         .putArray("tags")
         .add(path.segments().size() > 1 ? path.segments().get(1).split("\\.", -1)[0] : "health");
     operation
-        .put("x-role", word(endpoint.role()))
-        .put("x-domain-source", word(endpoint.domainSource()))
+        .put("x-role", kebabCase(endpoint.role()))
+        .put("x-domain-source", kebabCase(endpoint.domainSource()))
         .put("x-read-only", !endpoint.needsWriteAccess());
     if (endpoint.role() == Role.ANYONE) {
       operation.putArray("security");
@@ -104,13 +104,13 @@ public final class OpenApiDescription {
     return operation;
   }
 
-  private static void parameter(ObjectNode operation, String place, Parameter parameter) {
+  private static void parameter(ObjectNode operation, String location, Parameter parameter) {
     ObjectNode schema =
         operation
             .withArrayProperty("parameters")
             .addObject()
             .put("name", parameter.name())
-            .put("in", place)
+            .put("in", location)
             .put("required", parameter.isRequired())
             .put("description", parameter.description())
             .putObject("schema");
@@ -154,7 +154,7 @@ public final class OpenApiDescription {
     return parent.putObject("content").putObject(mediaType);
   }
 
-  private static String word(Enum<?> constant) {
+  private static String kebabCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

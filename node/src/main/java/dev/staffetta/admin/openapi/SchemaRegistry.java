@@ -58,7 +58,7 @@ final class SchemaRegistry {
     return schema;
   }
 
-  /** OpenAPI 3.0 ignores the siblings of a reference. */
+  /** Marks a schema as nullable. A reference is wrapped, since OpenAPI 3.0 ignores its siblings. */
   private static ObjectNode nullable(ObjectNode schema) {
     if (!schema.has("$ref")) {
       return schema.put("nullable", true);
