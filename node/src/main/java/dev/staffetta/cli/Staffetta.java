@@ -79,31 +79,31 @@ public final class Staffetta implements Runnable {
     System.exit(commandLine().execute(arguments));
   }
 
-  /** The command as picocli runs it. */
+  /** Builds the picocli command line. */
   public static CommandLine commandLine() {
     return commandLine(CommandLine.defaultFactory());
   }
 
   /**
-   * The same.
+   * Builds the picocli command line with a custom factory.
    *
-   * @param parts makes the subcommands
+   * @param factory creates the subcommands
    */
-  static CommandLine commandLine(CommandLine.IFactory parts) {
-    CommandLine commandLine = new CommandLine(new Staffetta(), parts);
+  static CommandLine commandLine(CommandLine.IFactory factory) {
+    CommandLine commandLine = new CommandLine(new Staffetta(), factory);
     addHelpHint(commandLine);
-    // One for both: over a second reference to the method Java 17 dies, where 'prepare' has it keep
-    // the classes of a start.
-    CommandLine.ITypeConverter<Integer> numbers = Staffetta::number;
-    commandLine.registerConverter(int.class, numbers);
-    commandLine.registerConverter(Integer.class, numbers);
-    commandLine.setExecutionExceptionHandler(Staffetta::failed);
-    commandLine.setParameterExceptionHandler(Staffetta::wrongUsage);
+    // Share one method reference: with a second one to the same method, Java 17 crashes when
+    // 'prepare' has it archive the startup classes.
+    CommandLine.ITypeConverter<Integer> intConverter = Staffetta::parseInteger;
+    commandLine.registerConverter(int.class, intConverter);
+    commandLine.registerConverter(Integer.class, intConverter);
+    commandLine.setExecutionExceptionHandler(Staffetta::handleFailure);
+    commandLine.setParameterExceptionHandler(Staffetta::handleUsageError);
     commandLine.setExecutionStrategy(Staffetta::run);
     return commandLine;
   }
 
-  /** A command that has others says how to learn more of them. */
+  /** Adds a --help hint to the footer of each command that has subcommands. */
   private static void addHelpHint(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
     if (!spec.subcommands().isEmpty()) {
@@ -111,17 +111,17 @@ public final class Staffetta implements Runnable {
       footer.add("Run '" + spec.qualifiedName() + " COMMAND --help' for details of a command.");
       spec.usageMessage().footer(footer.toArray(String[]::new));
       // A command with an alias is in the map twice.
-      for (CommandLine part : new LinkedHashSet<>(spec.subcommands().values())) {
-        addHelpHint(part);
+      for (CommandLine subcommand : new LinkedHashSet<>(spec.subcommands().values())) {
+        addHelpHint(subcommand);
       }
     }
   }
 
-  private static Integer number(String typed) {
+  private static Integer parseInteger(String text) {
     try {
-      return Integer.valueOf(typed);
+      return Integer.valueOf(text);
     } catch (NumberFormatException e) {
-      throw new CommandLine.TypeConversionException("'" + typed + "' is not a number");
+      throw new CommandLine.TypeConversionException("'" + text + "' is not a number");
     }
   }
 
@@ -131,16 +131,16 @@ public final class Staffetta implements Runnable {
   }
 
   private static int run(CommandLine.ParseResult parsed) {
-    // Help has colours; it contains no untrusted text.
-    Integer helped = CommandLine.executeHelpRequest(parsed);
-    if (helped != null) {
-      return helped;
+    // Print help before output is escaped: it uses colours and contains no untrusted text.
+    Integer helpExitCode = CommandLine.executeHelpRequest(parsed);
+    if (helpExitCode != null) {
+      return helpExitCode;
     }
     EscapedOutput.install(parsed.commandSpec().commandLine());
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  private static int failed(
+  private static int handleFailure(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     String line =
         failure instanceof CommandFailedException
@@ -150,12 +150,12 @@ public final class Staffetta implements Runnable {
     return ExitCodes.FAILURE;
   }
 
-  private static int wrongUsage(ParameterException wrong, String[] arguments) {
-    CommandLine command = wrong.getCommandLine();
+  private static int handleUsageError(ParameterException error, String[] arguments) {
+    CommandLine command = error.getCommandLine();
     command
         .getErr()
-        .println("staffetta: " + ControlCharacterEscaper.escapeLines(wrong.getMessage()));
-    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
+        .println("staffetta: " + ControlCharacterEscaper.escapeLines(error.getMessage()));
+    CommandLine.UnmatchedArgumentException.printSuggestions(error, command.getErr());
     command
         .getErr()
         .println("Try '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");

@@ -50,30 +50,35 @@ public final class AdministratorCommand implements Runnable {
         "Make an account an administrator of a domain.",
         "It logs in at https://HOST/admin once the setting admin.https is on."
       })
-  void add(@Mixin AdminApiOptions access, @Mixin Appointment who) throws CommandFailedException {
-    access.client().access().addAdministrator(who.domain(), who.address);
+  void add(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
+      throws CommandFailedException {
+    api.client().access().addAdministrator(appointment.domain(), appointment.address);
   }
 
   @Command(name = "list", description = "List a domain's administrators, one address per line.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "DOMAIN", description = "The domain.") String domain,
       @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    List<AdministratorInfo> all = access.client().access().administrators(domain);
+    List<AdministratorInfo> all = api.client().access().administrators(domain);
     if (isJson) {
       out.println(AdminJson.write(all));
     } else {
       all.forEach(
-          one -> out.println(one.address() + one.expires().map(" until "::concat).orElse("")));
+          administrator ->
+              out.println(
+                  administrator.address()
+                      + administrator.expires().map(" until "::concat).orElse("")));
     }
   }
 
   @Command(
       name = "remove",
       description = "End an account's administration of a domain. Its tokens lose the domain too.")
-  void remove(@Mixin AdminApiOptions access, @Mixin Appointment who) throws CommandFailedException {
-    access.client().access().removeAdministrator(who.domain(), who.address);
+  void remove(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
+      throws CommandFailedException {
+    api.client().access().removeAdministrator(appointment.domain(), appointment.address);
   }
 }

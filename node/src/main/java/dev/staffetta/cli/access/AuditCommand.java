@@ -30,7 +30,7 @@ public final class AuditCommand implements Callable<Integer> {
   private static final int PAGE_SIZE = 500;
 
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(names = "--domain", paramLabel = "DOMAIN", description = "Only changes in this domain.")
   private Optional<String> domain = Optional.empty();
@@ -61,20 +61,20 @@ public final class AuditCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     TablePrinter table =
         new TablePrinter(out, List.of("TIME", "WHO", "FROM", "ACTION", "RESULT", "DETAILS"));
-    AccessClient client = access.client().access();
+    AccessClient client = api.client().access();
     AccessClient.AuditFilter filter = new AccessClient.AuditFilter(domain, since, until);
-    int left = limit == 0 ? Integer.MAX_VALUE : limit;
+    int remaining = limit == 0 ? Integer.MAX_VALUE : limit;
     Optional<String> after = Optional.empty();
     do {
-      AuditPage page = client.audit(filter, after, Math.min(left, PAGE_SIZE));
+      AuditPage page = client.audit(filter, after, Math.min(remaining, PAGE_SIZE));
       if (isJson) {
         page.records().forEach(record -> out.println(AdminJson.write(record)));
       } else {
         table.add(page.records().stream().map(AuditCommand::row).toList());
       }
-      left -= page.records().size();
+      remaining -= page.records().size();
       after = page.next();
-    } while (after.isPresent() && left > 0);
+    } while (after.isPresent() && remaining > 0);
     if (after.isPresent()) {
       spec.commandLine().getErr().println("There are older records; --limit 0 shows all.");
     }

@@ -39,7 +39,7 @@ public final class TokenCommand implements Runnable {
         "It is never wider or longer-lived than the token that creates it, and is revoked with it."
       })
   void create(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "Shown in lists and in the audit log.")
           String name,
       @Option(
@@ -58,8 +58,7 @@ public final class TokenCommand implements Runnable {
           boolean isJson)
       throws CommandFailedException {
     NewToken created =
-        access
-            .client()
+        api.client()
             .access()
             .createToken(
                 new TokenRequest(
@@ -72,7 +71,7 @@ public final class TokenCommand implements Runnable {
 
   @Command(name = "list", description = "List the tokens within your scope.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--domain",
               paramLabel = "DOMAIN",
@@ -81,7 +80,7 @@ public final class TokenCommand implements Runnable {
       @Option(names = "--json", description = "Print a JSON array.") boolean isJson)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    List<TokenInfo> tokens = access.client().access().tokens(domain);
+    List<TokenInfo> tokens = api.client().access().tokens(domain);
     if (isJson) {
       out.println(AdminJson.write(tokens));
       return;
@@ -96,10 +95,10 @@ public final class TokenCommand implements Runnable {
       aliases = "remove",
       description = "Revoke a token on all nodes, and the tokens that it created.")
   void revoke(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The token's name, or its id.") String name)
       throws CommandFailedException {
-    access.client().access().revokeToken(name);
+    api.client().access().revokeToken(name);
   }
 
   private static List<String> row(TokenInfo token) {

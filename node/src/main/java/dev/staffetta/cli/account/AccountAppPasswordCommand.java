@@ -40,7 +40,7 @@ final class AccountAppPasswordCommand implements Runnable {
       name = "add",
       description = "Create an app password and print it. It is shown only once.")
   void add(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--for",
               paramLabel = "PROTOCOLS",
@@ -51,41 +51,41 @@ final class AccountAppPasswordCommand implements Runnable {
       @Parameters(paramLabel = "NAME", description = "A name for it, such as \"Mia's phone\".")
           String name)
       throws CommandFailedException {
-    Optional<List<String>> protocols = opens.map(named -> List.of(named.strip().split("[,\\s]+")));
+    Optional<List<String>> protocols = opens.map(list -> List.of(list.strip().split("[,\\s]+")));
     spec.commandLine()
         .getOut()
-        .println(access.client().accounts().addAppPassword(address, name, protocols));
+        .println(api.client().accounts().addAppPassword(address, name, protocols));
   }
 
   @Command(name = "list", description = "List an account's app passwords, oldest first.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    List<AccountsClient.AppPassword> all = access.client().accounts().appPasswords(address);
+    List<AccountsClient.AppPassword> all = api.client().accounts().appPasswords(address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(all));
     } else {
-      all.forEach(one -> out.println(text(one)));
+      all.forEach(password -> out.println(text(password)));
     }
   }
 
-  private static String text(AccountsClient.AppPassword one) {
+  private static String text(AccountsClient.AppPassword password) {
     return "%s: %s, made on %s, %s"
         .formatted(
-            one.name(),
-            String.join(" ", one.opens()).toUpperCase(Locale.ROOT),
-            one.made().substring(0, one.made().indexOf('T')),
-            one.lastUsed().map(day -> "last used on " + day).orElse("not used yet"));
+            password.name(),
+            String.join(" ", password.opens()).toUpperCase(Locale.ROOT),
+            password.made().substring(0, password.made().indexOf('T')),
+            password.lastUsed().map(day -> "last used on " + day).orElse("not used yet"));
   }
 
   @Command(
       name = "remove",
       description = "Remove an app password and close the sessions that use it.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--all", description = "Remove all app passwords of the account.")
           boolean isAll,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
@@ -100,9 +100,9 @@ final class AccountAppPasswordCommand implements Runnable {
           spec.commandLine(), "specify the NAME of an app password, or --all");
     }
     if (isAll) {
-      access.client().accounts().removeAppPasswords(address);
+      api.client().accounts().removeAppPasswords(address);
     } else {
-      access.client().accounts().removeAppPassword(address, name.get());
+      api.client().accounts().removeAppPassword(address, name.get());
     }
   }
 }

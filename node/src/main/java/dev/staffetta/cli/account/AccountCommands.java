@@ -62,20 +62,20 @@ public final class AccountCommands implements Runnable {
       name = "add",
       description = "Create an account with its mailboxes. Prompts for the password.")
   void add(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Mixin PasswordInput password,
       @Parameters(
               paramLabel = "ADDRESS",
               description = "The new account's address, such as alice@example.com.")
           String address)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     client.accounts().add(address, password.read(address));
   }
 
   @Command(name = "list", description = "List accounts, one per line.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(
               paramLabel = "DOMAIN",
               arity = "0..1",
@@ -87,7 +87,7 @@ public final class AccountCommands implements Runnable {
               description = "List only the addresses that begin with this.")
           Optional<String> prefix)
       throws CommandFailedException {
-    access.client().accounts().forEach(domain, prefix, spec.commandLine().getOut()::println);
+    api.client().accounts().forEach(domain, prefix, spec.commandLine().getOut()::println);
   }
 
   @Command(
@@ -97,7 +97,7 @@ public final class AccountCommands implements Runnable {
         "Sessions that logged in with the old password are closed."
       })
   void passwd(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Mixin PasswordInput password,
       @Option(
               names = "--remove-app-passwords",
@@ -105,7 +105,7 @@ public final class AccountCommands implements Runnable {
           boolean removesAppPasswords,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     client.accounts().setPassword(address, password.read(address));
     if (removesAppPasswords) {
       client.accounts().removeAppPasswords(address);
@@ -119,11 +119,11 @@ public final class AccountCommands implements Runnable {
         "Use --off to restore access for a user who has lost the device and the recovery codes."
       })
   void twoFactor(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--off", description = "Turn two-factor authentication off.") boolean isOff,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     if (isOff) {
       client.accounts().disableTwoFactorAuth(address);
     }
@@ -143,7 +143,7 @@ public final class AccountCommands implements Runnable {
             + " temporary failure."
       })
   void quota(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(
               paramLabel = "SIZE",
@@ -152,7 +152,7 @@ public final class AccountCommands implements Runnable {
                   "A size such as 5GiB, 'unlimited', or 'usual' for the configured default.")
           Optional<String> size)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     if (size.isPresent()) {
       client
           .accounts()
@@ -160,7 +160,7 @@ public final class AccountCommands implements Runnable {
               address,
               size.get().equalsIgnoreCase("usual")
                   ? Optional.empty()
-                  : Optional.of(octets(size.get())));
+                  : Optional.of(parseSize(size.get())));
     }
     AccountsClient.Quota quota = client.accounts().quota(address);
     String used = QuantityFormat.bytes(quota.used());
@@ -176,7 +176,7 @@ public final class AccountCommands implements Runnable {
                         100 * quota.used() / quota.limit()));
   }
 
-  private long octets(String size) {
+  private long parseSize(String size) {
     return QuantityFormat.parseBytes(size)
         .orElseThrow(
             () ->
@@ -189,10 +189,10 @@ public final class AccountCommands implements Runnable {
 
   @Command(name = "last-login", description = "Show the date of an account's last login.")
   void lastLogin(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AccountsClient.LastLogin last = access.client().accounts().lastLogin(address);
+    AccountsClient.LastLogin last = api.client().accounts().lastLogin(address);
     spec.commandLine()
         .getOut()
         .println(
@@ -212,11 +212,11 @@ public final class AccountCommands implements Runnable {
         "Unless undelete is turned off, 'account undelete' restores it for 14 days (by default), and 'account purge' erases it sooner."
       })
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     confirmation.require("Remove " + address + " and all its mail?");
     client.accounts().remove(address);
   }
@@ -238,7 +238,7 @@ public final class AccountCommands implements Runnable {
         "A line that fails is reported and skipped, and the exit code is 1."
       })
   void importCsv(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--make-domains", description = "Create domains that do not exist yet.")
           boolean makesDomains,
       @Option(
@@ -257,12 +257,12 @@ public final class AccountCommands implements Runnable {
           Optional<Integer> minPasswordLength,
       @Parameters(paramLabel = "FILE.csv", description = "The CSV file to import.") Path file)
       throws CommandFailedException {
-    AccountImportUploader requests = new AccountImportUploader(access.client(), makesDomains);
-    long began = System.nanoTime();
+    AccountImportUploader uploader = new AccountImportUploader(api.client(), makesDomains);
+    long startNanos = System.nanoTime();
     try (BufferedReader csv = ImportFileReader.open(file, encoding)) {
       AccountBatchReader batches =
           new AccountBatchReader(csv.lines().iterator(), minPasswordLength.orElse(1));
-      requests.send(batches, failure -> tell(file, failure));
+      uploader.send(batches, failure -> printFailure(file, failure));
       if (minPasswordLength.isEmpty()) {
         batches
             .shortPasswordWarning()
@@ -281,31 +281,31 @@ public final class AccountCommands implements Runnable {
     } catch (IOException | UncheckedIOException e) {
       throw new CommandFailedException("cannot read " + file + ": " + e, e);
     }
-    if (requests.added() + requests.present() + requests.failed() == 0) {
+    if (uploader.added() + uploader.present() + uploader.failed() == 0) {
       throw new CommandFailedException(
           file + " contains no accounts; each line must be 'address,password'");
     }
-    double seconds = (System.nanoTime() - began) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         String.format(
             Locale.ROOT,
             "%s added in %.1f s, %.0f per second",
-            QuantityFormat.count(requests.added(), "account"),
+            QuantityFormat.count(uploader.added(), "account"),
             seconds,
-            requests.added() / seconds));
-    if (requests.present() > 0) {
+            uploader.added() / seconds));
+    if (uploader.present() > 0) {
       out.println(
-          QuantityFormat.count(requests.present(), "account") + " already existed, left unchanged");
+          QuantityFormat.count(uploader.present(), "account") + " already existed, left unchanged");
     }
-    if (requests.failed() > 0) {
+    if (uploader.failed() > 0) {
       throw new CommandFailedException(
           "%s of %s failed; fix the lines listed above and import the file again"
-              .formatted(QuantityFormat.count(requests.failed(), "line"), file));
+              .formatted(QuantityFormat.count(uploader.failed(), "line"), file));
     }
   }
 
-  private void tell(Path file, AccountImporter.Failure failure) {
+  private void printFailure(Path file, AccountImporter.Failure failure) {
     String address = failure.address().isEmpty() ? "" : failure.address() + ": ";
     spec.commandLine()
         .getErr()

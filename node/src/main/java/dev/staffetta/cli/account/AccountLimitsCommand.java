@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 final class AccountLimitsCommand implements Callable<Integer> {
   private static final String DEFAULT = "default";
 
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(paramLabel = "ADDRESS", description = "The account.")
   private String address = "";
@@ -45,7 +45,7 @@ final class AccountLimitsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    PolicyClient client = access.client().policy();
+    PolicyClient client = api.client().policy();
     DomainSettingsRoutes.SendingLimitsBody before = client.sendingLimits(address);
     DomainSettingsRoutes.SendingLimitsBody limits =
         new DomainSettingsRoutes.SendingLimitsBody(

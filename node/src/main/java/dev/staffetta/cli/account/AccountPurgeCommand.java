@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account purge}. */
+/**
+ * {@code staffetta account purge}: permanently erases the deleted mail and removed accounts of an
+ * address.
+ */
 @Command(
     name = "purge",
     description = {
@@ -24,7 +27,7 @@ import picocli.CommandLine.Spec;
           + " that exists, and the mail in its folders, are not touched."
     })
 final class AccountPurgeCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
   @Mixin private Confirmation confirmation;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -40,7 +43,7 @@ final class AccountPurgeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     confirmation.require("Erase the deleted mail of " + address + "? This cannot be undone.");
     long accounts = 0;
     long messages = 0;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 final class AccountRenameCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(index = "0", paramLabel = "OLD", description = "The account's address.")
   private String from = "";
@@ -30,7 +30,7 @@ final class AccountRenameCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    boolean isChanged = access.client().identities().rename(from, to);
+    boolean isChanged = api.client().identities().rename(from, to);
     spec.commandLine()
         .getOut()
         .println(

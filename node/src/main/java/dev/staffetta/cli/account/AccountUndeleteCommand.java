@@ -24,7 +24,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account undelete}. */
+/**
+ * {@code staffetta account undelete}: restores deleted messages and folders, or a removed account.
+ */
 @Command(
     name = "undelete",
     description = {
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
       "An interrupted run can be repeated. The exit code is 1 if messages do not fit the quota."
     })
 final class AccountUndeleteCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(names = "--list", description = "Only list what can be restored.")
   private boolean isListing;
@@ -99,14 +101,14 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       List<String> folders,
       long overQuota,
       List<String> notRestored) {
-    Restored plus(UndeleteResponse more) {
+    Restored plus(UndeleteResponse response) {
       return new Restored(
-          more.account(),
-          messages + more.messages(),
-          bytes + more.bytes(),
-          Stream.concat(folders.stream(), more.folders().stream()).distinct().toList(),
-          overQuota + more.overQuota(),
-          Stream.concat(notRestored.stream(), more.notRestored().stream()).distinct().toList());
+          response.account(),
+          messages + response.messages(),
+          bytes + response.bytes(),
+          Stream.concat(folders.stream(), response.folders().stream()).distinct().toList(),
+          overQuota + response.overQuota(),
+          Stream.concat(notRestored.stream(), response.notRestored().stream()).distinct().toList());
     }
 
     String describe() {
@@ -134,7 +136,7 @@ final class AccountUndeleteCommand implements Callable<Integer> {
             removal,
             newAddress,
             Optional.empty());
-    UndeleteClient client = access.client().undelete();
+    UndeleteClient client = api.client().undelete();
     if (isListing) {
       new DeletedListPrinter(spec.commandLine().getOut(), isJson).print(client, address, request);
     } else {

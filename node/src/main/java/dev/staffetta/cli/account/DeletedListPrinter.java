@@ -19,7 +19,7 @@ final class DeletedListPrinter {
   private final PrintWriter out;
   private final boolean isJson;
   private final TablePrinter table;
-  private long printed;
+  private long printedCount;
 
   DeletedListPrinter(PrintWriter out, boolean isJson) {
     this.out = out;
@@ -45,7 +45,7 @@ final class DeletedListPrinter {
     }
     if (isJson) {
       out.println("]}");
-    } else if (printed == 0 && first.removedAccounts().isEmpty()) {
+    } else if (printedCount == 0 && first.removedAccounts().isEmpty()) {
       out.println(address + ": nothing to restore");
     }
   }
@@ -54,33 +54,33 @@ final class DeletedListPrinter {
     out.println(
         "account removed %s%s: %s, expires %s (--removal %s)"
             .formatted(
-                seconds(removal.removedAt()),
+                truncateToSeconds(removal.removedAt()),
                 removal.fromEarlierDomain() ? ", before its domain was removed" : "",
                 QuantityFormat.bytes(removal.size()),
-                seconds(removal.expiresAt()),
+                truncateToSeconds(removal.expiresAt()),
                 removal.id()));
   }
 
   private void printItems(List<DeletedItem> items) {
     if (isJson) {
-      items.forEach(item -> out.print((printed++ == 0 ? "" : ",") + AdminJson.write(item)));
+      items.forEach(item -> out.print((printedCount++ == 0 ? "" : ",") + AdminJson.write(item)));
     } else if (!items.isEmpty()) {
       table.add(items.stream().map(DeletedListPrinter::row).toList());
-      printed += items.size();
+      printedCount += items.size();
     }
   }
 
   private static List<String> row(DeletedItem item) {
     return List.of(
-        seconds(item.deletedAt()),
-        seconds(item.expiresAt()),
+        truncateToSeconds(item.deletedAt()),
+        truncateToSeconds(item.expiresAt()),
         item.folder(),
         item.describesFolder() ? "" : QuantityFormat.bytes(item.size()),
         item.from(),
         item.describesFolder() ? "(the folder itself)" : item.subject());
   }
 
-  private static String seconds(String time) {
+  private static String truncateToSeconds(String time) {
     return Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
       "Existing targets are kept unless --replace is given."
     })
 final class ForwardCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "ADDRESS", description = "The account.")
   private Optional<String> address = Optional.empty();
@@ -66,7 +66,7 @@ final class ForwardCommand implements Callable<Integer> {
     if (ends && (address.isEmpty() || !targets.isEmpty())) {
       throw new ParameterException(spec.commandLine(), "--end takes an ADDRESS and nothing else");
     }
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     if (ends) {
       client.addresses().removeForward(address.get());
       return ExitCodes.SUCCESS;
@@ -74,7 +74,7 @@ final class ForwardCommand implements Callable<Integer> {
     if (!targets.isEmpty()) {
       client.addresses().forward(address.orElseThrow(), targets, keeps, replaces);
     }
-    List<AliasesClient.Forward> forwards = known(client);
+    List<AliasesClient.Forward> forwards = fetchForwards(client);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(forwards));
@@ -87,7 +87,8 @@ final class ForwardCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
-  private List<AliasesClient.Forward> known(AdminClient client) throws CommandFailedException {
+  private List<AliasesClient.Forward> fetchForwards(AdminClient client)
+      throws CommandFailedException {
     if (address.isEmpty()) {
       return client.addresses().forwards(Optional.empty());
     }

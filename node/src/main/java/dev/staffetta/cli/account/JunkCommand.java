@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
           + " training."
     })
 final class JunkCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(paramLabel = "ADDRESS", description = "The account.")
   private String address;
@@ -45,34 +45,37 @@ final class JunkCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AccountsClient.SpamExplanation reasons =
-        access.client().accounts().explainSpam(address, messageId);
+    AccountsClient.SpamExplanation explanation =
+        api.client().accounts().explainSpam(address, messageId);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
-      out.println(AdminJson.write(reasons));
+      out.println(AdminJson.write(explanation));
     } else {
       out.println(
-          "in " + ControlCharacterEscaper.escape(reasons.folder()) + ": " + subject(reasons));
-      print(out, "at delivery:", reasons.found());
-      out.println(verdict(reasons));
-      print(out, "evidence of spam:", reasons.forJunk());
-      print(out, "evidence of legitimate mail:", reasons.forGood());
+          "in "
+              + ControlCharacterEscaper.escape(explanation.folder())
+              + ": "
+              + subject(explanation));
+      print(out, "at delivery:", explanation.found());
+      out.println(verdict(explanation));
+      print(out, "evidence of spam:", explanation.forJunk());
+      print(out, "evidence of legitimate mail:", explanation.forGood());
     }
     out.flush();
     return ExitCodes.SUCCESS;
   }
 
-  private static String subject(AccountsClient.SpamExplanation reasons) {
-    return reasons.subject().isEmpty()
+  private static String subject(AccountsClient.SpamExplanation explanation) {
+    return explanation.subject().isEmpty()
         ? "(no subject)"
-        : ControlCharacterEscaper.escape(reasons.subject());
+        : ControlCharacterEscaper.escape(explanation.subject());
   }
 
-  private static String verdict(AccountsClient.SpamExplanation reasons) {
-    if (reasons.isOwn()) {
+  private static String verdict(AccountsClient.SpamExplanation explanation) {
+    if (explanation.isOwn()) {
       return "not spam: the user writes to its author, or it is a reply to the user";
     }
-    return reasons.isJunk()
+    return explanation.isJunk()
         ? "spam, based on the user's training"
         : "not spam, based on the user's training";
   }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = "Manage an account's allow list and block list.",
     synopsisSubcommandLabel = "COMMAND")
 final class SenderListCommand implements Runnable {
-  private static final String SENDER = "An address, or a domain including its subdomains.";
+  private static final String SENDER_HELP = "An address, or a domain including its subdomains.";
 
   @Spec private CommandSpec spec;
 
@@ -30,11 +30,11 @@ final class SenderListCommand implements Runnable {
 
   @Command(name = "list", description = "List the allowed and blocked senders.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    SenderListsClient.Lists lists = access.client().senders().lists(address);
+    SenderListsClient.Lists lists = api.client().senders().lists(address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(lists));
@@ -51,28 +51,28 @@ final class SenderListCommand implements Runnable {
         "This does not apply to mail that fails DMARC with p=reject."
       })
   void allow(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "SENDER", description = SENDER) String sender)
+      @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    access.client().senders().allow(address, sender);
+    api.client().senders().allow(address, sender);
   }
 
   @Command(name = "block", description = "File a sender's mail in Junk.")
   void block(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "SENDER", description = SENDER) String sender)
+      @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    access.client().senders().block(address, sender);
+    api.client().senders().block(address, sender);
   }
 
   @Command(name = "remove", description = "Remove a sender from the lists.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "SENDER", description = SENDER) String sender)
+      @Parameters(paramLabel = "SENDER", description = SENDER_HELP) String sender)
       throws CommandFailedException {
-    access.client().senders().remove(address, sender);
+    api.client().senders().remove(address, sender);
   }
 }

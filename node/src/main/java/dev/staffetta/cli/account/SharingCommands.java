@@ -47,7 +47,7 @@ final class SharingCommands {
       })
   static final class Share implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
     @Mixin private Accounts accounts;
 
     @Option(names = "--read-only", description = "The user can read, but not change anything.")
@@ -62,7 +62,7 @@ final class SharingCommands {
     @Override
     public Integer call() throws CommandFailedException {
       boolean isChanged =
-          access.client().sharing().share(accounts.owner, accounts.user, isReadOnly, maySendAs);
+          api.client().sharing().share(accounts.owner, accounts.user, isReadOnly, maySendAs);
       spec.commandLine()
           .getOut()
           .printf(
@@ -72,7 +72,7 @@ final class SharingCommands {
               accounts.user,
               describe(isReadOnly, maySendAs));
       String user = AddressValidator.address(accounts.user).toString();
-      access.client().sharing().list(accounts.owner).granted().stream()
+      api.client().sharing().list(accounts.owner).granted().stream()
           .filter(share -> share.grantee().equalsIgnoreCase(user))
           .forEach(this::warnIfInactive);
       return ExitCodes.SUCCESS;
@@ -97,12 +97,12 @@ final class SharingCommands {
           "End a user's access to another account, to single folders too. Open sessions lose it within five seconds.")
   static final class Unshare implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
     @Mixin private Accounts accounts;
 
     @Override
     public Integer call() throws CommandFailedException {
-      boolean isChanged = access.client().sharing().unshare(accounts.owner, accounts.user);
+      boolean isChanged = api.client().sharing().unshare(accounts.owner, accounts.user);
       spec.commandLine()
           .getOut()
           .printf(
@@ -118,7 +118,7 @@ final class SharingCommands {
       description = "List who has access to an account, and which accounts it has access to.")
   static final class Shares implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
 
     @Parameters(paramLabel = "ADDRESS", description = "The account.")
     private String address = "";
@@ -128,7 +128,7 @@ final class SharingCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      SharingRoutes.SharesResponse shares = access.client().sharing().list(address);
+      SharingRoutes.SharesResponse shares = api.client().sharing().list(address);
       PrintWriter out = spec.commandLine().getOut();
       List<List<String>> rows =
           Stream.concat(shares.granted().stream(), shares.received().stream())
@@ -148,12 +148,12 @@ final class SharingCommands {
       String state = share.active() ? "" : " (inactive)";
       List<List<String>> rows = new ArrayList<>();
       if (share.allFolders()) {
-        String how =
+        String accessText =
             describe(share.readOnly(), share.sendAs())
                 + (share.teamGrantOnly().isPresent() && share.sendAs()
                     ? " (send-as inactive)"
                     : "");
-        rows.add(List.of(share.owner(), share.grantee(), "(all)", how + state));
+        rows.add(List.of(share.owner(), share.grantee(), "(all)", accessText + state));
       }
       for (SharingRoutes.FolderShare folder : share.folders()) {
         rows.add(

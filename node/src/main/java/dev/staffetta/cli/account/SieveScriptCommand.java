@@ -38,30 +38,31 @@ final class SieveScriptCommand implements Runnable {
 
   @Command(name = "list", description = "List an account's scripts and show which is active.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    List<SieveScriptsClient.ScriptSummary> all = access.client().rules().list(address);
+    List<SieveScriptsClient.ScriptSummary> all = api.client().rules().list(address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(all));
     } else {
       all.forEach(
-          one ->
+          script ->
               out.println(
-                  ControlCharacterEscaper.escape(one.name()) + (one.active() ? " (active)" : "")));
+                  ControlCharacterEscaper.escape(script.name())
+                      + (script.active() ? " (active)" : "")));
     }
   }
 
   @Command(name = "show", description = "Print a script.")
   void show(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
-    access.client().rules().show(address, name).text().lines().forEach(out::println);
+    api.client().rules().show(address, name).text().lines().forEach(out::println);
   }
 
   @Command(
@@ -71,17 +72,17 @@ final class SieveScriptCommand implements Runnable {
         "An invalid script is rejected, and the error gives the line number."
       })
   void put(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--activate", description = "Also activate the script.") boolean isActivated,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "A name for the script, such as \"holidays\".")
           String name,
       @Parameters(paramLabel = "FILE", description = "The script, in UTF-8.") Path file)
       throws CommandFailedException {
-    SieveScriptsClient rules = access.client().rules();
-    rules.put(address, name, text(file));
+    SieveScriptsClient scripts = api.client().rules();
+    scripts.put(address, name, text(file));
     if (isActivated) {
-      rules.activate(address, name);
+      scripts.activate(address, name);
     }
   }
 
@@ -95,27 +96,27 @@ final class SieveScriptCommand implements Runnable {
 
   @Command(name = "activate", description = "Make a script the active one.")
   void activate(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
-    access.client().rules().activate(address, name);
+    api.client().rules().activate(address, name);
   }
 
   @Command(name = "off", description = "Deactivate the active Sieve script. Scripts are kept.")
   void turnOff(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    access.client().rules().deactivate(address);
+    api.client().rules().deactivate(address);
   }
 
   @Command(name = "remove", description = "Remove an inactive script.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
-    access.client().rules().remove(address, name);
+    api.client().rules().remove(address, name);
   }
 }

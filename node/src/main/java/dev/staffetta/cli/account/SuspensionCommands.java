@@ -80,7 +80,7 @@ public final class SuspensionCommands {
 
   abstract static class Suspend implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
 
     @Option(
         names = "--inbound",
@@ -98,7 +98,7 @@ public final class SuspensionCommands {
             spec.commandLine(),
             isShow ? "--show and --inbound exclude each other" : "--inbound must be keep or defer");
       }
-      IdentitiesClient client = access.client().identities();
+      IdentitiesClient client = api.client().identities();
       if (!isShow) {
         client.suspend(subject, name, inbound.orElse("keep"));
       }
@@ -109,10 +109,10 @@ public final class SuspensionCommands {
 
   abstract static class Resume implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
 
     final int run(Subject subject, String name) throws CommandFailedException {
-      IdentitiesClient client = access.client().identities();
+      IdentitiesClient client = api.client().identities();
       client.resume(subject, name);
       spec.commandLine().getOut().println(describe(name, client.suspension(subject, name)));
       return ExitCodes.SUCCESS;

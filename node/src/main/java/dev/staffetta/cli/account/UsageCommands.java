@@ -25,10 +25,10 @@ import picocli.CommandLine.Spec;
 public final class UsageCommands {
   private UsageCommands() {}
 
-  /** Lists accounts. */
+  /** {@code staffetta account usage}. */
   @Command(name = "usage", description = "List the storage that accounts use, and their quotas.")
   static final class OfAccounts implements Callable<Integer> {
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
     @Mixin private Output output;
 
     @Option(names = "--domain", paramLabel = "NAME", description = "Only this domain's accounts.")
@@ -38,34 +38,34 @@ public final class UsageCommands {
     public Integer call() throws CommandFailedException {
       output.begin(
           UsageRoutes.AccountUsageBody.COLUMNS, List.of("ACCOUNT", "USED", "QUOTA", "FULL"));
-      access
-          .client()
+      api.client()
           .policy()
           .forEachAccountUsage(
               domain,
-              one ->
+              usage ->
                   output.add(
-                      one,
-                      one.cells(),
+                      usage,
+                      usage.cells(),
                       List.of(
-                          one.address(),
-                          QuantityFormat.bytes(one.usedBytes()),
-                          one.quotaBytes().map(QuantityFormat::bytes).orElse("unlimited"),
-                          one.quotaBytes()
+                          usage.address(),
+                          QuantityFormat.bytes(usage.usedBytes()),
+                          usage.quotaBytes().map(QuantityFormat::bytes).orElse("unlimited"),
+                          usage
+                              .quotaBytes()
                               .map(
                                   quota ->
-                                      (long) (100.0 * one.usedBytes() / Math.max(1, quota)) + "%")
+                                      (long) (100.0 * usage.usedBytes() / Math.max(1, quota)) + "%")
                               .orElse("-"))));
       return output.end();
     }
   }
 
-  /** Lists domains. */
+  /** {@code staffetta domain usage}. */
   @Command(
       name = "usage",
       description = "List the accounts, aliases and storage that domains use, and their limits.")
   public static final class OfDomains implements Callable<Integer> {
-    @Mixin private AdminApiOptions access;
+    @Mixin private AdminApiOptions api;
     @Mixin private Output output;
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Only this domain.")
@@ -75,26 +75,25 @@ public final class UsageCommands {
     public Integer call() throws CommandFailedException {
       output.begin(
           UsageRoutes.DomainUsageBody.COLUMNS, List.of("DOMAIN", "ACCOUNTS", "ALIASES", "STORAGE"));
-      access
-          .client()
+      api.client()
           .policy()
           .forEachDomainUsage(
               domain,
-              one ->
+              usage ->
                   output.add(
-                      one,
-                      one.cells(),
+                      usage,
+                      usage.cells(),
                       List.of(
-                          one.domain(),
-                          one.accounts() + of(one.maxAccounts()),
-                          one.aliases() + of(one.maxAliases()),
-                          QuantityFormat.bytes(one.usedBytes())
-                              + of(one.maxStorageBytes().map(QuantityFormat::bytes)))));
+                          usage.domain(),
+                          usage.accounts() + limitSuffix(usage.maxAccounts()),
+                          usage.aliases() + limitSuffix(usage.maxAliases()),
+                          QuantityFormat.bytes(usage.usedBytes())
+                              + limitSuffix(usage.maxStorageBytes().map(QuantityFormat::bytes)))));
       return output.end();
     }
 
-    private static String of(Optional<?> limit) {
-      return limit.map(most -> " of " + most).orElse("");
+    private static String limitSuffix(Optional<?> limit) {
+      return limit.map(maximum -> " of " + maximum).orElse("");
     }
   }
 
@@ -114,7 +113,7 @@ public final class UsageCommands {
     private final List<List<String>> rows = new ArrayList<>();
     private List<String> columns = List.of();
     private TablePrinter table;
-    private boolean hasBegun;
+    private boolean hasPrintedItem;
 
     void begin(List<String> csvColumns, List<String> heading) {
       if (isCsv && isJson) {
@@ -126,7 +125,7 @@ public final class UsageCommands {
 
     void add(Object body, List<String> cells, List<String> row) {
       if (isJson) {
-        out().print((hasBegun ? "," : "[") + AdminJson.write(body));
+        out().print((hasPrintedItem ? "," : "[") + AdminJson.write(body));
       } else if (isCsv) {
         printCsvHeading();
         out().println(CsvLine.of(cells));
@@ -137,12 +136,12 @@ public final class UsageCommands {
           rows.clear();
         }
       }
-      hasBegun = true;
+      hasPrintedItem = true;
     }
 
     int end() {
       if (isJson) {
-        out().println(hasBegun ? "]" : "[]");
+        out().println(hasPrintedItem ? "]" : "[]");
       } else if (isCsv) {
         printCsvHeading();
       } else {
@@ -152,9 +151,12 @@ public final class UsageCommands {
       return ExitCodes.SUCCESS;
     }
 
-    /** Not before the first answer, so that a command that fails prints nothing. */
+    /**
+     * Prints the header row once. It waits for the first response, so that a command that fails
+     * prints nothing.
+     */
     private void printCsvHeading() {
-      if (!hasBegun) {
+      if (!hasPrintedItem) {
         out().println(CsvLine.of(columns));
       }
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the backup that {@code --at} means. */
+/** Selects the backup that {@code --at} refers to. */
 final class BackupChoice {
   static final String DESCRIPTION =
       "A backup's ID, or a time such as 2026-01-31, 2026-01-31T14:00 or 2026-01-31T14:00+01:00, for the last backup that began by then. Times without a zone are UTC.";
@@ -26,22 +26,22 @@ final class BackupChoice {
 
   private BackupChoice() {}
 
-  /** The backup that was made last, if {@code at} is empty. */
+  /** Selects a backup from a repository; the newest if {@code at} is empty. */
   static BackupId choose(Repository repository, Optional<String> at) throws CommandFailedException {
     return at.isEmpty()
         ? BackupChronology.newest(repository, Instant.now()).orElseThrow(BackupChoice::noBackup)
         : choose(repository.backups(), at);
   }
 
-  /** By the dates of the backups alone, which are in order. */
+  /** Selects from a chronologically sorted list, using only the times in the backup IDs. */
   static BackupId choose(List<BackupId> backups, Optional<String> at)
       throws CommandFailedException {
     if (backups.isEmpty()) {
       throw noBackup();
     }
-    Optional<BackupId> named = at.flatMap(BackupId::parse);
-    if (named.isPresent()) {
-      return named
+    Optional<BackupId> explicitId = at.flatMap(BackupId::parse);
+    if (explicitId.isPresent()) {
+      return explicitId
           .filter(backups::contains)
           .orElseThrow(
               () ->
@@ -67,10 +67,11 @@ final class BackupChoice {
 
   /** The last moment of the day, minute or second that the text names. */
   private static Instant endOf(String text) throws CommandFailedException {
-    String advice = "'" + text + "' is neither a backup's ID nor a time such as 2026-01-31T14:00";
+    String errorMessage =
+        "'" + text + "' is neither a backup's ID nor a time such as 2026-01-31T14:00";
     Matcher parts = TIME.matcher(text.strip());
     if (!parts.matches()) {
-      throw new CommandFailedException(advice);
+      throw new CommandFailedException(errorMessage);
     }
     try {
       return LocalDateTime.parse(
@@ -82,7 +83,7 @@ final class BackupChoice {
                       Objects.requireNonNullElse(parts.group(4), ".999")))
           .toInstant(ZoneOffset.of(Objects.requireNonNullElse(parts.group(5), "Z")));
     } catch (DateTimeException e) {
-      throw new CommandFailedException(advice, e);
+      throw new CommandFailedException(errorMessage, e);
     }
   }
 }

@@ -54,14 +54,14 @@ public final class BackupCommand implements Runnable {
   int create(
       @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
       @Mixin BackupOptions options,
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--full",
               description = "Copy everything again, for example after 'verify' found damage.")
           boolean isFull)
       throws CommandFailedException {
-    BackupClient cluster = new BackupClient(access::client);
-    BackupSummary made =
+    BackupClient cluster = new BackupClient(api::client);
+    BackupSummary summary =
         options.openOrCreate(
             destination,
             (repository, progress) ->
@@ -71,17 +71,17 @@ public final class BackupCommand implements Runnable {
     lines.add(
         "backup %s saved: %s, %s; wrote %s in %.1f s"
             .formatted(
-                made.id(),
-                QuantityFormat.count(made.messages(), "message"),
-                QuantityFormat.bytes(made.messageBytes()),
-                QuantityFormat.bytes(made.writtenBytes()),
-                made.seconds()));
-    made.dkimWarning().ifPresent(lines::add);
-    options.print(made, lines);
+                summary.id(),
+                QuantityFormat.count(summary.messages(), "message"),
+                QuantityFormat.bytes(summary.messageBytes()),
+                QuantityFormat.bytes(summary.writtenBytes()),
+                summary.seconds()));
+    summary.dkimWarning().ifPresent(lines::add);
+    options.print(summary, lines);
     return options.exitCode(
         "the backup is saved, but skipped "
-            + QuantityFormat.count(made.skipped(), "damaged record"),
-        made.problems());
+            + QuantityFormat.count(summary.skipped(), "damaged record"),
+        summary.problems());
   }
 
   @Command(name = "list", description = "List the backups, oldest first. Needs no running node.")

@@ -76,7 +76,7 @@ final class BackupOptions {
       description = "Print the result as JSON, and progress as JSON lines on standard error.")
   private boolean isJson;
 
-  /** Work on a destination. */
+  /** An operation on an open backup repository. */
   interface Work<T> {
     T run(Repository repository, Progress progress) throws CommandFailedException;
   }
@@ -85,10 +85,10 @@ final class BackupOptions {
     return isJson;
   }
 
-  /** Works on a destination that has backups. */
-  <T> T open(String place, Work<T> work) throws CommandFailedException {
+  /** Runs an operation on an existing repository. */
+  <T> T open(String destination, Work<T> work) throws CommandFailedException {
     return run(
-        place,
+        destination,
         storage -> {
           Repository.requireExists(storage);
           return Repository.open(storage, secret(false));
@@ -96,10 +96,13 @@ final class BackupOptions {
         work);
   }
 
-  /** The same, while no prune can delete anything. */
-  <T> T read(String place, Work<T> work) throws CommandFailedException {
+  /**
+   * Runs an operation on an existing repository under a read lock, so that no prune can delete
+   * anything.
+   */
+  <T> T read(String destination, Work<T> work) throws CommandFailedException {
     return open(
-        place,
+        destination,
         (repository, progress) -> {
           Optional<RepositoryLock> lock = RepositoryLock.forReading(repository.storage());
           try {
@@ -110,10 +113,10 @@ final class BackupOptions {
         });
   }
 
-  /** Works on a destination that is prepared first if it is new. */
-  <T> T openOrCreate(String place, Work<T> work) throws CommandFailedException {
+  /** Runs an operation on a repository, creating the repository first if it is new. */
+  <T> T openOrCreate(String destination, Work<T> work) throws CommandFailedException {
     return run(
-        place,
+        destination,
         storage -> {
           boolean isNew = !Repository.exists(storage);
           Repository repository = Repository.openOrCreate(storage, secret(isNew));
@@ -148,7 +151,7 @@ final class BackupOptions {
     return ExitCodes.FAILURE;
   }
 
-  private <T> T run(String place, Function<ObjectStorage, Repository> opening, Work<T> work)
+  private <T> T run(String destination, Function<ObjectStorage, Repository> opener, Work<T> work)
       throws CommandFailedException {
     if (keyFile.isPresent() && passphraseFile.isPresent()) {
       throw new ParameterException(
@@ -156,8 +159,8 @@ final class BackupOptions {
     }
     S3Options s3 =
         new S3Options(endpoint, region, usesVirtualHosts, credentialsFile, System.getenv());
-    try (ObjectStorage storage = ObjectStorage.open(place, s3, SCRATCH)) {
-      Repository repository = opening.apply(storage);
+    try (ObjectStorage storage = ObjectStorage.open(destination, s3, SCRATCH)) {
+      Repository repository = opener.apply(storage);
       Progress progress = new Progress();
       try (BackupProgressPrinter printer =
           new BackupProgressPrinter(progress, command.commandLine().getErr(), isJson)) {
@@ -179,10 +182,10 @@ final class BackupOptions {
             () ->
                 Optional.ofNullable(System.getenv(PASSPHRASE_VARIABLE))
                     .map(BackupSecret::ofPassphrase))
-        .orElseGet(() -> BackupSecret.ofPassphrase(ask(isNew)));
+        .orElseGet(() -> BackupSecret.ofPassphrase(askPassphrase(isNew)));
   }
 
-  private static String ask(boolean isNew) {
+  private static String askPassphrase(boolean isNew) {
     String passphrase = prompt("Backup passphrase: ");
     if (isNew && !passphrase.equals(prompt("Repeat it: "))) {
       throw new BackupException("the passphrases differ");

@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints how far a backup operation is, and the time left, every few seconds until it is closed.
+ * Prints a backup operation's progress and estimated remaining time every few seconds until closed.
  */
 final class BackupProgressPrinter implements AutoCloseable {
   private static final long INTERVAL_SECONDS = 2;

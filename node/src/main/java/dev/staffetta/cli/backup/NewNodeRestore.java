@@ -43,14 +43,14 @@ import java.util.stream.Stream;
 final class NewNodeRestore {
   private static final String LOCAL_SETTINGS = "staffetta.conf";
 
-  private final Optional<Path> config;
-  private final Path localData;
+  private final Optional<Path> configFile;
+  private final Path localDataDirectory;
   private final Optional<Integer> partitions;
 
   /**
-   * What was done, as {@code --json} prints it.
+   * The result of a restore, as {@code --json} prints it.
    *
-   * @param settingsDirectory has the old node's settings, certificates and tokens
+   * @param settingsDirectory holds the old node's settings, certificates and tokens
    */
   record Result(
       String backup,
@@ -62,9 +62,9 @@ final class NewNodeRestore {
       List<String> problems,
       List<String> domainsWithoutDkimKey) {}
 
-  NewNodeRestore(Optional<Path> config, Path localData, Optional<Integer> partitions) {
-    this.config = config;
-    this.localData = localData.toAbsolutePath().normalize();
+  NewNodeRestore(Optional<Path> configFile, Path localDataDirectory, Optional<Integer> partitions) {
+    this.configFile = configFile;
+    this.localDataDirectory = localDataDirectory.toAbsolutePath().normalize();
     this.partitions = partitions;
   }
 
@@ -72,7 +72,8 @@ final class NewNodeRestore {
       throws CommandFailedException {
     Manifest manifest = repository.manifest(backup);
     SettingsRestorer files = new SettingsRestorer(manifest);
-    Settings settings = config.isPresent() ? ServeCommand.settings(config) : localSettings();
+    Settings settings =
+        configFile.isPresent() ? ServeCommand.settings(configFile) : localSettings();
     Path data = settings.node().dataDirectory().toAbsolutePath().normalize();
     requireEmpty(settings, data);
     int count = partitionCount(settings, manifest);
@@ -83,12 +84,12 @@ final class NewNodeRestore {
       ClusterRestorer restorer = new ClusterRestorer(repository, manifest, skipsDamaged, progress);
       List<String> keyless = restorer.domainsWithoutDkimKey();
       Problems problems = restorer.restore(settings, count, PeerTls.of(settings));
-      if (config.isEmpty()) {
+      if (configFile.isEmpty()) {
         SettingsRestorer.write(
             data.resolve(LOCAL_SETTINGS), ByteString.copyFromUtf8(localSettingsText(files)));
       }
       files.extractTo(saved);
-      // A permit that stayed would let the node found an empty cluster after losing its disk.
+      // A leftover permit would let the node found an empty cluster after losing its disk.
       Files.deleteIfExists(data.resolve(FoundingPolicy.PERMIT));
       return new Result(
           backup.text(),
@@ -107,7 +108,7 @@ final class NewNodeRestore {
     } catch (IOException e) {
       throw BackupException.cannot("write to " + data, e);
     } finally {
-      handOver(data);
+      chownToDirectoryOwner(data);
     }
   }
 
@@ -125,7 +126,7 @@ final class NewNodeRestore {
                 "The old settings, certificates and tokens are in "
                     + result.settingsDirectory()
                     + ".",
-                config.isPresent()
+                configFile.isPresent()
                     ? "Start the node; add others with 'staffetta node invite'."
                     : "Start it with 'staffetta cluster --data %s --nodes N'. Scheduled backups are off."
                         .formatted(result.dataDirectory()),
@@ -141,11 +142,14 @@ final class NewNodeRestore {
     return lines;
   }
 
-  /** That of the option, else of the new node's settings, else of the backup. */
+  /**
+   * The partition count from {@code --partitions}, else from the new node's settings, else from the
+   * backup.
+   */
   private int partitionCount(Settings settings, Manifest manifest) throws CommandFailedException {
-    Path file = config.orElse(localData.resolve(LOCAL_SETTINGS));
+    Path file = configFile.orElse(localDataDirectory.resolve(LOCAL_SETTINGS));
     OptionalInt configured =
-        (config.isEmpty() && Files.exists(file)
+        (configFile.isEmpty() && Files.exists(file)
                 ? ServeCommand.settings(Optional.of(file))
                 : settings)
             .store()
@@ -165,13 +169,13 @@ final class NewNodeRestore {
     return count;
   }
 
-  /** The store is opened on a free port. */
+  /** Settings for a local node that opens the store on a free port. */
   private Settings localSettings() throws CommandFailedException {
     try {
-      return SettingsLoader.parse(LocalNodeSettings.onFreePorts(localData));
+      return SettingsLoader.parse(LocalNodeSettings.onFreePorts(localDataDirectory));
     } catch (InvalidSettingsException e) {
       throw new CommandFailedException(
-          "cannot restore into " + localData + ": " + e.getMessage(), e);
+          "cannot restore into " + localDataDirectory + ": " + e.getMessage(), e);
     }
   }
 
@@ -194,8 +198,11 @@ final class NewNodeRestore {
     }
   }
 
-  /** What root restores must belong to the service's user, who owns the data directory. */
-  private static void handOver(Path data) {
+  /**
+   * When run as root, changes the restored files' owner to the service's user, who owns the data
+   * directory.
+   */
+  private static void chownToDirectoryOwner(Path data) {
     if (!"root".equals(System.getProperty("user.name")) || !Files.isDirectory(data)) {
       return;
     }

@@ -45,7 +45,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private String source = "";
 
   @Mixin private BackupOptions options;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(
       names = "--at",
@@ -160,7 +160,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private int restorePart() throws CommandFailedException {
     Function<PartialRestorer, PartialRestorer.Result> part = part();
-    BackupClient cluster = new BackupClient(access::client);
+    BackupClient cluster = new BackupClient(api::client);
     PartialRestorer.Result result =
         options.read(
             source,

@@ -19,19 +19,19 @@ import java.util.stream.Stream;
 
 /** The admin API client for tokens, domain administrators and the audit log. */
 public final class AccessClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  /** Which audit records are wanted; the server parses the times. */
+  /** A filter for audit records; the server parses the times. */
   public record AuditFilter(
       Optional<String> domain, Optional<String> since, Optional<String> until) {}
 
-  AccessClient(AdminConnection node) {
-    this.node = node;
+  AccessClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   public NewToken createToken(TokenRequest request) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("POST", "/v1/tokens", BodyPublishers.ofString(AdminJson.write(request))),
+        connection.call("POST", "/v1/tokens", BodyPublishers.ofString(AdminJson.write(request))),
         NewToken.class);
   }
 
@@ -41,7 +41,7 @@ public final class AccessClient {
     do {
       String query = query(Stream.of(parameter("domain", domain), parameter("after", after)));
       TokenPage page =
-          AdminJson.readResponse(node.call("GET", "/v1/tokens" + query), TokenPage.class);
+          AdminJson.readResponse(connection.call("GET", "/v1/tokens" + query), TokenPage.class);
       all.addAll(page.tokens());
       after = page.next();
     } while (after.isPresent());
@@ -49,20 +49,20 @@ public final class AccessClient {
   }
 
   public void revokeToken(String nameOrId) throws CommandFailedException {
-    node.call("DELETE", "/v1/tokens/" + segment(nameOrId));
+    connection.call("DELETE", "/v1/tokens/" + segment(nameOrId));
   }
 
   public List<AdministratorInfo> administrators(String domain) throws CommandFailedException {
     return List.of(
-        AdminJson.readResponse(node.call("GET", path(domain)), AdministratorInfo[].class));
+        AdminJson.readResponse(connection.call("GET", path(domain)), AdministratorInfo[].class));
   }
 
   public void addAdministrator(String domain, String account) throws CommandFailedException {
-    node.call("PUT", path(domain) + "/" + segment(account));
+    connection.call("PUT", path(domain) + "/" + segment(account));
   }
 
   public void removeAdministrator(String domain, String account) throws CommandFailedException {
-    node.call("DELETE", path(domain) + "/" + segment(account));
+    connection.call("DELETE", path(domain) + "/" + segment(account));
   }
 
   public AuditPage audit(AuditFilter filter, Optional<String> after, int limit)
@@ -75,7 +75,7 @@ public final class AccessClient {
                 parameter("until", filter.until()),
                 parameter("after", after),
                 Optional.of("limit=" + limit)));
-    return AdminJson.readResponse(node.call("GET", "/v1/audit" + query), AuditPage.class);
+    return AdminJson.readResponse(connection.call("GET", "/v1/audit" + query), AuditPage.class);
   }
 
   private static String path(String domain) {

@@ -21,54 +21,55 @@ public final class AccountImportUploader {
   private static final int PARALLELISM = 8;
 
   private final AdminClient client;
-  private final boolean makesDomains;
-  private final Deque<SentBatch> underWay = new ArrayDeque<>();
-  private long added;
-  private long present;
-  private long failed;
+  private final boolean createsDomains;
+  private final Deque<SentBatch> inFlight = new ArrayDeque<>();
+  private long addedCount;
+  private long existingCount;
+  private long failedCount;
 
-  public AccountImportUploader(AdminClient client, boolean makesDomains) {
+  public AccountImportUploader(AdminClient client, boolean createsDomains) {
     this.client = client;
-    this.makesDomains = makesDomains;
+    this.createsDomains = createsDomains;
   }
 
   private record SentBatch(
-      List<AccountImporter.Failure> unreadable, Future<AccountImporter.Result> answer) {}
+      List<AccountImporter.Failure> unreadable, Future<AccountImporter.Result> response) {}
 
-  /** Sends all lines; what failed is told. */
+  /** Uploads all batches, and passes each failed line to {@code failures}. */
   public void send(AccountBatchReader batches, Consumer<AccountImporter.Failure> failures)
       throws CommandFailedException {
     ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM);
     try {
       while (batches.hasNext()) {
         AccountBatchReader.Batch batch = batches.next();
-        underWay.add(
+        inFlight.add(
             new SentBatch(
                 batch.failures(),
                 threads.submit(
                     () ->
                         client
                             .accounts()
-                            .importLines(batch.csv(), batch.firstLine(), makesDomains))));
-        if (underWay.size() == PARALLELISM) {
-          take(failures);
+                            .importLines(batch.csv(), batch.firstLine(), createsDomains))));
+        if (inFlight.size() == PARALLELISM) {
+          awaitOldest(failures);
         }
       }
-      while (!underWay.isEmpty()) {
-        take(failures);
+      while (!inFlight.isEmpty()) {
+        awaitOldest(failures);
       }
     } finally {
       threads.shutdownNow();
     }
   }
 
-  private void take(Consumer<AccountImporter.Failure> failures) throws CommandFailedException {
+  private void awaitOldest(Consumer<AccountImporter.Failure> failures)
+      throws CommandFailedException {
     try {
-      SentBatch sent = underWay.remove();
-      AccountImporter.Result result = sent.answer().get();
-      added += result.added();
-      present += result.present();
-      failed += result.failures().size() + sent.unreadable().size();
+      SentBatch sent = inFlight.remove();
+      AccountImporter.Result result = sent.response().get();
+      addedCount += result.added();
+      existingCount += result.present();
+      failedCount += result.failures().size() + sent.unreadable().size();
       Stream.concat(sent.unreadable().stream(), result.failures().stream())
           .sorted(Comparator.comparingLong(AccountImporter.Failure::line))
           .forEach(failures);
@@ -84,15 +85,15 @@ public final class AccountImportUploader {
   }
 
   public long added() {
-    return added;
+    return addedCount;
   }
 
-  /** Who had an account before, and keeps it as it is. */
+  /** The number of accounts that already existed and were left unchanged. */
   public long present() {
-    return present;
+    return existingCount;
   }
 
   public long failed() {
-    return failed;
+    return failedCount;
   }
 }

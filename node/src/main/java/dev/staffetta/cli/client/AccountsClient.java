@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 
 /** The admin API client for accounts. */
 public final class AccountsClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  AccountsClient(AdminConnection node) {
-    this.node = node;
+  AccountsClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
-  /** Why a message is taken for junk, or is not. */
+  /** Why a message was or was not classified as spam. */
   public record SpamExplanation(
       String folder,
       String subject,
@@ -35,126 +35,130 @@ public final class AccountsClient {
       throws CommandFailedException {
     String path =
         "/v1/accounts/" + segment(account) + "/junk?message-id=" + segment(messageId.strip());
-    return AdminJson.readResponse(node.call("GET", path), SpamExplanation.class);
+    return AdminJson.readResponse(connection.call("GET", path), SpamExplanation.class);
   }
 
-  /** Accounts of a domain, or of all. */
+  /** The addresses of one domain's accounts, or of all accounts. */
   public List<String> names(Optional<String> domain) throws CommandFailedException {
     List<String> names = new ArrayList<>();
     forEach(domain, Optional.empty(), names::add);
     return names;
   }
 
-  /** Passes on the addresses that begin with a prefix, or all, as they arrive. */
+  /**
+   * Passes each account address, optionally filtered by domain and prefix, to the action as it
+   * arrives.
+   */
   public void forEach(Optional<String> domain, Optional<String> prefix, Consumer<String> action)
       throws CommandFailedException {
-    node.forEach("/v1/accounts", domain, prefix, String[].class, action);
+    connection.forEach("/v1/accounts", domain, prefix, String[].class, action);
   }
 
   public void add(String address, String password) throws CommandFailedException {
-    node.call("PUT", "/v1/accounts/" + segment(address), Map.of("password", password));
+    connection.call("PUT", "/v1/accounts/" + segment(address), Map.of("password", password));
   }
 
   public void setPassword(String address, String password) throws CommandFailedException {
-    node.call(
+    connection.call(
         "PUT", "/v1/accounts/" + segment(address) + "/password", Map.of("password", password));
   }
 
   /**
-   * What an account has and may have.
+   * An account's storage usage and quota.
    *
-   * @param used octets
-   * @param limit octets; 0: none
+   * @param used in bytes
+   * @param limit in bytes; 0 for unlimited
    */
   public record Quota(long used, long limit) {}
 
   public Quota quota(String address) throws CommandFailedException {
     String path = "/v1/accounts/" + segment(address) + "/quota";
-    return AdminJson.readResponse(node.call("GET", path), Quota.class);
+    return AdminJson.readResponse(connection.call("GET", path), Quota.class);
   }
 
   /**
    * Sets an account's quota.
    *
-   * @param limit octets; 0: none; empty: what the settings say
+   * @param limit in bytes; 0 for unlimited; empty for the configured default
    */
   public void setQuota(String address, Optional<Long> limit) throws CommandFailedException {
     Map<String, Long> body = limit.<Map<String, Long>>map(l -> Map.of("limit", l)).orElse(Map.of());
-    node.call("PUT", "/v1/accounts/" + segment(address) + "/quota", body);
+    connection.call("PUT", "/v1/accounts/" + segment(address) + "/quota", body);
   }
 
   /**
-   * A password for one program.
+   * An app password's metadata.
    *
-   * @param lastUsed empty: never yet
+   * @param lastUsed empty if never used
    */
   public record AppPassword(
       String name, List<String> opens, String made, Optional<String> lastUsed) {}
 
   public List<AppPassword> appPasswords(String address) throws CommandFailedException {
-    String answer = node.call("GET", appPasswordsOf(address));
-    return List.of(AdminJson.readResponse(answer, AppPassword[].class));
+    String response = connection.call("GET", appPasswordsPath(address));
+    return List.of(AdminJson.readResponse(response, AppPassword[].class));
   }
 
-  /** Makes one and tells it. */
-  public String addAppPassword(String address, String name, Optional<List<String>> opens)
+  /** Creates an app password and returns it. */
+  public String addAppPassword(String address, String name, Optional<List<String>> allowedProtocols)
       throws CommandFailedException {
     Map<String, Object> body = new TreeMap<>(Map.of("name", name));
-    opens.ifPresent(protocols -> body.put("opens", protocols));
-    return AdminJson.readResponse(node.call("POST", appPasswordsOf(address), body), JsonNode.class)
+    allowedProtocols.ifPresent(protocols -> body.put("opens", protocols));
+    return AdminJson.readResponse(
+            connection.call("POST", appPasswordsPath(address), body), JsonNode.class)
         .path("password")
         .asText();
   }
 
   public void removeAppPassword(String address, String name) throws CommandFailedException {
-    node.call("DELETE", appPasswordsOf(address) + "/" + segment(name));
+    connection.call("DELETE", appPasswordsPath(address) + "/" + segment(name));
   }
 
   public void removeAppPasswords(String address) throws CommandFailedException {
-    node.call("DELETE", appPasswordsOf(address));
+    connection.call("DELETE", appPasswordsPath(address));
   }
 
-  private static String appPasswordsOf(String address) {
+  private static String appPasswordsPath(String address) {
     return "/v1/accounts/" + segment(address) + "/app-passwords";
   }
 
-  /** Whether pages ask an account's owner for codes. */
+  /** Whether the account's web logins require a TOTP code. */
   public boolean hasTwoFactorAuth(String address) throws CommandFailedException {
-    return AdminJson.readResponse(node.call("GET", twoFactorOf(address)), JsonNode.class)
+    return AdminJson.readResponse(connection.call("GET", twoFactorPath(address)), JsonNode.class)
         .path("on")
         .asBoolean();
   }
 
   public void disableTwoFactorAuth(String address) throws CommandFailedException {
-    node.call("DELETE", twoFactorOf(address));
+    connection.call("DELETE", twoFactorPath(address));
   }
 
-  private static String twoFactorOf(String address) {
+  private static String twoFactorPath(String address) {
     return "/v1/accounts/" + segment(address) + "/two-factor";
   }
 
-  /** The day and the protocol; empty: none is known. */
+  /** The date and protocol of an account's last login; both are empty if none is known. */
   public record LastLogin(Optional<String> day, Optional<String> protocol) {}
 
   public LastLogin lastLogin(String address) throws CommandFailedException {
     String path = "/v1/accounts/" + segment(address) + "/last-login";
-    return AdminJson.readResponse(node.call("GET", path), LastLogin.class);
+    return AdminJson.readResponse(connection.call("GET", path), LastLogin.class);
   }
 
   public void remove(String address) throws CommandFailedException {
-    node.call("DELETE", "/v1/accounts/" + segment(address));
+    connection.call("DELETE", "/v1/accounts/" + segment(address));
   }
 
   /**
-   * Makes the accounts of some lines of a CSV file.
+   * Imports the accounts in part of a CSV file.
    *
-   * @param firstLine number of the first of them in the file, from 1
-   * @param makesDomains whether domains that are missing are made
+   * @param firstLine the 1-based number of the part's first line in the file
+   * @param createsDomains whether to create missing domains
    */
-  AccountImporter.Result importLines(String lines, long firstLine, boolean makesDomains)
+  AccountImporter.Result importLines(String lines, long firstLine, boolean createsDomains)
       throws CommandFailedException {
-    String path = "/v1/accounts/import?first-line=" + firstLine + "&make-domains=" + makesDomains;
-    String answer = node.call("POST", path, BodyPublishers.ofString(lines));
-    return AdminJson.readResponse(answer, AccountImporter.Result.class);
+    String path = "/v1/accounts/import?first-line=" + firstLine + "&make-domains=" + createsDomains;
+    String response = connection.call("POST", path, BodyPublishers.ofString(lines));
+    return AdminJson.readResponse(response, AccountImporter.Result.class);
   }
 }

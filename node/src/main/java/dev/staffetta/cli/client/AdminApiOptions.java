@@ -42,14 +42,14 @@ public final class AdminApiOptions {
               + " $STAFFETTA_TOKEN, or the file admin-token in the data directory.")
   private Optional<String> token = Optional.empty();
 
-  /** A client of the first node that takes mail; if there is none, of the first that answers. */
+  /** A client of the first node that is ready, or else of the first that responds. */
   public AdminClient client() throws CommandFailedException {
-    List<AdminClient> answering = reachableClients();
-    // One that waits for its cluster can at least say so.
-    return answering.stream().filter(AdminClient::isReady).findFirst().orElse(answering.get(0));
+    List<AdminClient> reachable = reachableClients();
+    // A node that is still waiting for its cluster can at least report that.
+    return reachable.stream().filter(AdminClient::isReady).findFirst().orElse(reachable.get(0));
   }
 
-  /** Clients of all nodes on the data directory that answer, or of the one that --url names. */
+  /** Clients of all responding nodes in the data directory, or of the node that --url names. */
   public List<AdminClient> reachableClients() throws CommandFailedException {
     if (url.isPresent()) {
       String scheme = String.valueOf(url.get().getScheme());
@@ -67,14 +67,14 @@ public final class AdminApiOptions {
               + "; start one ('staffetta cluster' or 'staffetta serve') or select another with"
               + " --data or --url");
     }
-    String known = token();
-    List<AdminClient> answering =
+    String adminToken = token();
+    List<AdminClient> reachable =
         running.stream()
-            .map(node -> new AdminClient(node, known))
+            .map(node -> new AdminClient(node, adminToken))
             .filter(AdminClient::isAlive)
             .toList();
-    if (!answering.isEmpty()) {
-      return answering;
+    if (!reachable.isEmpty()) {
+      return reachable;
     }
     throw new CommandFailedException(
         "no response from the admin API at "
@@ -87,9 +87,9 @@ public final class AdminApiOptions {
     if (token.isPresent()) {
       return token.get();
     }
-    String ofEnvironment = System.getenv("STAFFETTA_TOKEN");
-    if (ofEnvironment != null && !ofEnvironment.isBlank()) {
-      return ofEnvironment;
+    String environmentToken = System.getenv("STAFFETTA_TOKEN");
+    if (environmentToken != null && !environmentToken.isBlank()) {
+      return environmentToken;
     }
     return tokenIn(data);
   }
@@ -107,20 +107,20 @@ public final class AdminApiOptions {
     }
   }
 
-  /** A client of a node that runs on a data directory; empty: none does. */
+  /** A client of a node that is running on a data directory; empty if there is none. */
   public static Optional<AdminClient> running(Path data) throws CommandFailedException {
-    List<URI> said = runningNodes(data);
-    if (said.isEmpty()) {
+    List<URI> adminUrls = runningNodes(data);
+    if (adminUrls.isEmpty()) {
       return Optional.empty();
     }
     String token = tokenIn(data);
-    return said.stream()
+    return adminUrls.stream()
         .map(node -> new AdminClient(node, token))
         .filter(AdminClient::isAlive)
         .findFirst();
   }
 
-  /** Where the nodes that run on a data directory say that they listen. */
+  /** The admin URLs that the running nodes have recorded in a data directory. */
   static List<URI> runningNodes(Path data) throws CommandFailedException {
     if (!Files.isDirectory(data)) {
       return List.of();

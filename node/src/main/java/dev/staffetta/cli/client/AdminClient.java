@@ -16,75 +16,75 @@ import java.util.stream.Stream;
 
 /** The client of one node's admin API, used by the commands. */
 public final class AdminClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  public AdminClient(URI node, String token) {
-    this.node = new AdminConnection(node, token);
+  public AdminClient(URI connection, String token) {
+    this.connection = new AdminConnection(connection, token);
   }
 
   public URI url() {
-    return node.url();
+    return connection.url();
   }
 
   public DomainsClient domains() {
-    return new DomainsClient(node);
+    return new DomainsClient(connection);
   }
 
   public AccountsClient accounts() {
-    return new AccountsClient(node);
+    return new AccountsClient(connection);
   }
 
   public UndeleteClient undelete() {
-    return new UndeleteClient(node);
+    return new UndeleteClient(connection);
   }
 
   public SieveScriptsClient rules() {
-    return new SieveScriptsClient(node);
+    return new SieveScriptsClient(connection);
   }
 
   public SenderListsClient senders() {
-    return new SenderListsClient(node);
+    return new SenderListsClient(connection);
   }
 
   public AliasesClient addresses() {
-    return new AliasesClient(node);
+    return new AliasesClient(connection);
   }
 
   public AccessClient access() {
-    return new AccessClient(node);
+    return new AccessClient(connection);
   }
 
   public SharingClient sharing() {
-    return new SharingClient(node);
+    return new SharingClient(connection);
   }
 
   public IdentitiesClient identities() {
-    return new IdentitiesClient(node);
+    return new IdentitiesClient(connection);
   }
 
   public MigrationClient migration(String address) {
-    return new MigrationClient(node, address);
+    return new MigrationClient(connection, address);
   }
 
   public PolicyClient policy() {
-    return new PolicyClient(node);
+    return new PolicyClient(connection);
   }
 
   public QueueClient queue() {
-    return new QueueClient(node);
+    return new QueueClient(connection);
   }
 
-  /** Whether somebody answers there. */
+  /** Whether the node responds to the liveness check. */
   public boolean isAlive() {
-    return node.isOk("/alive");
+    return connection.isOk("/alive");
   }
 
-  /** Whether the node takes mail. */
+  /** Whether the node is ready to accept mail. */
   public boolean isReady() {
-    return node.isOk("/ready");
+    return connection.isOk("/ready");
   }
 
-  /** The status once the node has its place in its cluster; until then nothing. */
+  /** The cluster's status; empty while the node is unreachable or a node is still starting. */
   public Optional<ClusterStatus> statusOnceStarted() throws CommandFailedException {
     if (!isAlive()) {
       return Optional.empty();
@@ -101,27 +101,27 @@ public final class AdminClient {
   }
 
   public ClusterStatus status() throws CommandFailedException {
-    return AdminJson.readResponse(node.call("GET", "/v1/status"), ClusterStatus.class);
+    return AdminJson.readResponse(connection.call("GET", "/v1/status"), ClusterStatus.class);
   }
 
-  /** Wants something else of a node; a line that says what is being done. */
+  /** Starts draining a node, and returns a description of what is being done. */
   public String drainNode(String name) throws CommandFailedException {
-    return message(node.call("POST", "/v1/nodes/" + segment(name) + "/drain"));
+    return message(connection.call("POST", "/v1/nodes/" + segment(name) + "/drain"));
   }
 
   public String resumeNode(String name) throws CommandFailedException {
-    return message(node.call("POST", "/v1/nodes/" + segment(name) + "/resume"));
+    return message(connection.call("POST", "/v1/nodes/" + segment(name) + "/resume"));
   }
 
   public String removeNode(String name, boolean force) throws CommandFailedException {
     String path = "/v1/nodes/" + segment(name) + "?force=" + force;
-    return message(node.call("DELETE", path));
+    return message(connection.call("DELETE", path));
   }
 
-  /** Lets a machine become a node of this name, or of one that is chosen. */
+  /** Creates an invitation for a new node; without a name, the cluster chooses one. */
   public NodeInvitation inviteNode(Optional<String> name) throws CommandFailedException {
     String path = "/v1/invitations" + query(Stream.of(parameter("name", name)));
-    return AdminJson.readResponse(node.call("POST", path), NodeInvitation.class);
+    return AdminJson.readResponse(connection.call("POST", path), NodeInvitation.class);
   }
 
   /** Starts the verification of one partition, or of all. */
@@ -129,34 +129,34 @@ public final class AdminClient {
     String path =
         "/v1/store/verify"
             + query(Stream.of(parameter("partition", partition.map(String::valueOf))));
-    return AdminJson.readResponse(node.call("POST", path), VerificationRounds.class);
+    return AdminJson.readResponse(connection.call("POST", path), VerificationRounds.class);
   }
 
   /** Starts to split partitions, up to a number or to the next doubling. */
   public SplitTarget splitStore(Optional<Integer> target) throws CommandFailedException {
     String path =
         "/v1/store/split" + query(Stream.of(parameter("to", target.map(String::valueOf))));
-    return AdminJson.readResponse(node.call("POST", path), SplitTarget.class);
+    return AdminJson.readResponse(connection.call("POST", path), SplitTarget.class);
   }
 
-  private static String message(String answer) {
-    return AdminJson.readResponse(answer, JsonNode.class).path("message").asText();
+  private static String message(String response) {
+    return AdminJson.readResponse(response, JsonNode.class).path("message").asText();
   }
 
   public String reloadTls() throws CommandFailedException {
-    return AdminJson.readResponse(node.call("POST", "/v1/tls-reload"), JsonNode.class)
+    return AdminJson.readResponse(connection.call("POST", "/v1/tls-reload"), JsonNode.class)
         .path("tls")
         .asText();
   }
 
   /** Returns the time that the node accepted. */
   public String confirmClock() throws CommandFailedException {
-    return AdminJson.readResponse(node.call("POST", "/v1/clock/confirm"), JsonNode.class)
+    return AdminJson.readResponse(connection.call("POST", "/v1/clock/confirm"), JsonNode.class)
         .path("time")
         .asText();
   }
 
   AdminConnection connection() {
-    return node;
+    return connection;
   }
 }

@@ -37,22 +37,22 @@ final class AdminConnection {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(5))
           .build();
-  private final URI node;
+  private final URI baseUrl;
   private final String token;
 
-  AdminConnection(URI node, String token) {
-    this.node = node;
+  AdminConnection(URI baseUrl, String token) {
+    this.baseUrl = baseUrl;
     this.token = token;
   }
 
   URI url() {
-    return node;
+    return baseUrl;
   }
 
-  /** Whether a path that needs no token answers with 200. */
+  /** Whether a GET of a path that needs no token returns 200. */
   boolean isOk(String path) {
     HttpRequest request =
-        HttpRequest.newBuilder(node.resolve(path)).timeout(Duration.ofSeconds(5)).build();
+        HttpRequest.newBuilder(baseUrl.resolve(path)).timeout(Duration.ofSeconds(5)).build();
     try {
       return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
     } catch (IOException e) {
@@ -64,8 +64,8 @@ final class AdminConnection {
   }
 
   /**
-   * Passes on the items of a list page by page. A node of the previous release sends them all at
-   * once.
+   * Fetches a list page by page and passes each item to the action. A node of the previous release
+   * sends all items at once.
    */
   <T> void forEach(
       String path,
@@ -95,12 +95,12 @@ final class AdminConnection {
     }
   }
 
-  /** Asks without a body. */
+  /** Sends a request without a body. */
   String call(String method, String path) throws CommandFailedException {
     return call(method, path, BodyPublishers.noBody());
   }
 
-  /** Sends a value as JSON. */
+  /** Sends a request with a JSON body. */
   String call(String method, String path, Map<String, ?> body) throws CommandFailedException {
     return call(method, path, BodyPublishers.ofString(AdminJson.write(body)));
   }
@@ -109,7 +109,7 @@ final class AdminConnection {
     return call(method, path, body, TIMEOUT);
   }
 
-  /** The same for a request that may take long. */
+  /** Sends a request with the given timeout, and returns the response body. */
   String call(String method, String path, BodyPublisher body, Duration timeout)
       throws CommandFailedException {
     HttpResponse<String> response = send(request(path).timeout(timeout).method(method, body));
@@ -120,7 +120,7 @@ final class AdminConnection {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", authorization());
+    return HttpRequest.newBuilder(baseUrl.resolve(path)).header("Authorization", authorization());
   }
 
   /** The value of the Authorization header. */
@@ -128,7 +128,10 @@ final class AdminConnection {
     return "Bearer " + token;
   }
 
-  /** For bodies of any length, in either direction. The caller closes the response's. */
+  /**
+   * Sends a request whose body or response may have any length. The caller must close the returned
+   * stream.
+   */
   InputStream stream(String method, String path, BodyPublisher body) throws CommandFailedException {
     HttpResponse<InputStream> response =
         send(
@@ -141,7 +144,8 @@ final class AdminConnection {
       throw refused(
           new String(refusal.readAllBytes(), StandardCharsets.UTF_8), response.statusCode());
     } catch (IOException e) {
-      throw new CommandFailedException("no response from " + node + ": " + e.getMessage(), e, true);
+      throw new CommandFailedException(
+          "no response from " + baseUrl + ": " + e.getMessage(), e, true);
     }
   }
 
@@ -155,12 +159,13 @@ final class AdminConnection {
       return http.send(request.build(), body);
     } catch (ConnectException e) {
       throw new CommandFailedException(
-          "cannot connect to " + node + "; is the node running?", e, true);
+          "cannot connect to " + baseUrl + "; is the node running?", e, true);
     } catch (IOException e) {
-      throw new CommandFailedException("no response from " + node + ": " + e.getMessage(), e, true);
+      throw new CommandFailedException(
+          "no response from " + baseUrl + ": " + e.getMessage(), e, true);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted while waiting for " + node, e);
+      throw new CommandFailedException("interrupted while waiting for " + baseUrl, e);
     }
   }
 
@@ -173,23 +178,23 @@ final class AdminConnection {
             status == HttpURLConnection.HTTP_UNAVAILABLE);
       }
     } catch (IllegalArgumentException e) {
-      // Not our API; the status has to say it.
+      // The body is not the admin API's JSON; report the HTTP status instead.
     }
-    return new CommandFailedException(node + " responded with HTTP status " + status);
+    return new CommandFailedException(baseUrl + " responded with HTTP status " + status);
   }
 
   static String query(Optional<String> domain) {
     return query(Stream.of(parameter("domain", domain)));
   }
 
-  /** The parameters that are there. */
+  /** Builds a query string from the parameters that are present. */
   static String query(Stream<Optional<String>> parameters) {
     String query = parameters.flatMap(Optional::stream).collect(Collectors.joining("&"));
     return query.isEmpty() ? "" : "?" + query;
   }
 
   static Optional<String> parameter(String name, Optional<String> value) {
-    return value.map(given -> name + "=" + segment(given));
+    return value.map(text -> name + "=" + segment(text));
   }
 
   static String segment(String text) {

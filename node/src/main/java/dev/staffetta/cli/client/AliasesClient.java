@@ -12,81 +12,84 @@ import java.util.function.Consumer;
 
 /** The admin API client for aliases and account forwarding. */
 public final class AliasesClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  AliasesClient(AdminConnection node) {
-    this.node = node;
+  AliasesClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
-  /** An alias and where it leads. */
+  /** An alias with its targets and list settings. */
   public record Alias(
       String address,
       List<String> targets,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListSettings> list) {}
 
-  /** What makes an alias a distribution list. */
+  /** The distribution list settings of an alias. */
   public record ListSettings(
       String post, List<String> senders, boolean listId, String name, boolean rewriteFrom) {
     public static final ListSettings NONE = new ListSettings("anyone", List.of(), false, "", false);
   }
 
   public Alias alias(String address) throws CommandFailedException {
-    return AdminJson.readResponse(node.call("GET", "/v1/aliases/" + segment(address)), Alias.class);
+    return AdminJson.readResponse(
+        connection.call("GET", "/v1/aliases/" + segment(address)), Alias.class);
   }
 
   /** Changes the given list settings, and keeps the others. */
   public Alias changeList(String address, Map<String, Object> changes)
       throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("PATCH", "/v1/aliases/" + segment(address) + "/list", changes), Alias.class);
+        connection.call("PATCH", "/v1/aliases/" + segment(address) + "/list", changes),
+        Alias.class);
   }
 
-  /** Passes on the aliases that begin with a prefix, or all, as they arrive. */
+  /** Passes each alias, optionally filtered by domain and prefix, to the action as it arrives. */
   public void forEachAlias(Optional<String> domain, Optional<String> prefix, Consumer<Alias> action)
       throws CommandFailedException {
-    node.forEach("/v1/aliases", domain, prefix, Alias[].class, action);
+    connection.forEach("/v1/aliases", domain, prefix, Alias[].class, action);
   }
 
-  /** Leads an address to these and nobody else. */
+  /** Creates an alias, or replaces its targets. */
   public void setAlias(String address, List<String> targets) throws CommandFailedException {
-    node.call("PUT", "/v1/aliases/" + segment(address), Map.of("targets", targets));
+    connection.call("PUT", "/v1/aliases/" + segment(address), Map.of("targets", targets));
   }
 
-  /** Leads an address to these too; tells where all it leads now. */
+  /** Adds targets to an alias, and returns it with all its targets. */
   public Alias addAlias(String address, List<String> targets) throws CommandFailedException {
     String path = "/v1/aliases/" + segment(address);
-    return AdminJson.readResponse(node.call("POST", path, Map.of("targets", targets)), Alias.class);
+    return AdminJson.readResponse(
+        connection.call("POST", path, Map.of("targets", targets)), Alias.class);
   }
 
   public void removeAlias(String address) throws CommandFailedException {
-    node.call("DELETE", "/v1/aliases/" + segment(address));
+    connection.call("DELETE", "/v1/aliases/" + segment(address));
   }
 
   /**
-   * An account whose mail goes elsewhere.
+   * An account's forwarding.
    *
-   * @param keep whether a copy stays
+   * @param keep whether the account keeps a copy
    */
   public record Forward(String address, List<String> targets, boolean keep) {}
 
   public List<Forward> forwards(Optional<String> domain) throws CommandFailedException {
     List<Forward> forwards = new ArrayList<>();
-    node.forEach("/v1/forwards", domain, Optional.empty(), Forward[].class, forwards::add);
+    connection.forEach("/v1/forwards", domain, Optional.empty(), Forward[].class, forwards::add);
     return forwards;
   }
 
   /**
-   * Sends an account's mail elsewhere.
+   * Forwards an account's mail.
    *
-   * @param replaces whether it goes no more to where it went
+   * @param replaces whether to replace the existing targets instead of adding to them
    */
-  public void forward(String address, List<String> targets, boolean keeps, boolean replaces)
+  public void forward(String address, List<String> targets, boolean keepsCopy, boolean replaces)
       throws CommandFailedException {
     String path = "/v1/forwards/" + segment(address);
-    node.call(replaces ? "PUT" : "POST", path, Map.of("targets", targets, "keep", keeps));
+    connection.call(replaces ? "PUT" : "POST", path, Map.of("targets", targets, "keep", keepsCopy));
   }
 
   public void removeForward(String address) throws CommandFailedException {
-    node.call("DELETE", "/v1/forwards/" + segment(address));
+    connection.call("DELETE", "/v1/forwards/" + segment(address));
   }
 }

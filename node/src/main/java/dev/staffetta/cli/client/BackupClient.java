@@ -27,25 +27,25 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * A cluster's backup and restore routes. After a failure it looks for a node that works, so that a
- * run survives the death of the node that it began with. Thread-safe.
+ * The admin API client for backup and restore. After a failure it fails over to another node, so
+ * that a run survives the death of the node that it began with. Thread-safe.
  */
 public final class BackupClient implements BackupSource, RestoreTarget {
   private static final int TIMEOUT_MILLIS = 60_000;
 
-  private final NodeFinder finder;
-  private volatile AdminConnection node;
+  private final NodeFinder nodeFinder;
+  private volatile AdminConnection connection;
 
-  /** Finds a node of the cluster that answers. */
+  /** Finds a node of the cluster that responds. */
   public interface NodeFinder {
     AdminClient find() throws CommandFailedException;
   }
 
-  /** Fails at once if no node can be reached. */
-  public BackupClient(NodeFinder finder) throws CommandFailedException {
-    this.finder = finder;
-    this.node = finder.find().connection();
-    node.call("GET", "/alive");
+  /** Connects to a node; fails at once if none can be reached. */
+  public BackupClient(NodeFinder nodeFinder) throws CommandFailedException {
+    this.nodeFinder = nodeFinder;
+    this.connection = nodeFinder.find().connection();
+    connection.call("GET", "/alive");
   }
 
   @Override
@@ -66,7 +66,7 @@ public final class BackupClient implements BackupSource, RestoreTarget {
   @Override
   public void generateDkimKey(String domain) {
     try {
-      node.call("GET", "/v1/domains/" + AdminConnection.segment(domain) + "/dkim");
+      connection.call("GET", "/v1/domains/" + AdminConnection.segment(domain) + "/dkim");
     } catch (CommandFailedException e) {
       throw e.isTransient()
           ? failOver(e.getMessage())
@@ -83,7 +83,7 @@ public final class BackupClient implements BackupSource, RestoreTarget {
 
   @Override
   public RestoreReply apply(RestoreStep step) {
-    // The audit log has a record of each account, and needs none of each of its folders.
+    // Folders use an unaudited route: one audit record per account is enough.
     return step.hasFolder()
         ? post(
             "/v1/restore/folders", step.getFolder().toByteString()::newInput, RestoreReply.parser())
@@ -95,12 +95,13 @@ public final class BackupClient implements BackupSource, RestoreTarget {
     return post("/v1/restore/messages", batch, FolderPosition.parser());
   }
 
-  private <T> T post(String path, Supplier<InputStream> body, Parser<T> reply) {
-    AdminConnection asked = node;
+  private <T> T post(String path, Supplier<InputStream> body, Parser<T> replyParser) {
+    AdminConnection current = connection;
     try {
-      return Protos.parse(reply, UnsafeByteOperations.unsafeWrap(exchange(asked, path, body)));
+      return Protos.parse(
+          replyParser, UnsafeByteOperations.unsafeWrap(exchange(current, path, body)));
     } catch (IOException e) {
-      throw failOver("no response from " + asked.url() + ": " + e.getMessage());
+      throw failOver("no response from " + current.url() + ": " + e.getMessage());
     } catch (CommandFailedException e) {
       throw e.isTransient()
           ? failOver(e.getMessage())
@@ -109,11 +110,12 @@ public final class BackupClient implements BackupSource, RestoreTarget {
   }
 
   /** HttpURLConnection reads large bodies with much less CPU time than HttpClient. */
-  private static byte[] exchange(AdminConnection node, String path, Supplier<InputStream> body)
+  private static byte[] exchange(
+      AdminConnection connection, String path, Supplier<InputStream> body)
       throws IOException, CommandFailedException {
     HttpURLConnection http =
-        (HttpURLConnection) node.url().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
-    http.setRequestProperty("Authorization", node.authorization());
+        (HttpURLConnection) connection.url().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
+    http.setRequestProperty("Authorization", connection.authorization());
     http.setRequestProperty("Content-Type", "application/octet-stream");
     http.setInstanceFollowRedirects(false);
     http.setConnectTimeout(5_000);
@@ -128,7 +130,8 @@ public final class BackupClient implements BackupSource, RestoreTarget {
     try (InputStream input =
         status == HttpURLConnection.HTTP_OK ? http.getInputStream() : http.getErrorStream()) {
       if (status != HttpURLConnection.HTTP_OK) {
-        throw node.refused(input == null ? "" : new String(input.readAllBytes(), UTF_8), status);
+        throw connection.refused(
+            input == null ? "" : new String(input.readAllBytes(), UTF_8), status);
       }
       if (http.getContentLength() < 0) {
         return input.readAllBytes();
@@ -141,9 +144,9 @@ public final class BackupClient implements BackupSource, RestoreTarget {
 
   private Refusal failOver(String reason) {
     try {
-      node = finder.find().connection();
+      connection = nodeFinder.find().connection();
     } catch (CommandFailedException e) {
-      // No node answers just now; the next attempt looks again.
+      // No node responds right now; the next attempt searches again.
     }
     return new Refusal(Refusal.Code.UNAVAILABLE, reason);
   }

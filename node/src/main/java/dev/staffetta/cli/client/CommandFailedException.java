@@ -6,28 +6,28 @@ package dev.staffetta.cli.client;
 public final class CommandFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean isPassing;
+  private final boolean isTransient;
 
-  public CommandFailedException(String line) {
-    this(line, false);
+  public CommandFailedException(String message) {
+    this(message, false);
   }
 
-  CommandFailedException(String line, boolean isPassing) {
-    super(line);
-    this.isPassing = isPassing;
+  CommandFailedException(String message, boolean isTransient) {
+    super(message);
+    this.isTransient = isTransient;
   }
 
-  public CommandFailedException(String line, Throwable cause) {
-    this(line, cause, false);
+  public CommandFailedException(String message, Throwable cause) {
+    this(message, cause, false);
   }
 
-  public CommandFailedException(String line, Throwable cause, boolean isPassing) {
-    super(line, cause);
-    this.isPassing = isPassing;
+  public CommandFailedException(String message, Throwable cause, boolean isTransient) {
+    super(message, cause);
+    this.isTransient = isTransient;
   }
 
-  /** Whether the same may work in a moment: a node is busy, or starts. */
+  /** Whether a retry may succeed, for example because a node is busy or still starting. */
   public boolean isTransient() {
-    return isPassing;
+    return isTransient;
   }
 }

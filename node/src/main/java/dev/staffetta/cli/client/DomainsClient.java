@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 
 /** The admin API client for domains. */
 public final class DomainsClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  DomainsClient(AdminConnection node) {
-    this.node = node;
+  DomainsClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   public List<String> names() throws CommandFailedException {
@@ -27,10 +27,10 @@ public final class DomainsClient {
     return names;
   }
 
-  /** Passes on the names that begin with a prefix, or all, as they arrive. */
+  /** Passes each domain name, optionally filtered by prefix, to the action as it arrives. */
   public void forEach(Optional<String> prefix, Consumer<String> action)
       throws CommandFailedException {
-    node.forEach("/v1/domains", Optional.empty(), prefix, String[].class, action);
+    connection.forEach("/v1/domains", Optional.empty(), prefix, String[].class, action);
   }
 
   public boolean exists(String domain) throws CommandFailedException {
@@ -40,35 +40,35 @@ public final class DomainsClient {
   }
 
   public void add(String domain) throws CommandFailedException {
-    node.call("PUT", "/v1/domains/" + segment(domain));
+    connection.call("PUT", "/v1/domains/" + segment(domain));
   }
 
   public void remove(String domain) throws CommandFailedException {
-    node.call("DELETE", "/v1/domains/" + segment(domain));
+    connection.call("DELETE", "/v1/domains/" + segment(domain));
   }
 
-  /** The records that a domain should have. */
+  /** The DNS records that a domain should have. */
   public DomainZone records(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/records";
-    return AdminJson.readResponse(node.call("GET", path), DomainZone.class);
+    return AdminJson.readResponse(connection.call("GET", path), DomainZone.class);
   }
 
-  /** Whether it has them. */
+  /** Checks a domain's DNS records. */
   public DomainCheckReport check(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/check";
-    return AdminJson.readResponse(node.call("GET", path), DomainCheckReport.class);
+    return AdminJson.readResponse(connection.call("GET", path), DomainCheckReport.class);
   }
 
-  /** A key that a domain signs with, and the text of its TXT record. */
+  /** A domain's DKIM key, and the text of its TXT record. */
   public record DkimKey(
       String selector, String algorithm, boolean active, String name, String record) {}
 
   public List<DkimKey> dkimKeys(String domain) throws CommandFailedException {
-    String answer = node.call("GET", "/v1/domains/" + segment(domain) + "/dkim");
-    return List.of(AdminJson.readResponse(answer, DkimKey[].class));
+    String response = connection.call("GET", "/v1/domains/" + segment(domain) + "/dkim");
+    return List.of(AdminJson.readResponse(response, DkimKey[].class));
   }
 
-  /** What others told a domain of the mail in its name. */
+  /** A DMARC aggregate report that a domain has received. */
   public record DmarcReportSummary(
       String domain,
       String organization,
@@ -78,25 +78,27 @@ public final class DomainsClient {
       String policy,
       List<ReportRow> mails,
       long omitted) {
-    /** Messages that are alike. */
+    /** A report row: messages with the same source and results. */
     public record ReportRow(
         String client, long count, String from, String disposition, boolean dkim, boolean spf) {}
   }
 
-  /** The domains that may have reports. */
+  /** The domains that may have DMARC reports. */
   public List<String> reportedNames() throws CommandFailedException {
     try {
       return List.of(
-          AdminJson.readResponse(node.call("GET", "/v1/reported-domains"), String[].class));
+          AdminJson.readResponse(connection.call("GET", "/v1/reported-domains"), String[].class));
     } catch (CommandFailedException refused) {
-      // Refused to a domain administrator, who has few domains, and during a rolling upgrade.
+      // This route is refused to domain administrators, who have few domains, and during a rolling
+      // upgrade; fall back to all domains.
       return names();
     }
   }
 
   public List<DmarcReportSummary> reports(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/reports";
-    return List.of(AdminJson.readResponse(node.call("GET", path), DmarcReportSummary[].class));
+    return List.of(
+        AdminJson.readResponse(connection.call("GET", path), DmarcReportSummary[].class));
   }
 
   public DkimKey addDkimKey(String domain, Optional<String> selector, String algorithm)
@@ -104,27 +106,28 @@ public final class DomainsClient {
     Map<String, String> body = new TreeMap<>(Map.of("algorithm", algorithm));
     selector.ifPresent(wanted -> body.put("selector", wanted));
     String path = "/v1/domains/" + segment(domain) + "/dkim";
-    return AdminJson.readResponse(node.call("POST", path, body), DkimKey.class);
+    return AdminJson.readResponse(connection.call("POST", path, body), DkimKey.class);
   }
 
   public void activateDkimKey(String domain, String selector) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/dkim/" + segment(selector) + "/activate";
-    node.call("POST", path);
+    connection.call("POST", path);
   }
 
   public void removeDkimKey(String domain, String selector) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/dkim/" + segment(selector);
-    node.call("DELETE", path);
+    connection.call("DELETE", path);
   }
 
-  /** Who gets postmaster's mail, of the first domains. */
+  /** The postmaster recipients of the first domains. */
   public PostmasterLookup.PostmasterList postmasters() throws CommandFailedException {
-    String answer = node.call("GET", "/v1/postmasters");
-    return AdminJson.readResponse(answer, PostmasterLookup.PostmasterList.class);
+    String response = connection.call("GET", "/v1/postmasters");
+    return AdminJson.readResponse(response, PostmasterLookup.PostmasterList.class);
   }
 
   public PostmasterLookup.PostmasterBody postmaster(String domain) throws CommandFailedException {
     String path = "/v1/postmasters/" + segment(domain);
-    return AdminJson.readResponse(node.call("GET", path), PostmasterLookup.PostmasterBody.class);
+    return AdminJson.readResponse(
+        connection.call("GET", path), PostmasterLookup.PostmasterBody.class);
   }
 }

@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The admin API client for renames, suspensions, alias domains and declared state. A change tells
- * whether it changed anything.
+ * The admin API client for renames, suspensions, alias domains and declared state. Methods that
+ * make a change return whether anything changed.
  */
 public final class IdentitiesClient {
 
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  IdentitiesClient(AdminConnection node) {
-    this.node = node;
+  IdentitiesClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   /** What can be suspended. */
@@ -35,7 +35,7 @@ public final class IdentitiesClient {
 
   public boolean rename(String from, String to) throws CommandFailedException {
     return isChanged(
-        node.call("POST", "/v1/accounts/" + segment(from) + "/rename", Map.of("to", to)));
+        connection.call("POST", "/v1/accounts/" + segment(from) + "/rename", Map.of("to", to)));
   }
 
   /**
@@ -45,30 +45,32 @@ public final class IdentitiesClient {
    */
   public boolean suspend(Subject subject, String name, String inbound)
       throws CommandFailedException {
-    return isChanged(node.call("PUT", subject.suspensionPath(name), Map.of("inbound", inbound)));
+    return isChanged(
+        connection.call("PUT", subject.suspensionPath(name), Map.of("inbound", inbound)));
   }
 
   public boolean resume(Subject subject, String name) throws CommandFailedException {
-    return isChanged(node.call("DELETE", subject.suspensionPath(name)));
+    return isChanged(connection.call("DELETE", subject.suspensionPath(name)));
   }
 
   public SuspensionResponse suspension(Subject subject, String name) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("GET", subject.suspensionPath(name)), SuspensionResponse.class);
+        connection.call("GET", subject.suspensionPath(name)), SuspensionResponse.class);
   }
 
   public boolean linkAliasDomain(String domain, String target) throws CommandFailedException {
     return isChanged(
-        node.call("PUT", "/v1/domains/" + segment(domain) + "/alias-of", Map.of("target", target)));
+        connection.call(
+            "PUT", "/v1/domains/" + segment(domain) + "/alias-of", Map.of("target", target)));
   }
 
   public boolean unlinkAliasDomain(String domain) throws CommandFailedException {
-    return isChanged(node.call("DELETE", "/v1/domains/" + segment(domain) + "/alias-of"));
+    return isChanged(connection.call("DELETE", "/v1/domains/" + segment(domain) + "/alias-of"));
   }
 
   public AliasDomainsResponse aliasDomains(String domain) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("GET", "/v1/domains/" + segment(domain) + "/alias-domains"),
+        connection.call("GET", "/v1/domains/" + segment(domain) + "/alias-domains"),
         AliasDomainsResponse.class);
   }
 
@@ -77,7 +79,7 @@ public final class IdentitiesClient {
       throws CommandFailedException {
     String path = "/v1/apply?dry-run=" + isDryRun + "&prune=" + prunes;
     return AdminJson.readResponse(
-        node.call("POST", path, BodyPublishers.ofString(file), Duration.ofHours(2)),
+        connection.call("POST", path, BodyPublishers.ofString(file), Duration.ofHours(2)),
         ApplyResult.class);
   }
 

@@ -24,34 +24,35 @@ import org.apache.pekko.util.ByteStringBuilder;
 
 /** The admin API calls that import into one account and export it. Thread-safe. */
 public final class MigrationClient {
-  private final AdminConnection node;
-  private final String account;
+  private final AdminConnection connection;
+  private final String accountPath;
 
-  MigrationClient(AdminConnection node, String address) {
-    this.node = node;
-    this.account = "/v1/accounts/" + AdminConnection.segment(address);
+  MigrationClient(AdminConnection connection, String address) {
+    this.connection = connection;
+    this.accountPath = "/v1/accounts/" + AdminConnection.segment(address);
   }
 
-  /** Fails if the account does not exist, or the token does not reach it. */
+  /** Fails if the account does not exist, or is outside the token's scope. */
   public void requireAccount() throws CommandFailedException {
-    node.call("GET", account + "/quota");
+    connection.call("GET", accountPath + "/quota");
   }
 
   public ImportTarget begin(FolderInfo folder) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("POST", account + "/import/folders", json(folder)), ImportTarget.class);
+        connection.call("POST", accountPath + "/import/folders", json(folder)), ImportTarget.class);
   }
 
-  /** Passes on what earlier imports brought, oldest first. */
+  /** Passes the entries of earlier imports to the action, oldest first. */
   public void forEachImported(ImportTarget target, Consumer<ImportedEntry> action)
       throws CommandFailedException {
-    try (InputStream body = node.stream("GET", path(target, "/messages"), BodyPublishers.noBody());
+    try (InputStream body =
+            connection.stream("GET", path(target, "/messages"), BodyPublishers.noBody());
         MappingIterator<ImportedEntry> entries = MigrationJson.readAll(body, ImportedEntry.class)) {
       while (entries.hasNextValue()) {
         action.accept(entries.nextValue());
       }
     } catch (IOException e) {
-      throw cutOff(e);
+      throw truncatedResponse(e);
     }
   }
 
@@ -59,11 +60,11 @@ public final class MigrationClient {
   public Map<String, Set<Long>> importedFingerprints() throws CommandFailedException {
     List<ImportFolder> folders;
     try (InputStream body =
-            node.stream("GET", account + "/import/folders", BodyPublishers.noBody());
+            connection.stream("GET", accountPath + "/import/folders", BodyPublishers.noBody());
         MappingIterator<ImportFolder> entries = MigrationJson.readAll(body, ImportFolder.class)) {
       folders = entries.readAll();
     } catch (IOException e) {
-      throw cutOff(e);
+      throw truncatedResponse(e);
     }
     Map<String, Set<Long>> fingerprints = new HashMap<>();
     for (ImportFolder folder : folders) {
@@ -94,12 +95,12 @@ public final class MigrationClient {
   }
 
   public void finish(ImportTarget target, FolderInfo folder) throws CommandFailedException {
-    node.call("POST", path(target, "/finish"), json(folder));
+    connection.call("POST", path(target, "/finish"), json(folder));
   }
 
-  /** The frames of all mail. The caller closes the stream. */
+  /** Streams all of the account's mail as frames. The caller must close the stream. */
   public InputStream export() throws CommandFailedException {
-    return node.stream("GET", account + "/export", BodyPublishers.noBody());
+    return connection.stream("GET", accountPath + "/export", BodyPublishers.noBody());
   }
 
   private ImportTarget upload(ImportTarget target, String step, BodyPublisher frames)
@@ -112,24 +113,24 @@ public final class MigrationClient {
             + from.uidValidity()
             + "&uidNext="
             + from.uidNext();
-    try (InputStream body = node.stream("POST", path(target, step) + query, frames)) {
+    try (InputStream body = connection.stream("POST", path(target, step) + query, frames)) {
       return new ImportTarget(
           target.mailbox(), MigrationJson.read(body.readAllBytes(), Status.class));
     } catch (IOException e) {
-      throw cutOff(e);
+      throw truncatedResponse(e);
     }
   }
 
   private String path(ImportTarget target, String step) {
-    return account + "/import/folders/" + target.mailbox() + step;
+    return accountPath + "/import/folders/" + target.mailbox() + step;
   }
 
   private static BodyPublisher json(Object value) {
     return BodyPublishers.ofByteArray(MigrationJson.write(value));
   }
 
-  private CommandFailedException cutOff(IOException cause) {
+  private CommandFailedException truncatedResponse(IOException cause) {
     return new CommandFailedException(
-        "the response from " + node.url() + " was cut off", cause, true);
+        "the response from " + connection.url() + " was cut off", cause, true);
   }
 }

@@ -17,58 +17,59 @@ import java.util.function.Consumer;
 
 /** The admin API client for domain settings, limits, usage and DKIM key rotation. */
 public final class PolicyClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  /** How far a DKIM key rotation is. */
+  /** The progress of a DKIM key rotation. */
   public record Rotation(
       List<DomainsClient.DkimKey> pending,
       List<DomainsClient.DkimKey> retiring,
       Optional<String> retireAt,
       Optional<String> nextRotation) {}
 
-  PolicyClient(AdminConnection node) {
-    this.node = node;
+  PolicyClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   public List<DomainSettingsRoutes.SettingDefinition> definitions() throws CommandFailedException {
     return List.of(
         AdminJson.readResponse(
-            node.call("GET", "/v1/domain-settings"),
+            connection.call("GET", "/v1/domain-settings"),
             DomainSettingsRoutes.SettingDefinition[].class));
   }
 
   public DomainSettingsRoutes.DomainSettingsBody settings(String domain)
       throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("GET", "/v1/domains/" + segment(domain) + "/settings"),
+        connection.call("GET", "/v1/domains/" + segment(domain) + "/settings"),
         DomainSettingsRoutes.DomainSettingsBody.class);
   }
 
   public void changeSettings(String domain, Map<String, String> changes)
       throws CommandFailedException {
-    node.call("PATCH", "/v1/domains/" + segment(domain) + "/settings", Map.of("settings", changes));
+    connection.call(
+        "PATCH", "/v1/domains/" + segment(domain) + "/settings", Map.of("settings", changes));
   }
 
   public OidcRoutes.OidcCheck checkOidc(String domain) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("GET", "/v1/domains/" + segment(domain) + "/oidc-check"),
+        connection.call("GET", "/v1/domains/" + segment(domain) + "/oidc-check"),
         OidcRoutes.OidcCheck.class);
   }
 
   public void unlinkOidc(String account) throws CommandFailedException {
-    node.call("DELETE", "/v1/accounts/" + segment(account) + "/oidc-link");
+    connection.call("DELETE", "/v1/accounts/" + segment(account) + "/oidc-link");
   }
 
   public DomainSettingsRoutes.SendingLimitsBody sendingLimits(String account)
       throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("GET", "/v1/accounts/" + segment(account) + "/sending-limits"),
+        connection.call("GET", "/v1/accounts/" + segment(account) + "/sending-limits"),
         DomainSettingsRoutes.SendingLimitsBody.class);
   }
 
   public void setSendingLimits(String account, DomainSettingsRoutes.SendingLimitsBody limits)
       throws CommandFailedException {
-    node.call(
+    connection.call(
         "PUT",
         "/v1/accounts/" + segment(account) + "/sending-limits",
         BodyPublishers.ofString(AdminJson.write(limits)));
@@ -77,7 +78,7 @@ public final class PolicyClient {
   public void forEachAccountUsage(
       Optional<String> domain, Consumer<UsageRoutes.AccountUsageBody> action)
       throws CommandFailedException {
-    node.forEach(
+    connection.forEach(
         "/v1/usage/accounts",
         domain,
         Optional.empty(),
@@ -88,25 +89,26 @@ public final class PolicyClient {
   public void forEachDomainUsage(
       Optional<String> domain, Consumer<UsageRoutes.DomainUsageBody> action)
       throws CommandFailedException {
-    node.forEach(
+    connection.forEach(
         "/v1/usage/domains", domain, Optional.empty(), UsageRoutes.DomainUsageBody[].class, action);
   }
 
-  /** The accounts that use most of the node that is asked. */
+  /** The accounts that put the most load on the queried node. */
   public List<LoadRoutes.AccountLoadBody> busiestAccounts() throws CommandFailedException {
     return List.of(
         AdminJson.readResponse(
-            node.call("GET", "/v1/load/accounts"), LoadRoutes.AccountLoadBody[].class));
+            connection.call("GET", "/v1/load/accounts"), LoadRoutes.AccountLoadBody[].class));
   }
 
   /**
-   * Tells how far a rotation is.
+   * Returns the progress of a DKIM key rotation.
    *
-   * @param advances whether to start a rotation, or have a waiting one look for its records
+   * @param advances whether to start a rotation, or make a pending one check for its DNS records
    */
   public Rotation dkimRotation(String domain, boolean advances) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call(advances ? "POST" : "GET", "/v1/domains/" + segment(domain) + "/dkim-rotation"),
+        connection.call(
+            advances ? "POST" : "GET", "/v1/domains/" + segment(domain) + "/dkim-rotation"),
         Rotation.class);
   }
 
@@ -117,6 +119,6 @@ public final class PolicyClient {
         AdminConnection.query(
             query.keySet().stream().map(name -> parameter(name, Optional.of(query.get(name)))));
     return AdminJson.readResponse(
-        node.call("GET", "/v1/trace/events" + parameters), TraceRoutes.TraceEvents.class);
+        connection.call("GET", "/v1/trace/events" + parameters), TraceRoutes.TraceEvents.class);
   }
 }

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 
 /** The admin API client for the outbound queue and for message traces. */
 public final class QueueClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  QueueClient(AdminConnection node) {
-    this.node = node;
+  QueueClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   public QueueMessage.Page page(Optional<String> domain, Optional<String> after, int limit)
@@ -27,25 +27,25 @@ public final class QueueClient {
                 Optional.of("limit=" + limit),
                 parameter("domain", domain),
                 parameter("after", after)));
-    String answer = node.call("GET", "/v1/queue" + query);
-    return AdminJson.readResponse(answer, QueueMessage.Page.class);
+    String response = connection.call("GET", "/v1/queue" + query);
+    return AdminJson.readResponse(response, QueueMessage.Page.class);
   }
 
   public QueueMessage message(String id) throws CommandFailedException {
-    String answer = node.call("GET", "/v1/queue/" + segment(id));
-    return AdminJson.readResponse(answer, QueueMessage.class);
+    String response = connection.call("GET", "/v1/queue/" + segment(id));
+    return AdminJson.readResponse(response, QueueMessage.class);
   }
 
-  /** Changes a message that waits. */
+  /** Changes one queued message. */
   public QueueAdmin.Changed change(QueueAdmin.Change change, String id)
       throws CommandFailedException {
-    String path = "/v1/queue/" + segment(id) + "/" + word(change);
-    return AdminJson.readResponse(node.call("POST", path), QueueAdmin.Changed.class);
+    String path = "/v1/queue/" + segment(id) + "/" + pathSegment(change);
+    return AdminJson.readResponse(connection.call("POST", path), QueueAdmin.Changed.class);
   }
 
   /**
-   * Changes all messages, a domain's, or those that an account submitted; one request after the
-   * other until that is done.
+   * Changes all queued messages, those for one destination, or those that an account submitted.
+   * Sends as many requests as needed.
    */
   public QueueAdmin.Changed changeAll(
       QueueAdmin.Change change, Optional<String> domain, Optional<String> submitter)
@@ -61,23 +61,23 @@ public final class QueueClient {
                   parameter("domain", domain),
                   parameter("submitter", submitter),
                   parameter("after", after)));
-      String path = "/v1/queue/" + word(change) + query;
-      QueueAdmin.Changed some =
-          AdminJson.readResponse(node.call("POST", path), QueueAdmin.Changed.class);
-      changed += some.changed();
-      busy += some.busy();
-      silent += some.silent();
-      after = some.next();
+      String path = "/v1/queue/" + pathSegment(change) + query;
+      QueueAdmin.Changed batch =
+          AdminJson.readResponse(connection.call("POST", path), QueueAdmin.Changed.class);
+      changed += batch.changed();
+      busy += batch.busy();
+      silent += batch.silent();
+      after = batch.next();
     } while (after.isPresent());
     return new QueueAdmin.Changed(changed, busy, after, silent);
   }
 
   public QueueMessage.Page trace(String message) throws CommandFailedException {
-    String answer = node.call("GET", "/v1/trace?message=" + segment(message));
-    return AdminJson.readResponse(answer, QueueMessage.Page.class);
+    String response = connection.call("GET", "/v1/trace?message=" + segment(message));
+    return AdminJson.readResponse(response, QueueMessage.Page.class);
   }
 
-  private static String word(QueueAdmin.Change change) {
+  private static String pathSegment(QueueAdmin.Change change) {
     return change.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -8,29 +8,29 @@ import java.util.Map;
 
 /** The admin API client for an account's allow and block lists. */
 public final class SenderListsClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  SenderListsClient(AdminConnection node) {
-    this.node = node;
+  SenderListsClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
-  /** Addresses and domains. */
+  /** An account's allowed and blocked senders, as addresses or domains. */
   public record Lists(List<String> allowed, List<String> blocked) {}
 
   public Lists lists(String account) throws CommandFailedException {
-    return AdminJson.readResponse(node.call("GET", path(account)), Lists.class);
+    return AdminJson.readResponse(connection.call("GET", path(account)), Lists.class);
   }
 
   public void allow(String account, String sender) throws CommandFailedException {
-    node.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "allowed"));
+    connection.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "allowed"));
   }
 
   public void block(String account, String sender) throws CommandFailedException {
-    node.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "blocked"));
+    connection.call("PUT", path(account) + "/" + segment(sender), Map.of("list", "blocked"));
   }
 
   public void remove(String account, String sender) throws CommandFailedException {
-    node.call("DELETE", path(account) + "/" + segment(sender));
+    connection.call("DELETE", path(account) + "/" + segment(sender));
   }
 
   private static String path(String account) {

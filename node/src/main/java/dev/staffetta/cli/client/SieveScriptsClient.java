@@ -8,56 +8,58 @@ import java.util.Map;
 
 /** The admin API client for an account's Sieve scripts. */
 public final class SieveScriptsClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  SieveScriptsClient(AdminConnection node) {
-    this.node = node;
+  SieveScriptsClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   /**
-   * A script that is kept.
+   * A stored script, without its text.
    *
-   * @param size in octets
+   * @param size in bytes
    */
   public record ScriptSummary(String name, boolean active, int size) {}
 
-  /** The same with its text. */
+  /** A stored script with its text. */
   public record ScriptDetails(String name, boolean active, String text) {}
 
   public List<ScriptSummary> list(String account) throws CommandFailedException {
     return List.of(
-        AdminJson.readResponse(node.call("GET", rulesOf(account)), ScriptSummary[].class));
+        AdminJson.readResponse(
+            connection.call("GET", scriptsPath(account)), ScriptSummary[].class));
   }
 
   public ScriptDetails show(String account, String name) throws CommandFailedException {
-    return AdminJson.readResponse(node.call("GET", rulesOf(account, name)), ScriptDetails.class);
+    return AdminJson.readResponse(
+        connection.call("GET", scriptsPath(account, name)), ScriptDetails.class);
   }
 
   public void put(String account, String name, String text) throws CommandFailedException {
-    node.call("PUT", rulesOf(account, name), Map.of("text", text));
+    connection.call("PUT", scriptsPath(account, name), Map.of("text", text));
   }
 
   public void remove(String account, String name) throws CommandFailedException {
-    node.call("DELETE", rulesOf(account, name));
+    connection.call("DELETE", scriptsPath(account, name));
   }
 
   public void activate(String account, String name) throws CommandFailedException {
-    node.call("PUT", activeOf(account), Map.of("name", name));
+    connection.call("PUT", activeScriptPath(account), Map.of("name", name));
   }
 
   public void deactivate(String account) throws CommandFailedException {
-    node.call("DELETE", activeOf(account));
+    connection.call("DELETE", activeScriptPath(account));
   }
 
-  private static String rulesOf(String account) {
+  private static String scriptsPath(String account) {
     return "/v1/accounts/" + segment(account) + "/rules";
   }
 
-  private static String rulesOf(String account, String name) {
-    return rulesOf(account) + "/" + segment(name);
+  private static String scriptsPath(String account, String name) {
+    return scriptsPath(account) + "/" + segment(name);
   }
 
-  private static String activeOf(String account) {
+  private static String activeScriptPath(String account) {
     return "/v1/accounts/" + segment(account) + "/active-rules";
   }
 }

@@ -9,12 +9,12 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.stream.Stream;
 
-/** The admin API client for deleted mail and removed accounts. Each call does one page. */
+/** The admin API client for deleted mail and removed accounts. Each call processes one page. */
 public final class UndeleteClient {
-  private final AdminConnection node;
+  private final AdminConnection connection;
 
-  UndeleteClient(AdminConnection node) {
-    this.node = node;
+  UndeleteClient(AdminConnection connection) {
+    this.connection = connection;
   }
 
   public UndeleteRoutes.ListResponse list(String address, UndeleteRoutes.UndeleteBody request)
@@ -27,20 +27,21 @@ public final class UndeleteClient {
                 parameter("replaced-drafts", request.replacedDrafts().map(String::valueOf)),
                 parameter("after", request.after())));
     return AdminJson.readResponse(
-        node.call("GET", path(address, "deleted") + query), UndeleteRoutes.ListResponse.class);
+        connection.call("GET", path(address, "deleted") + query),
+        UndeleteRoutes.ListResponse.class);
   }
 
   public UndeleteRoutes.UndeleteResponse undelete(
       String address, UndeleteRoutes.UndeleteBody request) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call(
+        connection.call(
             "POST", path(address, "undelete"), BodyPublishers.ofString(AdminJson.write(request))),
         UndeleteRoutes.UndeleteResponse.class);
   }
 
   public UndeleteRoutes.PurgeResponse purge(String address) throws CommandFailedException {
     return AdminJson.readResponse(
-        node.call("POST", path(address, "purge")), UndeleteRoutes.PurgeResponse.class);
+        connection.call("POST", path(address, "purge")), UndeleteRoutes.PurgeResponse.class);
   }
 
   private static String path(String address, String operation) {

@@ -21,27 +21,28 @@ import java.util.stream.Collectors;
 record ClusterDiagnosis(ClusterStatus status) {
   private static final int DEFAULT_REPLICAS = 3;
 
-  /** Nodes that are as they are meant to be. */
-  private static final Set<String> GOOD_STATES = Set.of("up", "draining", "removing", "removed");
+  /** Node states that are not reported as problems. */
+  private static final Set<String> HEALTHY_STATES = Set.of("up", "draining", "removing", "removed");
 
-  /** Nodes of which nothing is heard. */
+  /** The states of nodes that do not respond. */
   private static final Set<String> MISSING_STATES = Set.of("down", "unreachable", "silent");
 
-  /** Everything; nothing: the cluster is well. */
+  /** All problems; empty if the cluster is healthy. */
   List<String> all() {
     List<String> all = new ArrayList<>();
     status.nodes().stream()
-        .filter(node -> !GOOD_STATES.contains(node.state()))
+        .filter(node -> !HEALTHY_STATES.contains(node.state()))
         .forEach(node -> all.add(describe(node)));
     all.addAll(outage());
-    all.addAll(without(p -> !p.state().equals("ready") && hasMajority(p), PartitionStatus::state));
+    all.addAll(
+        describeMatching(p -> !p.state().equals("ready") && hasQuorum(p), PartitionStatus::state));
     all.addAll(missingReplicas());
-    all.addAll(illReplicas());
+    all.addAll(unhealthyReplicas());
     all.addAll(newReplicas());
     return all;
   }
 
-  /** What a healthy status does not promise in a cluster with too few nodes or zones. */
+  /** A warning that a healthy cluster has too few nodes or zones to tolerate a failure, if so. */
   Optional<String> caveat() {
     return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
         ? Optional.of(
@@ -50,7 +51,10 @@ record ClusterDiagnosis(ClusterStatus status) {
         : zoneRisks().stream().reduce((one, other) -> one + "; " + other);
   }
 
-  /** The nodes whose clocks are not trusted. They serve mail, so these are only warnings. */
+  /**
+   * A warning for each node whose clock is not trusted. Such nodes still serve mail, so these are
+   * not problems.
+   */
   List<String> clockWarnings() {
     return status.nodes().stream()
         .filter(node -> node.clockOffsetSeconds() != 0)
@@ -66,7 +70,7 @@ record ClusterDiagnosis(ClusterStatus status) {
         .toList();
   }
 
-  /** The partitions that would lose their quorum with a single zone. */
+  /** Describes the partitions that would lose their quorum if a single zone failed. */
   private List<String> zoneRisks() {
     Map<String, String> zones = new TreeMap<>();
     status
@@ -86,11 +90,18 @@ record ClusterDiagnosis(ClusterStatus status) {
               });
     }
     return byZone.entrySet().stream()
-        .map(entry -> numbers(entry.getValue()) + " would have no quorum without " + entry.getKey())
+        .map(
+            entry ->
+                formatPartitions(entry.getValue())
+                    + " would have no quorum without "
+                    + entry.getKey())
         .toList();
   }
 
-  /** Copies to nodes that are listed among a partition's replicas only when they have it all. */
+  /**
+   * Describes replicas that are still being copied; a partition lists them only once they are
+   * complete.
+   */
   private List<String> newReplicas() {
     return status.moves().stream()
         .filter(move -> move.what().startsWith("copying to "))
@@ -106,15 +117,18 @@ record ClusterDiagnosis(ClusterStatus status) {
         .anyMatch(replica -> replica.node().equals(node));
   }
 
-  /** Why partitions take nothing, and the two ways out of it; nothing: each has its majority. */
+  /**
+   * Describes the partitions without a quorum, and the two ways to recover; empty if every
+   * partition has a quorum.
+   */
   List<String> outage() {
-    List<PartitionStatus> stuck =
-        status.partitions().stream().filter(partition -> !hasMajority(partition)).toList();
-    if (stuck.isEmpty()) {
+    List<PartitionStatus> withoutQuorum =
+        status.partitions().stream().filter(partition -> !hasQuorum(partition)).toList();
+    if (withoutQuorum.isEmpty()) {
       return List.of();
     }
     Set<String> names =
-        stuck.stream()
+        withoutQuorum.stream()
             .flatMap(partition -> partition.replicas().stream())
             .map(ReplicaStatus::node)
             .filter(this::isMissing)
@@ -122,10 +136,10 @@ record ClusterDiagnosis(ClusterStatus status) {
     String missing =
         status.nodes().stream()
             .filter(node -> names.contains(node.name()))
-            .map(node -> node.name() + since(node))
+            .map(node -> node.name() + lastSeenSuffix(node))
             .collect(Collectors.joining(", "));
     return List.of(
-        numbers(stuck)
+        formatPartitions(withoutQuorum)
             + " without a quorum of replicas, so mail cannot be received or read there; missing: "
             + missing,
         "restart enough of the missing nodes, with their data, and service resumes"
@@ -136,9 +150,9 @@ record ClusterDiagnosis(ClusterStatus status) {
             + " they failed is lost, and so are partitions that it has no replica of");
   }
 
-  private boolean hasMajority(PartitionStatus partition) {
-    long there = partition.replicas().stream().filter(r -> !isMissing(r.node())).count();
-    return partition.replicas().isEmpty() || 2 * there > partition.replicas().size();
+  private boolean hasQuorum(PartitionStatus partition) {
+    long available = partition.replicas().stream().filter(r -> !isMissing(r.node())).count();
+    return partition.replicas().isEmpty() || 2 * available > partition.replicas().size();
   }
 
   private boolean isMissing(String name) {
@@ -150,10 +164,10 @@ record ClusterDiagnosis(ClusterStatus status) {
     return node.state().equals("disk slow")
         ? "the data disk of %s is slow or hangs, so other nodes lead in its place; check the disk and the kernel log"
             .formatted(node.name())
-        : node.name() + " is " + node.state() + since(node);
+        : node.name() + " is " + node.state() + lastSeenSuffix(node);
   }
 
-  private static String since(NodeStatus node) {
+  private static String lastSeenSuffix(NodeStatus node) {
     return node.lastHeard()
         .filter(time -> MISSING_STATES.contains(node.state()))
         .map(time -> " (last seen at " + time + ")")
@@ -161,7 +175,8 @@ record ClusterDiagnosis(ClusterStatus status) {
   }
 
   /**
-   * Partitions with fewer replicas than there are nodes to have one, up to the configured number.
+   * Describes the partitions that have fewer replicas than configured, or than the number of nodes
+   * if that is lower.
    */
   List<String> missingReplicas() {
     List<NodeStatus> nodes =
@@ -175,7 +190,7 @@ record ClusterDiagnosis(ClusterStatus status) {
             .max()
             .orElse(DEFAULT_REPLICAS);
     long wanted = Math.min(configured, nodes.size());
-    return without(
+    return describeMatching(
         partition -> partition.replicas().size() < wanted,
         partition ->
             partition.replicas().size()
@@ -185,7 +200,7 @@ record ClusterDiagnosis(ClusterStatus status) {
                 + " that is down");
   }
 
-  private List<String> illReplicas() {
+  private List<String> unhealthyReplicas() {
     return status.partitions().stream()
         .flatMap(
             partition ->
@@ -199,19 +214,20 @@ record ClusterDiagnosis(ClusterStatus status) {
         .toList();
   }
 
-  /** Those of which something is to be said, a line for all of which it is the same. */
-  private List<String> without(
-      Predicate<PartitionStatus> those, java.util.function.Function<PartitionStatus, String> what) {
-    Map<String, List<PartitionStatus>> byWhat =
+  /** Describes the matching partitions, with one line for each distinct description. */
+  private List<String> describeMatching(
+      Predicate<PartitionStatus> filter,
+      java.util.function.Function<PartitionStatus, String> description) {
+    Map<String, List<PartitionStatus>> byDescription =
         status.partitions().stream()
-            .filter(those)
-            .collect(Collectors.groupingBy(what, TreeMap::new, Collectors.toList()));
-    return byWhat.entrySet().stream()
-        .map(entry -> numbers(entry.getValue()) + ": " + entry.getKey())
+            .filter(filter)
+            .collect(Collectors.groupingBy(description, TreeMap::new, Collectors.toList()));
+    return byDescription.entrySet().stream()
+        .map(entry -> formatPartitions(entry.getValue()) + ": " + entry.getKey())
         .toList();
   }
 
-  private String numbers(List<PartitionStatus> partitions) {
+  private String formatPartitions(List<PartitionStatus> partitions) {
     if (partitions.size() == status.partitions().size()) {
       return "all partitions";
     }

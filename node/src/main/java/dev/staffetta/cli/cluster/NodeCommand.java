@@ -45,10 +45,10 @@ public final class NodeCommand implements Runnable {
       name = "list",
       description = "List nodes with their replicas, disk usage and data moves in progress.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    ClusterStatus status = access.client().status();
+    ClusterStatus status = api.client().status();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(
@@ -71,10 +71,10 @@ public final class NodeCommand implements Runnable {
         "LOAD is the mean number of running reads, writes and searches over the last minute."
       })
   void top(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    List<LoadRoutes.AccountLoadBody> accounts = access.client().policy().busiestAccounts();
+    List<LoadRoutes.AccountLoadBody> accounts = api.client().policy().busiestAccounts();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(accounts));
@@ -103,7 +103,7 @@ public final class NodeCommand implements Runnable {
             + " has it can read all mail."
       })
   void invite(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--name",
               paramLabel = "NAME",
@@ -111,22 +111,22 @@ public final class NodeCommand implements Runnable {
                   "Name of the new node. Default: the first unused of node1, node2 and so on.")
           Optional<String> name)
       throws CommandFailedException {
-    NodeInvitation invited = access.client().inviteNode(name);
+    NodeInvitation invitation = api.client().inviteNode(name);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Run this once on the new machine within %d minutes; it will join as %s:%n",
-        invited.minutes(), invited.node());
-    out.println("  staffetta setup --join " + invited.invitation());
-    if (invited.others().orElse(0) > 0) {
+        invitation.minutes(), invitation.node());
+    out.println("  staffetta setup --join " + invitation.invitation());
+    if (invitation.others().orElse(0) > 0) {
       out.printf(
           "Earlier invitations are still valid for other machines; the first to join"
               + " becomes %s.%n",
-          invited.node());
+          invitation.node());
     }
     out.flush();
   }
 
-  /** Nodes as rows. */
+  /** Formats the nodes as table rows, with a header row. */
   static List<List<String>> table(List<NodeStatus> nodes) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
@@ -148,7 +148,7 @@ public final class NodeCommand implements Runnable {
     return withZones(rows, nodes);
   }
 
-  /** Adds a last column to a header and a row for each node, if any node has a zone. */
+  /** Appends a ZONE column to a table of nodes, if any node has a zone. */
   static List<List<String>> withZones(List<List<String>> rows, List<NodeStatus> nodes) {
     List<String> column = new ArrayList<>(nodes.stream().map(NodeCommand::zone).toList());
     if (column.stream().allMatch(String::isEmpty)) {
@@ -166,37 +166,37 @@ public final class NodeCommand implements Runnable {
         .orElse("");
   }
 
-  /** How evenly what there is lies on the nodes. */
+  /** Prints how evenly replicas, leadership and data are spread over the nodes. */
   static void printBalance(PrintWriter out, List<BalanceStatus> spread) {
     if (!spread.isEmpty()) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("SPREAD", "MOST", "ON", "MEAN", "OVER MEAN"));
-      for (BalanceStatus one : spread) {
-        boolean isBytes = one.of().equals("bytes");
+      for (BalanceStatus balance : spread) {
+        boolean isBytes = balance.of().equals("bytes");
         rows.add(
             List.of(
-                one.of(),
-                isBytes ? QuantityFormat.bytes(one.most()) : Long.toString(one.most()),
-                one.node(),
+                balance.of(),
+                isBytes ? QuantityFormat.bytes(balance.most()) : Long.toString(balance.most()),
+                balance.node(),
                 isBytes
-                    ? QuantityFormat.bytes(Math.round(one.mean()))
-                    : String.format(Locale.ROOT, "%.1f", one.mean()),
-                String.format(Locale.ROOT, "%.1f %%", one.overMean())));
+                    ? QuantityFormat.bytes(Math.round(balance.mean()))
+                    : String.format(Locale.ROOT, "%.1f", balance.mean()),
+                String.format(Locale.ROOT, "%.1f %%", balance.overMean())));
       }
       out.println();
       TablePrinter.print(out, rows);
     }
   }
 
-  /** What is being moved, if anything is. */
+  /** Prints the moves in progress, if any. */
   static void printMoves(PrintWriter out, List<MoveStatus> moves) {
     if (!moves.isEmpty()) {
       out.println();
-      moves.forEach(move -> out.println("moving: " + sentence(move)));
+      moves.forEach(move -> out.println("moving: " + describe(move)));
     }
   }
 
-  private static String sentence(MoveStatus move) {
+  private static String describe(MoveStatus move) {
     return move.ofBytes() == 0
         ? move.what()
         : "partition "
@@ -218,13 +218,13 @@ public final class NodeCommand implements Runnable {
             + " to finish. If this command is interrupted, the drain continues."
       })
   void drain(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
       @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
-    tell(access.client().drainNode(name));
+    printLine(api.client().drainNode(name));
     if (!isBrief) {
-      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitDrained(name);
+      new NodeProgressPrinter(api, spec.commandLine().getOut()).awaitDrained(name);
     }
   }
 
@@ -232,10 +232,10 @@ public final class NodeCommand implements Runnable {
       name = "resume",
       description = "Return a drained or removed node to service, or cancel its removal.")
   void resume(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The node.") String name)
       throws CommandFailedException {
-    tell(access.client().resumeNode(name));
+    printLine(api.client().resumeNode(name));
   }
 
   @Command(
@@ -246,7 +246,7 @@ public final class NodeCommand implements Runnable {
             + " finish. If this command is interrupted, the removal continues."
       })
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
       @Option(
               names = "--force",
@@ -256,9 +256,9 @@ public final class NodeCommand implements Runnable {
           boolean force,
       @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
-    tell(access.client().removeNode(name, force));
+    printLine(api.client().removeNode(name, force));
     if (!isBrief) {
-      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitRemoved(name);
+      new NodeProgressPrinter(api, spec.commandLine().getOut()).awaitRemoved(name);
     }
   }
 
@@ -269,13 +269,13 @@ public final class NodeCommand implements Runnable {
         "Whatever has expired by that clock is then erased. Applies to all nodes that use the data directory, or to the node given by --url;"
             + " the other nodes follow once half of them are confirmed."
       })
-  void confirmClock(@Mixin AdminApiOptions access) throws CommandFailedException {
-    for (AdminClient node : access.reachableClients()) {
-      tell("confirmed: it is " + node.confirmClock());
+  void confirmClock(@Mixin AdminApiOptions api) throws CommandFailedException {
+    for (AdminClient node : api.reachableClients()) {
+      printLine("confirmed: it is " + node.confirmClock());
     }
   }
 
-  private void tell(String line) {
+  private void printLine(String line) {
     spec.commandLine().getOut().println(line);
     spec.commandLine().getOut().flush();
   }

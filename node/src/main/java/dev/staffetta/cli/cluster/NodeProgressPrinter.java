@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 
 /** Polls a node that is being drained or removed, and prints its progress each second. */
 final class NodeProgressPrinter {
-  private final AdminApiOptions access;
+  private final AdminApiOptions api;
   private final PrintWriter out;
 
-  NodeProgressPrinter(AdminApiOptions access, PrintWriter out) {
-    this.access = access;
+  NodeProgressPrinter(AdminApiOptions api, PrintWriter out) {
+    this.api = api;
     this.out = out;
   }
 
@@ -39,12 +39,12 @@ final class NodeProgressPrinter {
   }
 
   private void await(
-      String name, Predicate<NodeStatus> isDone, Function<NodeStatus, String> sentence)
+      String name, Predicate<NodeStatus> isDone, Function<NodeStatus, String> describeProgress)
       throws CommandFailedException {
-    new StatusPoller(access, this::print)
+    new StatusPoller(api, this::print)
         .await(
             status -> node(status, name).filter(isDone).isPresent(),
-            status -> node(status, name).map(node -> sentence.apply(node) + moves(status)));
+            status -> node(status, name).map(node -> describeProgress.apply(node) + moves(status)));
   }
 
   private static Optional<NodeStatus> node(ClusterStatus status, String name) {

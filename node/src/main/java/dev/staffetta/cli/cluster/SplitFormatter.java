@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Describes how far the splitting of partitions is, and what it waits for. */
+/** Describes the progress of partition splits, and what they are waiting for. */
 record SplitFormatter(ClusterStatus status) {
 
   /** Prints nothing unless partitions are splitting or cleaning up. */
@@ -26,7 +26,7 @@ record SplitFormatter(ClusterStatus status) {
             });
   }
 
-  /** One line on the way to a number of partitions. */
+  /** One line of progress towards a target number of partitions. */
   String progress(int target) {
     List<String> obstacles = new ArrayList<>();
     status.partitions().stream()
@@ -43,7 +43,7 @@ record SplitFormatter(ClusterStatus status) {
         + (obstacles.isEmpty() ? "" : "; waiting because " + String.join(", and ", obstacles));
   }
 
-  /** Empty if no partition is cleaning up. */
+  /** Describes the partitions that are cleaning up after a split; empty if there are none. */
   Optional<String> cleanUp() {
     return status
         .split()

@@ -18,7 +18,7 @@ final class StalledReplicaDetector {
 
   private record Progress(long appliedIndex, Instant since) {}
 
-  private final Map<Replica, Progress> behind = new HashMap<>();
+  private final Map<Replica, Progress> laggingReplicas = new HashMap<>();
   private Instant observedAt = Instant.MIN;
 
   /** Records the state of a partition's replicas at this time. */
@@ -27,18 +27,18 @@ final class StalledReplicaDetector {
     for (ReplicaStatus status : partition.replicas()) {
       Replica replica = new Replica(partition.number(), status.node());
       if (status.state().equals("behind")) {
-        behind.merge(
+        laggingReplicas.merge(
             replica,
             new Progress(status.appliedIndex(), now),
             (before, latest) -> before.appliedIndex() == latest.appliedIndex() ? before : latest);
       } else {
-        behind.remove(replica);
+        laggingReplicas.remove(replica);
       }
     }
   }
 
   boolean isStalled(PartitionStatus partition, ReplicaStatus status) {
-    Progress progress = behind.get(new Replica(partition.number(), status.node()));
+    Progress progress = laggingReplicas.get(new Replica(partition.number(), status.node()));
     return progress != null && !progress.since().plus(TIMEOUT).isAfter(observedAt);
   }
 }

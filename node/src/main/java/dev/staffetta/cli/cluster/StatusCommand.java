@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
           + " one node can be stopped now."
     })
 public final class StatusCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     ClusterStatus status = client.status();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
@@ -131,9 +131,9 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * All that is told, as one object.
+   * The JSON output.
    *
-   * @param postmasters null in JSON while nobody can tell
+   * @param postmasters null in JSON if they cannot be queried now
    */
   private record StatusOutput(
       @JsonUnwrapped ClusterStatus status, Optional<PostmasterLookup.PostmasterList> postmasters) {}
@@ -141,19 +141,19 @@ public final class StatusCommand implements Callable<Integer> {
   private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
     try {
       return Optional.of(client.domains().postmasters());
-    } catch (CommandFailedException notNow) {
+    } catch (CommandFailedException unavailable) {
       return Optional.empty();
     }
   }
 
-  /** What waits for other servers, if anybody can tell. */
-  private static void printQueue(PrintWriter out, Optional<QueueStatus> known) {
+  /** Prints a summary of the outbound queue, or that it is unknown. */
+  private static void printQueue(PrintWriter out, Optional<QueueStatus> queueStatus) {
     out.println();
-    if (known.isEmpty()) {
+    if (queueStatus.isEmpty()) {
       out.println("outbound queue: currently unknown");
       return;
     }
-    QueueStatus queue = known.get();
+    QueueStatus queue = queueStatus.get();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("WAITING FOR", "MESSAGES", "RECIPIENTS", "HELD", "OLDEST"));
     rows.add(
@@ -171,18 +171,18 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static List<String> row(DestinationStatus waiting) {
+  private static List<String> row(DestinationStatus summary) {
     return List.of(
-        waiting.destination(),
-        Long.toString(waiting.messages()),
-        Long.toString(waiting.recipients()),
-        Long.toString(waiting.held()),
-        waiting.messages() == 0
+        summary.destination(),
+        Long.toString(summary.messages()),
+        Long.toString(summary.recipients()),
+        Long.toString(summary.held()),
+        summary.messages() == 0
             ? "-"
-            : QuantityFormat.duration(Duration.ofSeconds(waiting.oldestSeconds())));
+            : QuantityFormat.duration(Duration.ofSeconds(summary.oldestSeconds())));
   }
 
-  /** Each replica, with what it has still to take. */
+  /** Formats a partition's replicas, each with its state and lag. */
   private static String replicas(PartitionStatus partition) {
     return partition.replicas().stream()
         .map(

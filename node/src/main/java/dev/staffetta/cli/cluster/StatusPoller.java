@@ -13,15 +13,19 @@ import java.util.function.Predicate;
 final class StatusPoller {
   private static final long POLL_MILLIS = 1_000;
 
-  /** Nodes may come and go meanwhile; so long without any answer is too long. */
+  /** How long to keep polling without a response; nodes may restart during the operation. */
   private static final Duration NO_RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
-  private final AdminApiOptions access;
+  private final AdminApiOptions api;
   private final Consumer<String> onProgress;
 
-  /** With a listener that is told each description of the progress that differs from the last. */
-  StatusPoller(AdminApiOptions access, Consumer<String> onProgress) {
-    this.access = access;
+  /**
+   * Creates a poller.
+   *
+   * @param onProgress receives each progress description that differs from the previous one
+   */
+  StatusPoller(AdminApiOptions api, Consumer<String> onProgress) {
+    this.api = api;
     this.onProgress = onProgress;
   }
 
@@ -33,21 +37,21 @@ final class StatusPoller {
   ClusterStatus await(
       Predicate<ClusterStatus> isDone, Function<ClusterStatus, Optional<String>> progress)
       throws CommandFailedException {
-    long heardAt = System.nanoTime();
+    long lastResponseNanos = System.nanoTime();
     Optional<String> last = Optional.empty();
     while (true) {
       Optional<ClusterStatus> status = status();
       if (status.filter(isDone).isPresent()) {
         return status.get();
       }
-      Optional<String> now = status.flatMap(progress);
-      if (now.isPresent()) {
-        heardAt = System.nanoTime();
-        if (!now.equals(last)) {
-          onProgress.accept(now.get());
-          last = now;
+      Optional<String> description = status.flatMap(progress);
+      if (description.isPresent()) {
+        lastResponseNanos = System.nanoTime();
+        if (!description.equals(last)) {
+          onProgress.accept(description.get());
+          last = description;
         }
-      } else if (System.nanoTime() - heardAt > NO_RESPONSE_TIMEOUT.toNanos()) {
+      } else if (System.nanoTime() - lastResponseNanos > NO_RESPONSE_TIMEOUT.toNanos()) {
         throw new CommandFailedException(
             "no node has responded for a minute; the operation continues in the background");
       }
@@ -57,9 +61,9 @@ final class StatusPoller {
 
   private Optional<ClusterStatus> status() {
     try {
-      return Optional.of(access.client().status());
+      return Optional.of(api.client().status());
     } catch (CommandFailedException unanswered) {
-      // The node that was asked may be the one that goes; another is asked next.
+      // The queried node may be the one that is leaving; the next poll tries another.
       return Optional.empty();
     }
   }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 public final class StoreCommand implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** The states of a replica in which its verification will come to an end. */
+  /** The replica states in which a verification will finish. */
   private static final Set<String> VERIFYING_STATES = Set.of("ready", "behind");
 
   @Spec private CommandSpec spec;
@@ -51,7 +51,7 @@ public final class StoreCommand implements Runnable {
         "Mail keeps flowing, and the work continues if this command is interrupted. The exit code is 1 if damage remains, replicas differ, or a replica could not be verified."
       })
   int verify(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--partition",
               paramLabel = "NUMBER",
@@ -63,7 +63,7 @@ public final class StoreCommand implements Runnable {
           boolean isNotAwaited,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    VerificationRounds started = access.client().verifyStore(partition);
+    VerificationRounds started = api.client().verifyStore(partition);
     PrintWriter out = spec.commandLine().getOut();
     if (isNotAwaited) {
       out.println(isJson ? AdminJson.write(started) : "verification started");
@@ -78,7 +78,7 @@ public final class StoreCommand implements Runnable {
     Set<Integer> printed = new HashSet<>();
     StalledReplicaDetector stalls = new StalledReplicaDetector();
     while (true) {
-      ClusterStatus status = access.client().status();
+      ClusterStatus status = api.client().status();
       status.partitions().forEach(p -> stalls.observe(p, Instant.now()));
       List<PartitionStatus> finished =
           status.partitions().stream()

@@ -26,10 +26,13 @@ import picocli.CommandLine.Spec;
       "Partitions split one at a time, each when all its replicas are ready. Clients stay connected, and no mail is copied. If this command is interrupted, splitting continues; repeat it with --to to follow the progress."
     })
 final class StoreSplitCommand implements Callable<Integer> {
-  /** One status may lack a pending split because the coordinator was slow to answer. */
+  /**
+   * Consecutive polls without a pending split before it counts as cancelled; one status may lack it
+   * because the coordinator was slow.
+   */
   private static final int POLLS_UNTIL_CANCELLED = 5;
 
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(
       names = "--to",
@@ -52,9 +55,9 @@ final class StoreSplitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    SplitTarget split = access.client().splitStore(to);
+    SplitTarget split = api.client().splitStore(to);
     int target = split.target();
-    say(
+    printUnlessJson(
         split.partitions() < target
             ? "splitting %s into %d"
                 .formatted(QuantityFormat.count(split.partitions(), "partition"), target)
@@ -67,8 +70,8 @@ final class StoreSplitCommand implements Callable<Integer> {
                 + QuantityFormat.count(done.partitions().size(), "partition"));
       }
       split = new SplitTarget(done.partitions().size(), target);
-      say("the cluster has " + QuantityFormat.count(split.partitions(), "partition"));
-      new SplitFormatter(done).cleanUp().ifPresent(this::say);
+      printUnlessJson("the cluster has " + QuantityFormat.count(split.partitions(), "partition"));
+      new SplitFormatter(done).cleanUp().ifPresent(this::printUnlessJson);
     }
     if (isJson) {
       print(AdminJson.write(split));
@@ -82,7 +85,7 @@ final class StoreSplitCommand implements Callable<Integer> {
             spec.commandLine().getErr(),
             "splitting continues in the background; 'staffetta store split --to %d' follows it"
                 .formatted(target))) {
-      return new StatusPoller(access, this::say)
+      return new StatusPoller(api, this::printUnlessJson)
           .await(
               status -> isDone(status, target) || isCancelled(status, target),
               status ->
@@ -106,7 +109,7 @@ final class StoreSplitCommand implements Callable<Integer> {
     return pollsWithoutSplit >= POLLS_UNTIL_CANCELLED;
   }
 
-  private void say(String line) {
+  private void printUnlessJson(String line) {
     if (!isJson) {
       print(line);
     }

@@ -29,8 +29,8 @@ public final class TlsCommand implements Runnable {
         "Applies to all nodes that use the data directory, or to the node given by --url."
             + " Run it on each machine of the cluster."
       })
-  void reload(@Mixin AdminApiOptions access) throws CommandFailedException {
-    for (AdminClient node : access.reachableClients()) {
+  void reload(@Mixin AdminApiOptions api) throws CommandFailedException {
+    for (AdminClient node : api.reachableClients()) {
       spec.commandLine().getOut().println(node.reloadTls());
     }
   }

@@ -12,7 +12,7 @@ import java.util.List;
 final class VerificationFormatter {
   private VerificationFormatter() {}
 
-  /** A line for each partition, or one for all while there is nothing to say of any. */
+  /** Prints a line for each partition, or a single line if nothing has been verified yet. */
   static void print(PrintWriter out, List<PartitionStatus> partitions) {
     List<VerificationStatus> all =
         partitions.stream().flatMap(partition -> reports(partition).stream()).toList();
@@ -35,7 +35,7 @@ final class VerificationFormatter {
   static String line(PartitionStatus partition) {
     List<VerificationStatus> reports = reports(partition);
     List<String> facts = new ArrayList<>();
-    // The replica that was verified longest ago counts; ISO times sort as text.
+    // Report the least recently verified replica; ISO times sort as text.
     String oldest =
         reports.stream()
             .map(found -> found.finishedAt().orElse(""))

@@ -38,7 +38,7 @@ public final class AliasCommand implements Runnable {
         "Existing targets are kept unless --replace is given. Prints all targets of the alias."
       })
   void add(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(
               index = "0",
               paramLabel = "ADDRESS",
@@ -54,12 +54,12 @@ public final class AliasCommand implements Runnable {
       @Option(names = "--replace", description = "Replace the existing targets.") boolean replaces)
       throws CommandFailedException {
     if (replaces) {
-      access.client().addresses().setAlias(address, targets);
+      api.client().addresses().setAlias(address, targets);
       return;
     }
-    AliasesClient.Alias now = access.client().addresses().addAlias(address, targets);
-    if (now.targets().size() > Set.copyOf(targets).size()) {
-      spec.commandLine().getOut().println(text(now));
+    AliasesClient.Alias updated = api.client().addresses().addAlias(address, targets);
+    if (updated.targets().size() > Set.copyOf(targets).size()) {
+      spec.commandLine().getOut().println(text(updated));
     }
   }
 
@@ -74,7 +74,7 @@ public final class AliasCommand implements Runnable {
         "Settings that are not given stay as they are. Prints the result."
       })
   void set(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address,
       @Mixin ListOptions options,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
@@ -83,16 +83,16 @@ public final class AliasCommand implements Runnable {
       throw new ParameterException(
           spec.subcommands().get("set"), "give a setting to change, such as --post members");
     }
-    print(access.client().addresses().changeList(address, options.changes()), isJson);
+    print(api.client().addresses().changeList(address, options.changes()), isJson);
   }
 
   @Command(name = "show", description = "Show an alias's targets and list settings.")
   void show(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    print(access.client().addresses().alias(address), isJson);
+    print(api.client().addresses().alias(address), isJson);
   }
 
   private void print(AliasesClient.Alias alias, boolean isJson) {
@@ -116,7 +116,7 @@ public final class AliasCommand implements Runnable {
 
   @Command(name = "list", description = "List aliases, one 'ADDRESS: TARGET, TARGET' per line.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(
               paramLabel = "DOMAIN",
               arity = "0..1",
@@ -131,8 +131,7 @@ public final class AliasCommand implements Runnable {
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
     AtomicBoolean hasBegun = new AtomicBoolean();
-    access
-        .client()
+    api.client()
         .addresses()
         .forEachAlias(
             domain,
@@ -149,9 +148,9 @@ public final class AliasCommand implements Runnable {
 
   @Command(name = "remove", description = "Remove an alias.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address)
       throws CommandFailedException {
-    access.client().addresses().removeAlias(address);
+    api.client().addresses().removeAlias(address);
   }
 }

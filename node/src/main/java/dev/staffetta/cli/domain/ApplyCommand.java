@@ -39,7 +39,7 @@ public final class ApplyCommand implements Callable<Integer> {
   private static final Pattern PROBLEM = Pattern.compile("line (\\d+): (.*)");
 
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
   private boolean isDryRun;
@@ -113,10 +113,13 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  /** The problems of an invalid file are printed as compilers print theirs. */
+  /**
+   * Sends the file. The problems of an invalid file are printed in compiler format, FILE:LINE:
+   * cause.
+   */
   private ApplyResult send(String text) throws CommandFailedException {
     try {
-      return access.client().identities().apply(text, isDryRun, prunes);
+      return api.client().identities().apply(text, isDryRun, prunes);
     } catch (CommandFailedException refused) {
       if (!PROBLEM.matcher(refused.getMessage()).lookingAt()) {
         throw refused;

@@ -31,7 +31,7 @@ final class DmarcReportsCommand implements Callable<Integer> {
   private static final List<String> HEADING =
       List.of("DAY", "BY", "CLIENT", "MAILS", "FROM", "DKIM", "SPF", "DONE");
 
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(
       paramLabel = "NAME",
@@ -46,7 +46,7 @@ final class DmarcReportsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     List<DomainsClient.DmarcReportSummary> reports = new ArrayList<>();
     for (String name :
         domain.isPresent() ? List.of(domain.get()) : client.domains().reportedNames()) {

@@ -34,12 +34,12 @@ final class DomainAliasCommand implements Runnable {
         "It has its own DKIM key and DNS records; see 'staffetta domain records'."
       })
   void add(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ALIAS", description = "The alias domain.") String domain,
       @Parameters(paramLabel = "TARGET", description = "The domain that gets its mail.")
           String target)
       throws CommandFailedException {
-    access.client().identities().linkAliasDomain(domain, target);
+    api.client().identities().linkAliasDomain(domain, target);
     spec.commandLine()
         .getOut()
         .println(
@@ -51,10 +51,10 @@ final class DomainAliasCommand implements Runnable {
       name = "list",
       description = "List a domain's alias domains, or show the target of an alias domain.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    AliasDomainsResponse found = access.client().identities().aliasDomains(domain);
+    AliasDomainsResponse found = api.client().identities().aliasDomains(domain);
     PrintWriter out = spec.commandLine().getOut();
     found.aliasOf().ifPresent(target -> out.println(domain + " -> " + target));
     found.aliasDomains().forEach(alias -> out.println(alias + " -> " + domain));
@@ -64,14 +64,14 @@ final class DomainAliasCommand implements Runnable {
       name = "remove",
       description = "Remove an alias domain with its DKIM keys, and stop accepting mail for it.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--keep-domain",
               description = "Keep it as an ordinary, empty domain with its keys.")
           boolean keepsDomain,
       @Parameters(paramLabel = "ALIAS", description = "The alias domain.") String domain)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     if (!client.identities().unlinkAliasDomain(domain)) {
       throw new CommandFailedException(domain + " is not an alias domain");
     }

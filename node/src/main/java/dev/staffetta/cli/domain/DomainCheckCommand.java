@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     })
 final class DomainCheckCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String name = "";
@@ -45,17 +45,18 @@ final class DomainCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    DomainCheckReport report = access.client().domains().check(name);
+    DomainCheckReport report = api.client().domains().check(name);
     PrintWriter out = spec.commandLine().getOut();
-    boolean isAnswered =
-        report.findings().stream().anyMatch(one -> one.state() != DomainCheckFinding.State.UNKNOWN);
+    boolean hasDnsResponse =
+        report.findings().stream()
+            .anyMatch(finding -> finding.state() != DomainCheckFinding.State.UNKNOWN);
     if (isJson) {
       out.println(AdminJson.write(report));
-    } else if (isAnswered) {
+    } else if (hasDnsResponse) {
       print(report, out);
     }
     out.flush();
-    if (!isAnswered) {
+    if (!hasDnsResponse) {
       throw new CommandFailedException(
           ("cannot check %s because no name server responds: %s; fix the node's DNS access"
                   + " or set other servers in 'relay.dns.servers', then try again")
@@ -72,10 +73,10 @@ final class DomainCheckCommand implements Callable<Integer> {
   private static void print(DomainCheckReport report, PrintWriter out) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("STATE", "RECORD", "NAME", "REMARK"));
-    report.findings().forEach(one -> rows.add(row(one)));
+    report.findings().forEach(finding -> rows.add(row(finding)));
     TablePrinter.print(out, rows);
     List<String> lines =
-        report.findings().stream().flatMap(one -> one.write().stream()).distinct().toList();
+        report.findings().stream().flatMap(finding -> finding.write().stream()).distinct().toList();
     if (!lines.isEmpty()) {
       out.println();
       out.println("Publish these records, replacing any with the same name and type:");
@@ -92,9 +93,9 @@ final class DomainCheckCommand implements Callable<Integer> {
 
   private static List<String> row(DomainCheckFinding finding) {
     String state = finding.state().name().toLowerCase(Locale.ROOT);
-    boolean isRight = finding.state() == DomainCheckFinding.State.RIGHT;
+    boolean isCorrect = finding.state() == DomainCheckFinding.State.RIGHT;
     return List.of(
-        isRight || finding.needed() ? state : state + " (recommended)",
+        isCorrect || finding.needed() ? state : state + " (recommended)",
         finding.what(),
         finding.name(),
         finding.remark());

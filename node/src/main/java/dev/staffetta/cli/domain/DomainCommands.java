@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       DmarcReportsCommand.class
     })
 public final class DomainCommands implements Runnable {
-  private static final int MAX_TXT_STRING = 255;
+  private static final int MAX_TXT_STRING_LENGTH = 255;
 
   @Spec private CommandSpec spec;
 
@@ -48,16 +48,16 @@ public final class DomainCommands implements Runnable {
 
   @Command(name = "add", description = "Add a domain and show who receives its postmaster mail.")
   void add(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain, such as example.com.")
           String name)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     client.domains().add(name);
     PrintWriter out = spec.commandLine().getOut();
     try {
       out.println(PostmasterFormatter.line(client.domains().postmaster(name)));
-    } catch (CommandFailedException notNow) {
+    } catch (CommandFailedException unavailable) {
       out.println("postmaster@" + name + ": currently unknown");
     }
   }
@@ -70,7 +70,7 @@ public final class DomainCommands implements Runnable {
             + " first account receives the mail."
       })
   void postmaster(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(index = "0", paramLabel = "NAME", description = "The domain.") String name,
       @Parameters(
               index = "1..*",
@@ -79,7 +79,7 @@ public final class DomainCommands implements Runnable {
               description = "The new recipients. They replace the current ones.")
           List<String> targets)
       throws CommandFailedException {
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     if (targets != null && !targets.isEmpty()) {
       client.addresses().setAlias("postmaster@" + name, targets);
     }
@@ -90,14 +90,14 @@ public final class DomainCommands implements Runnable {
 
   @Command(name = "list", description = "List domains, one per line.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--prefix",
               paramLabel = "TEXT",
               description = "List only the names that begin with this.")
           Optional<String> prefix)
       throws CommandFailedException {
-    access.client().domains().forEach(prefix, spec.commandLine().getOut()::println);
+    api.client().domains().forEach(prefix, spec.commandLine().getOut()::println);
   }
 
   @Command(
@@ -107,7 +107,7 @@ public final class DomainCommands implements Runnable {
         "A new domain has an RSA key already, which --list shows; --rotate replaces it safely. A domain's first key for an algorithm is active immediately; later keys must be activated."
       })
   void dkim(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name,
       @Option(
               names = "--selector",
@@ -120,39 +120,39 @@ public final class DomainCommands implements Runnable {
               defaultValue = "rsa",
               description = "rsa (2048 bits; the default) or ed25519.")
           String algorithm,
-      @ArgGroup DkimAction given)
+      @ArgGroup DkimAction actionOptions)
       throws CommandFailedException {
-    // Picocli leaves a group out that no option of was given.
-    Optional<DkimAction> wish = Optional.ofNullable(given);
-    AdminClient client = access.client();
+    // Picocli passes null for a group if none of its options was given.
+    Optional<DkimAction> action = Optional.ofNullable(actionOptions);
+    AdminClient client = api.client();
     PrintWriter out = spec.commandLine().getOut();
-    if (wish.isEmpty()) {
+    if (action.isEmpty()) {
       DomainsClient.DkimKey key = client.domains().addDkimKey(name, selector, algorithm);
-      out.println(record(key));
+      out.println(zoneFileLine(key));
       out.println(
           key.active()
               ? "; active now: publish this record"
               : "; activate with: staffetta domain dkim %s --activate %s"
                   .formatted(name, key.selector()));
-    } else if (wish.get().remove.isPresent()) {
+    } else if (action.get().remove.isPresent()) {
       List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
-      client.domains().removeDkimKey(name, wish.get().remove.get());
-      printDeactivatedKeys(name, before, wish.get().remove.get(), true);
-    } else if (wish.get().activate.isPresent()) {
+      client.domains().removeDkimKey(name, action.get().remove.get());
+      printDeactivatedKeys(name, before, action.get().remove.get(), true);
+    } else if (action.get().activate.isPresent()) {
       List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
-      client.domains().activateDkimKey(name, wish.get().activate.get());
-      printDeactivatedKeys(name, before, wish.get().activate.get(), false);
-    } else if (wish.get().rotate || wish.get().rotation) {
-      printRotation(client.policy().dkimRotation(name, wish.get().rotate), out);
-    } else if (wish.get().list) {
+      client.domains().activateDkimKey(name, action.get().activate.get());
+      printDeactivatedKeys(name, before, action.get().activate.get(), false);
+    } else if (action.get().rotate || action.get().rotation) {
+      printRotation(client.policy().dkimRotation(name, action.get().rotate), out);
+    } else if (action.get().list) {
       for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
-        out.println(record(key) + (key.active() ? " ; signs" : " ; does not sign"));
+        out.println(zoneFileLine(key) + (key.active() ? " ; signs" : " ; does not sign"));
       }
     }
   }
 
   private static void printRotation(PolicyClient.Rotation rotation, PrintWriter out) {
-    rotation.pending().forEach(key -> out.println(record(key)));
+    rotation.pending().forEach(key -> out.println(zoneFileLine(key)));
     if (!rotation.pending().isEmpty()) {
       out.println("; publish the above; the new key signs once its record is found in DNS");
     } else if (rotation.retiring().isEmpty()) {
@@ -166,14 +166,15 @@ public final class DomainCommands implements Runnable {
     rotation.nextRotation().ifPresent(time -> out.println("; the next rotation starts at " + time));
   }
 
-  /** Tells what stops to sign when a key begins to, or goes. */
+  /** Prints which keys stop signing because a key is activated or removed. */
   private void printDeactivatedKeys(
       String domain, List<DomainsClient.DkimKey> before, String selector, boolean isRemoved) {
     List<DomainsClient.DkimKey> changed =
         before.stream().filter(key -> key.selector().equals(selector)).toList();
     for (DomainsClient.DkimKey key : before) {
-      boolean isAlike = changed.stream().anyMatch(one -> one.algorithm().equals(key.algorithm()));
-      if (key.active() && isAlike && key.selector().equals(selector) == isRemoved) {
+      boolean hasSameAlgorithm =
+          changed.stream().anyMatch(one -> one.algorithm().equals(key.algorithm()));
+      if (key.active() && hasSameAlgorithm && key.selector().equals(selector) == isRemoved) {
         spec.commandLine()
             .getOut()
             .println(
@@ -186,7 +187,7 @@ public final class DomainCommands implements Runnable {
     }
   }
 
-  /** Something else than a new key. */
+  /** The options that select an action other than generating a key. */
   static final class DkimAction {
     @Option(names = "--list", description = "List the domain's keys.")
     private boolean list;
@@ -210,11 +211,14 @@ public final class DomainCommands implements Runnable {
     private Optional<String> remove = Optional.empty();
   }
 
-  /** A line for a zone file; a string in it has 255 octets at most (RFC 1035 3.3). */
-  private static String record(DomainsClient.DkimKey key) {
+  /**
+   * Formats a key's TXT record as a zone file line, split into strings of at most 255 octets (RFC
+   * 1035 3.3).
+   */
+  private static String zoneFileLine(DomainsClient.DkimKey key) {
     StringBuilder line = new StringBuilder(key.name()).append(". IN TXT (");
-    for (int from = 0; from < key.record().length(); from += MAX_TXT_STRING) {
-      int to = Math.min(key.record().length(), from + MAX_TXT_STRING);
+    for (int from = 0; from < key.record().length(); from += MAX_TXT_STRING_LENGTH) {
+      int to = Math.min(key.record().length(), from + MAX_TXT_STRING_LENGTH);
       line.append(" \"").append(key.record(), from, to).append('"');
     }
     return line.append(" )").toString();
@@ -224,9 +228,9 @@ public final class DomainCommands implements Runnable {
       name = "remove",
       description = "Remove a domain and stop accepting mail for it. Remove its accounts first.")
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name)
       throws CommandFailedException {
-    access.client().domains().remove(name);
+    api.client().domains().remove(name);
   }
 }

@@ -48,7 +48,7 @@ final class DomainOidcCommand implements Runnable {
         "'staffetta domain show' lists all oidc- settings. Test them with 'staffetta domain oidc check'."
       })
   void set(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--issuer", paramLabel = "URL", description = "The provider's issuer URL.")
           Optional<String> issuer,
       @Option(
@@ -79,7 +79,7 @@ final class DomainOidcCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "give --issuer and --client-id, or a setting to change");
     }
-    access.client().policy().changeSettings(domain, changes);
+    api.client().policy().changeSettings(domain, changes);
     spec.commandLine()
         .getOut()
         .println(
@@ -94,17 +94,20 @@ final class DomainOidcCommand implements Runnable {
         "The exit code is 1 if nobody could log in."
       })
   int check(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
-    OidcRoutes.OidcCheck check = access.client().policy().checkOidc(domain);
+    OidcRoutes.OidcCheck check = api.client().policy().checkOidc(domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(check));
     } else {
       List<List<String>> rows = new ArrayList<>(List.of(List.of("STATE", "SUBJECT", "REMARK")));
-      check.findings().forEach(one -> rows.add(List.of(one.state(), one.subject(), one.remark())));
+      check
+          .findings()
+          .forEach(
+              finding -> rows.add(List.of(finding.state(), finding.subject(), finding.remark())));
       TablePrinter.print(out, rows);
     }
     out.flush();
@@ -118,7 +121,7 @@ final class DomainOidcCommand implements Runnable {
         "Passwords and app passwords then work without it, even those of users whom it has disabled."
       })
   void remove(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "NAME", description = "The domain.") String domain)
       throws CommandFailedException {
     Map<String, String> changes = new TreeMap<>();
@@ -126,7 +129,7 @@ final class DomainOidcCommand implements Runnable {
         .map(DomainSetting::name)
         .filter(name -> name.startsWith(OidcSettings.PREFIX))
         .forEach(name -> changes.put(name, ""));
-    access.client().policy().changeSettings(domain, changes);
+    api.client().policy().changeSettings(domain, changes);
   }
 
   @Command(
@@ -136,9 +139,9 @@ final class DomainOidcCommand implements Runnable {
         "Its local password works again, so set a new one first with 'staffetta account passwd'."
       })
   void unlink(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    access.client().policy().unlinkOidc(address);
+    api.client().policy().unlinkOidc(address);
   }
 }

@@ -13,33 +13,34 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta domain records}: what to paste into a domain's zone file. */
+/** {@code staffetta domain records}: prints a domain's DNS records in zone file format. */
 @Command(
     name = "records",
     description = "Print all DNS records that a domain needs, in zone file format.")
 public final class DomainRecordsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String name = "";
 
   @Override
   public Integer call() throws CommandFailedException {
-    print(access.client().domains().records(name), spec.commandLine().getOut());
+    print(api.client().domains().records(name), spec.commandLine().getOut());
     return ExitCodes.SUCCESS;
   }
 
   public static void print(DomainZone zone, PrintWriter out) {
     ZoneFileFormatter.format(zone.domain(), zone.records()).forEach(out::println);
-    sayWhoIsSilent(zone.silent(), out);
+    printUnresponsiveNodes(zone.silent(), out);
   }
 
-  private static void sayWhoIsSilent(java.util.List<String> silent, PrintWriter out) {
-    if (!silent.isEmpty()) {
+  private static void printUnresponsiveNodes(
+      java.util.List<String> unresponsiveNodes, PrintWriter out) {
+    if (!unresponsiveNodes.isEmpty()) {
       out.println(
           "; Records for these nodes are missing because the nodes are not responding: "
-              + String.join(", ", silent));
+              + String.join(", ", unresponsiveNodes));
     }
   }
 }

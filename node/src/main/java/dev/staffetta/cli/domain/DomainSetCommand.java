@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
       "The changes are made together, and take effect on all nodes within seconds. 'staffetta domain show' lists the settings."
     })
 final class DomainSetCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
   @Mixin private PasswordInput password;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The domain.")
@@ -54,11 +54,11 @@ final class DomainSetCommand implements Callable<Integer> {
               + domain
               + "' lists the settings");
     }
-    access.client().policy().changeSettings(domain, changes);
+    api.client().policy().changeSettings(domain, changes);
     return ExitCodes.SUCCESS;
   }
 
-  /** The values of arguments like {@code max-accounts=50} by name, in a mutable map. */
+  /** Parses arguments such as {@code max-accounts=50} into a mutable map from name to value. */
   static Map<String, String> parse(CommandSpec spec, List<String> assignments) {
     Map<String, String> changes = new TreeMap<>();
     for (String assignment : assignments) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta domain show}: lists the settings of a domain. */
 @Command(name = "show", description = "Show a domain's settings, and what each of them does.")
 final class DomainShowCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String domain = "";
@@ -32,7 +32,7 @@ final class DomainShowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    PolicyClient client = access.client().policy();
+    PolicyClient client = api.client().policy();
     DomainSettingsRoutes.DomainSettingsBody found = client.settings(domain);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {

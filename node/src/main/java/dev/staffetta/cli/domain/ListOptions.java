@@ -46,12 +46,12 @@ final class ListOptions {
   /** The options that were given, as fields of the admin API. */
   Map<String, Object> changes() {
     Map<String, Object> changes = new HashMap<>();
-    post.ifPresent(who -> changes.put("post", who));
+    post.ifPresent(posting -> changes.put("post", posting));
     Optional.ofNullable(senders)
         .ifPresent(all -> changes.put("senders", all.stream().filter(s -> !s.isBlank()).toList()));
     Optional.ofNullable(addsListId).ifPresent(adds -> changes.put("listId", adds));
     name.ifPresent(text -> changes.put("name", text));
-    Optional.ofNullable(rewritesFrom).ifPresent(does -> changes.put("rewriteFrom", does));
+    Optional.ofNullable(rewritesFrom).ifPresent(rewrites -> changes.put("rewriteFrom", rewrites));
     return changes;
   }
 }

@@ -12,10 +12,10 @@ public final class PostmasterFormatter {
   private PostmasterFormatter() {}
 
   static String line(PostmasterLookup.PostmasterBody postmaster) {
-    return "postmaster@" + postmaster.domain() + ": " + who(postmaster);
+    return "postmaster@" + postmaster.domain() + ": " + recipients(postmaster);
   }
 
-  private static String who(PostmasterLookup.PostmasterBody postmaster) {
+  private static String recipients(PostmasterLookup.PostmasterBody postmaster) {
     if (postmaster.targets().isEmpty()) {
       return "the first account to be created";
     }
@@ -23,24 +23,24 @@ public final class PostmasterFormatter {
         + (postmaster.named() ? "" : " (the first account)");
   }
 
-  /** A table of them, if anybody can tell. */
-  public static void print(PrintWriter out, Optional<PostmasterLookup.PostmasterList> known) {
-    if (known.isEmpty()) {
+  /** Prints a table of postmaster recipients, or that they are unknown. */
+  public static void print(PrintWriter out, Optional<PostmasterLookup.PostmasterList> list) {
+    if (list.isEmpty()) {
       out.println();
       out.println("postmasters: currently unknown");
       return;
     }
-    if (known.get().domains() == 0) {
+    if (list.get().domains() == 0) {
       return;
     }
     out.println();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("DOMAIN", "POSTMASTER"));
-    for (PostmasterLookup.PostmasterBody postmaster : known.get().postmasters()) {
-      rows.add(List.of(postmaster.domain(), who(postmaster)));
+    for (PostmasterLookup.PostmasterBody postmaster : list.get().postmasters()) {
+      rows.add(List.of(postmaster.domain(), recipients(postmaster)));
     }
     TablePrinter.print(out, rows);
-    int others = known.get().domains() - known.get().postmasters().size();
+    int others = list.get().domains() - list.get().postmasters().size();
     if (others > 0) {
       out.println("not shown: " + others + " domains; use 'staffetta domain postmaster NAME'");
     }

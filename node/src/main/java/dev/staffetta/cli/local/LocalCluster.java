@@ -16,31 +16,33 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts, supervises, restarts and stops the node processes of a local cluster. */
 public final class LocalCluster {
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /** Of a partition, where there are nodes enough. */
+  /** The number of replicas per partition, if there are enough nodes. */
   private static final int REPLICAS = 3;
 
-  private final Path directory;
+  private final Path dataDirectory;
   private final PrintWriter out;
   private final List<NodeProcess> nodes = new ArrayList<>();
 
   /**
-   * @param directory of all data, absolute
-   * @param size how many nodes
+   * Creates a cluster without starting it.
+   *
+   * @param dataDirectory the absolute data directory
+   * @param size the number of nodes
    */
-  public LocalCluster(Path directory, int size, PrintWriter out) {
-    this.directory = directory;
+  public LocalCluster(Path dataDirectory, int size, PrintWriter out) {
+    this.dataDirectory = dataDirectory;
     this.out = out;
     for (int number = 1; number <= size; number++) {
-      nodes.add(new NodeProcess(directory, number, size, this::say));
+      nodes.add(new NodeProcess(dataDirectory, number, size, this::printLine));
     }
   }
 
   /**
-   * Starts every node and waits until all have started; fails when one of them ends before it has.
-   * One that dies later is started again. They need not take mail: with little room on the disk, or
-   * drained, people read theirs all the same.
+   * Starts every node and waits until all have started; fails if one exits before that. A node that
+   * dies later is restarted. Nodes need not be ready to accept mail: users can still read theirs
+   * when the disk is nearly full or a node is drained.
    */
   public List<AdminClient> start(String token) throws CommandFailedException {
     for (NodeProcess node : nodes) {
@@ -54,11 +56,11 @@ public final class LocalCluster {
           continue;
         }
         NodeProcess node = nodes.get(i);
-        Optional<NodeProcess.Started> now = node.startedWithin(POLL, token);
-        if (now.isPresent()) {
-          started.put(i, now.get().client());
+        Optional<NodeProcess.Started> startup = node.startedWithin(POLL_INTERVAL, token);
+        if (startup.isPresent()) {
+          started.put(i, startup.get().client());
           node.enableRestart();
-          sayUp(node, now.get());
+          printStarted(node, startup.get());
         } else if (System.nanoTime() > deadline) {
           throw new CommandFailedException(
               node.name()
@@ -68,36 +70,39 @@ public final class LocalCluster {
         }
       }
     }
-    say("Data in " + directory + "; Ctrl-C stops the cluster.");
+    printLine("Data in " + dataDirectory + "; Ctrl-C stops the cluster.");
     return List.copyOf(started.values());
   }
 
   /**
-   * Says when every partition has as many replicas as it will have; waits for that beside all else.
+   * Waits on a background thread until every partition has all its replicas, then prints a message.
    */
   public void reportWhenReplicated(AdminClient client) {
     int wanted = Math.min(REPLICAS, nodes.size());
     if (wanted == 1) {
       return;
     }
-    Thread waiting =
+    Thread waiter =
         new Thread(
             () -> {
               try {
                 while (!isReplicated(client, wanted)) {
                   TimeUnit.SECONDS.sleep(1);
                 }
-                say("Every partition has its " + wanted + " replicas.");
+                printLine("Every partition has its " + wanted + " replicas.");
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
             },
             "wait-for-replicas");
-    waiting.setDaemon(true);
-    waiting.start();
+    waiter.setDaemon(true);
+    waiter.start();
   }
 
-  /** No while nobody can tell, as when the node that is asked starts again. */
+  /**
+   * Whether all partitions have enough ready replicas; false if the status is unavailable, such as
+   * while the queried node restarts.
+   */
   private static boolean isReplicated(AdminClient client, int wanted) {
     try {
       List<PartitionStatus> partitions = client.status().partitions();
@@ -112,29 +117,29 @@ public final class LocalCluster {
     return partition.replicas().stream().filter(replica -> replica.state().equals("ready")).count();
   }
 
-  private void sayUp(NodeProcess node, NodeProcess.Started started) {
-    say(node.name() + " is up, pid " + node.pid());
+  private void printStarted(NodeProcess node, NodeProcess.Started started) {
+    printLine(node.name() + " is up, pid " + node.pid());
     started.status().listeners().stream()
         .map(l -> String.format("  %-12s %s:%d  %s", l.name(), l.host(), l.port(), l.tls()))
-        .forEach(this::say);
-    say(String.format("  %-12s %s", "admin", started.client().url()));
+        .forEach(this::printLine);
+    printLine(String.format("  %-12s %s", "admin", started.client().url()));
     if (!started.client().isReady()) {
-      say("  It is not accepting new mail; run 'staffetta status' for the reason.");
+      printLine("  It is not accepting new mail; run 'staffetta status' for the reason.");
     }
   }
 
-  /** Waits until it is closed. */
+  /** Waits until the cluster is closed. */
   public void awaitEnd() {
     nodes.forEach(NodeProcess::awaitEnd);
   }
 
-  /** Stops all nodes at the same time, in order, and waits for them. May be called twice. */
+  /** Stops all nodes gracefully and concurrently, and waits for them. May be called twice. */
   public void close() {
     nodes.forEach(NodeProcess::stop);
     nodes.forEach(NodeProcess::awaitEnd);
   }
 
-  private synchronized void say(String line) {
+  private synchronized void printLine(String line) {
     out.println(line);
     out.flush();
   }

@@ -15,7 +15,7 @@ public final class LocalNodeSettings {
   private static final int PORTS_PER_NODE = 10_000;
   private static final int WEB_PORT = 443;
 
-  /** By the keys of the section {@code listeners}. */
+  /** The well-known port of each listener, by its key in the {@code listeners} section. */
   private static final Map<String, Integer> WELL_KNOWN_PORTS = new LinkedHashMap<>();
 
   static {
@@ -28,7 +28,7 @@ public final class LocalNodeSettings {
     WELL_KNOWN_PORTS.put("imaps", 993);
     WELL_KNOWN_PORTS.put("sieve", 4190);
     WELL_KNOWN_PORTS.put("web", WEB_PORT);
-    // Not 80, which the admin API has.
+    // Not 80, which the admin API uses.
     WELL_KNOWN_PORTS.put("http", 81);
   }
 
@@ -39,11 +39,11 @@ public final class LocalNodeSettings {
   private LocalNodeSettings() {}
 
   /**
-   * A settings file.
+   * The text of a node's settings file.
    *
-   * @param data directory of the cluster, absolute
-   * @param number of the node, from 1
-   * @param size of the cluster
+   * @param data the cluster's absolute data directory
+   * @param number the node's number, from 1
+   * @param size the number of nodes
    */
   static String of(Path data, int number, int size) {
     StringBuilder text = new StringBuilder();
@@ -75,12 +75,12 @@ public final class LocalNodeSettings {
     return text.append("}\n").toString();
   }
 
-  /** Where a node has the mail page. */
+  /** The URL of a node's webmail. */
   public static String webmailUrl(int number) {
     return "https://localhost:" + (WEB_PORT + number * PORTS_PER_NODE);
   }
 
-  /** Those of a server that nobody but this machine sees, on whatever ports are free. */
+  /** Settings for a node that listens only on the loopback address, on ephemeral ports. */
   public static String onFreePorts(Path data) {
     StringBuilder text = new StringBuilder("staffetta {\n");
     text.append("  node.data-directory = ").append(quoted(data)).append('\n');

@@ -25,55 +25,60 @@ import java.util.function.Consumer;
  * closes and the child stops by itself.
  */
 public final class NodeProcess {
-  private static final long SECONDS_BEFORE_RESTART = 1;
+  private static final long RESTART_DELAY_SECONDS = 1;
 
-  /** Beyond the node's own deadline: what hangs in its stop gets a little more. */
+  /** Extra time, beyond the node's own shutdown deadline, before a hung node is killed. */
   private static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(30);
 
-  /** So that three nodes fit a small machine. */
+  /** Small enough for three nodes to fit on a small machine. */
   private static final String HEAP_PER_NODE = "512m";
 
   /**
-   * Where nodes have to share processors the quick compiler only: the other one would take them for
-   * minutes, with each node compiling the same.
+   * Enables only the C1 compiler when nodes share CPUs: C2 would occupy them for minutes, with each
+   * node compiling the same code.
    */
   private static final String LOW_CPU_JVM_OPTIONS = "-XX:TieredStopAtLevel=1";
 
   private static final int PROCESSORS_PER_NODE = 2;
 
-  /** Set by the script {@code staffetta}: itself, by which a node is started as it was. */
+  /**
+   * The system property in which the {@code staffetta} script passes its own path, so that nodes
+   * are launched the same way.
+   */
   public static final String LAUNCHER = "staffetta.launcher";
 
   private final Path directory;
-  private final int number;
-  private final int size;
-  private final Consumer<String> said;
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final int nodeNumber;
+  private final int clusterSize;
+  private final Consumer<String> statusListener;
+  private final CountDownLatch supervisorEnded = new CountDownLatch(1);
 
-  /** Guarded by this. */
+  /** The running child process. Guarded by this. */
   private Process process;
 
-  /** As the node's settings were at its start. Guarded by this. */
-  private Duration timeToStop = STOP_GRACE_PERIOD;
+  /** How long the node may take to stop, by its settings at its start. Guarded by this. */
+  private Duration stopTimeout = STOP_GRACE_PERIOD;
 
-  /** Guarded by this. */
+  /** Whether a stop was requested. Guarded by this. */
   private boolean isStopping;
 
   /**
-   * @param data directory of the cluster
-   * @param number from 1; gives name and ports
-   * @param size of the cluster
-   * @param said hears what happens to the process, a line each
+   * Creates a node without starting it.
+   *
+   * @param data the cluster's data directory
+   * @param nodeNumber from 1; determines the node's name and ports
+   * @param clusterSize the number of nodes
+   * @param statusListener receives a line for each event in the life of the process
    */
-  NodeProcess(Path data, int number, int size, Consumer<String> said) {
-    this.directory = data.resolve("node" + number);
-    this.number = number;
-    this.size = size;
-    this.said = said;
+  NodeProcess(Path data, int nodeNumber, int clusterSize, Consumer<String> statusListener) {
+    this.directory = data.resolve("node" + nodeNumber);
+    this.nodeNumber = nodeNumber;
+    this.clusterSize = clusterSize;
+    this.statusListener = statusListener;
   }
 
   String name() {
-    return "node" + number;
+    return "node" + nodeNumber;
   }
 
   synchronized long pid() {
@@ -88,24 +93,25 @@ public final class NodeProcess {
       Files.createDirectories(directory);
       Files.deleteIfExists(directory.resolve(NodeDirectory.ADMIN_URL));
       Path settings = directory.resolve("node.conf");
-      Files.writeString(settings, LocalNodeSettings.of(directory.getParent(), number, size));
-      timeToStop = stopTimeout(settings);
+      Files.writeString(
+          settings, LocalNodeSettings.of(directory.getParent(), nodeNumber, clusterSize));
+      stopTimeout = stopTimeout(settings);
       List<String> command = new ArrayList<>(launcher());
       command.addAll(List.of("serve", "--config", settings.toString(), "--stop-at-end-of-input"));
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.environment().put("STAFFETTA_LOG", "FILE");
       builder.environment().put("STAFFETTA_LOG_FILE", directory.resolve("node.log").toString());
       builder.environment().put("STAFFETTA_BUILD", "never");
-      if (size > 1) {
+      if (clusterSize > 1) {
         builder.environment().putIfAbsent("STAFFETTA_HEAP", HEAP_PER_NODE);
-        if (Runtime.getRuntime().availableProcessors() < PROCESSORS_PER_NODE * size) {
+        if (Runtime.getRuntime().availableProcessors() < PROCESSORS_PER_NODE * clusterSize) {
           // The warm-ups of all nodes would occupy these few cores for longer than they save.
           builder.environment().putIfAbsent("STAFFETTA_WARM_UP", "false");
           builder.environment().putIfAbsent("STAFFETTA_JAVA_OPTIONS", LOW_CPU_JVM_OPTIONS);
         }
       }
       builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
-      builder.redirectError(errors().toFile());
+      builder.redirectError(stderrFile().toFile());
       process = builder.start();
     } catch (IOException e) {
       throw new CommandFailedException("cannot start " + name() + ": " + e.getMessage(), e);
@@ -116,7 +122,7 @@ public final class NodeProcess {
     try {
       return SettingsLoader.load(settings).node().shutdownDeadline().plus(STOP_GRACE_PERIOD);
     } catch (InvalidSettingsException e) {
-      // The node will say so, and not start.
+      // The node will report the invalid settings and not start.
       return STOP_GRACE_PERIOD;
     }
   }
@@ -133,20 +139,20 @@ public final class NodeProcess {
         "dev.staffetta.cli.Staffetta");
   }
 
-  /** What the process says outside its log: why it could not start, or how its machine died. */
-  private Path errors() {
+  /** The file with the process's standard error: why it could not start, or how its JVM crashed. */
+  private Path stderrFile() {
     return directory.resolve("stderr.log");
   }
 
   /** A node that has started. */
   record Started(AdminClient client, ClusterStatus status) {}
 
-  /** Waits a moment for the node to have started; fails when its process has ended. */
+  /** Waits briefly for the node to start; fails if its process has exited. */
   Optional<Started> startedWithin(Duration timeout, String token) throws CommandFailedException {
     Path file = directory.resolve(NodeDirectory.ADMIN_URL);
     try {
       if (current().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new CommandFailedException(name() + " did not start: " + lastWords());
+        throw new CommandFailedException(name() + " did not start: " + errorOutput());
       }
       if (!Files.exists(file)) {
         return Optional.empty();
@@ -161,17 +167,17 @@ public final class NodeProcess {
     }
   }
 
-  /** What it wrote last to its standard error, without the prefix that this command adds too. */
-  private String lastWords() {
+  /** The process's standard error output, without the prefix that this command adds as well. */
+  private String errorOutput() {
     try {
-      String words = Files.readString(errors()).strip().replaceFirst("^staffetta: ", "");
-      return words.isEmpty() ? "no error output; see " + directory.resolve("node.log") : words;
+      String output = Files.readString(stderrFile()).strip().replaceFirst("^staffetta: ", "");
+      return output.isEmpty() ? "no error output; see " + directory.resolve("node.log") : output;
     } catch (IOException e) {
       return "see " + directory.resolve("node.log");
     }
   }
 
-  /** From here on a death is followed by another start. */
+  /** From now on, restarts the process whenever it exits. */
   void enableRestart() {
     Thread watcher = new Thread(this::supervise, "watch-" + name());
     watcher.setDaemon(true);
@@ -185,29 +191,33 @@ public final class NodeProcess {
         if (isStopping()) {
           return;
         }
-        said.accept(name() + " exited with status " + status + "; restarting in one second");
-        startAgain();
-        said.accept(name() + " is started again, pid " + pid());
+        statusListener.accept(
+            name() + " exited with status " + status + "; restarting in one second");
+        restart();
+        statusListener.accept(name() + " is started again, pid " + pid());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      ended.countDown();
+      supervisorEnded.countDown();
     }
   }
 
-  /** Until it comes about: what is in its way, a full disk say, may go. */
-  private void startAgain() throws InterruptedException {
-    String told = "";
+  /**
+   * Retries until the start succeeds, since the cause of a failure, such as a full disk, may go
+   * away.
+   */
+  private void restart() throws InterruptedException {
+    String lastError = "";
     while (true) {
-      TimeUnit.SECONDS.sleep(SECONDS_BEFORE_RESTART);
+      TimeUnit.SECONDS.sleep(RESTART_DELAY_SECONDS);
       try {
         start();
         return;
       } catch (CommandFailedException e) {
-        if (!told.equals(e.getMessage())) {
-          told = e.getMessage();
-          said.accept(told + "; retrying every second");
+        if (!lastError.equals(e.getMessage())) {
+          lastError = e.getMessage();
+          statusListener.accept(lastError + "; retrying every second");
         }
       }
     }
@@ -221,12 +231,12 @@ public final class NodeProcess {
     return isStopping;
   }
 
-  /** How long it may take to stop before it is killed. */
+  /** How long the node may take to stop before it is killed. */
   synchronized Duration stopTimeout() {
-    return timeToStop;
+    return stopTimeout;
   }
 
-  /** Asks it to stop, in order. */
+  /** Asks the node to stop gracefully. */
   synchronized void stop() {
     isStopping = true;
     if (process != null) {
@@ -234,14 +244,17 @@ public final class NodeProcess {
     }
   }
 
-  /** Waits for its end; once it was asked to stop, not longer than a stop may take. */
+  /**
+   * Waits for the node to end. Once a stop was requested, kills the node if it exceeds the stop
+   * timeout.
+   */
   void awaitEnd() {
     try {
       if (!isStopping()) {
-        ended.await();
+        supervisorEnded.await();
       } else if (current() != null
           && !current().waitFor(stopTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-        said.accept(name() + " did not stop; killing it");
+        statusListener.accept(name() + " did not stop; killing it");
         current().destroyForcibly().waitFor();
       }
     } catch (InterruptedException e) {

@@ -20,24 +20,27 @@ import java.util.Set;
  */
 public final class AccountImport {
   private static final int MAX_ATTEMPTS = 6;
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
 
-  /** After so many folders in a row, the cause is hardly in the folders. */
+  /**
+   * After this many folders fail in a row, the cause is unlikely to lie in the folders, so the
+   * import stops.
+   */
   private static final int MAX_FAILURES_IN_A_ROW = 10;
 
-  /** Finds a node that answers. */
+  /** Finds a node that responds. */
   public interface Nodes {
     MigrationClient find() throws CommandFailedException;
   }
 
-  /** Requests that can be repeated. */
+  /** A sequence of requests that can safely be retried. */
   private interface Step {
     void run(MigrationClient client) throws IOException, CommandFailedException;
   }
 
-  private final Nodes nodes;
+  private final Nodes nodeFinder;
   private final ImportOptions options;
-  private final UidlStrategy uidls;
+  private final UidlStrategy uidlStrategy;
   private final ImportReport report;
   private MigrationClient client;
   private boolean excludesArchivedMail;
@@ -45,28 +48,28 @@ public final class AccountImport {
   /**
    * Prepares the import.
    *
-   * @param client is used until it fails; then {@code nodes} is asked for another
+   * @param client used until it fails; then the node finder supplies another
    */
   public AccountImport(
       MigrationClient client,
-      Nodes nodes,
+      Nodes nodeFinder,
       ImportOptions options,
-      UidlStrategy uidls,
+      UidlStrategy uidlStrategy,
       ImportReport report) {
     this.client = client;
-    this.nodes = nodes;
+    this.nodeFinder = nodeFinder;
     this.options = options;
-    this.uidls = uidls;
+    this.uidlStrategy = uidlStrategy;
     this.report = report;
   }
 
-  /** Puts what goes wrong into the report. */
+  /** Runs the import, recording failures in the report. */
   public void run(MailSource source) throws InterruptedException {
     try (source) {
       client.requireAccount();
-      Map<String, PendingExpunge> gone = importAll(source, true);
-      if (!gone.isEmpty()) {
-        expunge(source, gone);
+      Map<String, PendingExpunge> pendingExpunges = importAll(source, true);
+      if (!pendingExpunges.isEmpty()) {
+        expunge(source, pendingExpunges);
       }
     } catch (IOException e) {
       report.error(SourceText.reason(e));
@@ -79,7 +82,7 @@ public final class AccountImport {
    * A message that a folder no longer has may have moved to another. So nothing is expunged unless
    * all folders were imported completely, and again after the message was found missing.
    */
-  private void expunge(MailSource source, Map<String, PendingExpunge> gone)
+  private void expunge(MailSource source, Map<String, PendingExpunge> pendingExpunges)
       throws IOException, CommandFailedException, InterruptedException {
     Map<String, PendingExpunge> stillGone =
         report.hasErrors() || excludesArchivedMail ? Map.of() : importAll(source, false);
@@ -90,15 +93,16 @@ public final class AccountImport {
       return;
     }
     for (Map.Entry<String, PendingExpunge> folder : stillGone.entrySet()) {
-      if (gone.containsKey(folder.getKey())) {
-        PendingExpunge confirmed = folder.getValue().confirmedBy(gone.get(folder.getKey()));
+      if (pendingExpunges.containsKey(folder.getKey())) {
+        PendingExpunge confirmed =
+            folder.getValue().confirmedBy(pendingExpunges.get(folder.getKey()));
         runWithRetries(confirmed::run);
         report.addExpunged(confirmed.messages().size());
       }
     }
   }
 
-  /** Returns what is to be expunged, by folder. */
+  /** Imports all folders and returns the pending expunges by folder name. */
   private Map<String, PendingExpunge> importAll(MailSource source, boolean isFirstPass)
       throws IOException, CommandFailedException, InterruptedException {
     List<FolderNames.Named> folders =
@@ -107,36 +111,37 @@ public final class AccountImport {
             .toList();
     DuplicateFilter duplicates = new DuplicateFilter(folders);
     Map<FolderNames.Named, FolderImport> imports = prepare(folders, duplicates);
-    double total = imports.keySet().stream().mapToLong(one -> one.folder().weight() + 1).sum();
+    double total = imports.keySet().stream().mapToLong(named -> named.folder().weight() + 1).sum();
     double done = 0;
     int failures = 0;
-    Map<String, PendingExpunge> gone = new LinkedHashMap<>();
-    for (FolderNames.Named one : folders) {
-      if (!imports.containsKey(one)) {
-        exclude(one, duplicates, isFirstPass);
+    Map<String, PendingExpunge> pendingExpunges = new LinkedHashMap<>();
+    for (FolderNames.Named named : folders) {
+      if (!imports.containsKey(named)) {
+        exclude(named, duplicates, isFirstPass);
         continue;
       }
-      FolderImport folder = imports.remove(one);
+      FolderImport folder = imports.remove(named);
       double start = done / total;
-      double share = (one.folder().weight() + 1) / total;
+      double share = (named.folder().weight() + 1) / total;
       boolean isDone =
           tryFolder(
-              one, node -> folder.run(node, part -> report.setFractionDone(start + share * part)));
+              named,
+              node -> folder.run(node, part -> report.setFractionDone(start + share * part)));
       folder.reportMissing(!isDone);
       if (isFirstPass) {
         folder.reportUnneeded(!isDone);
       }
-      folder.expunge().ifPresent(pending -> gone.put(one.name(), pending));
+      folder.expunge().ifPresent(pending -> pendingExpunges.put(named.name(), pending));
       failures = isDone ? 0 : failures + 1;
       if (failures == MAX_FAILURES_IN_A_ROW) {
         report.error("stopped after " + failures + " folders failed in a row");
         imports.values().forEach(untried -> untried.reportMissing(true));
         break;
       }
-      done += one.folder().weight() + 1;
+      done += named.folder().weight() + 1;
     }
     source.problems().forEach(report::error);
-    return gone;
+    return pendingExpunges;
   }
 
   /** The imports of the folders that are not excluded. */
@@ -144,50 +149,50 @@ public final class AccountImport {
       List<FolderNames.Named> folders, DuplicateFilter duplicates)
       throws CommandFailedException, InterruptedException {
     Map<FolderNames.Named, FolderImport> imports = new LinkedHashMap<>();
-    Set<String> uses = new HashSet<>();
-    for (FolderNames.Named one : folders) {
-      if (options.excludes(one.name())) {
+    Set<String> specialUses = new HashSet<>();
+    for (FolderNames.Named named : folders) {
+      if (options.excludes(named.name())) {
         continue;
       }
-      if (one.isRenamed() && one.folder().opener().isPresent()) {
+      if (named.isRenamed() && named.folder().opener().isPresent()) {
         report.notice(
             "the folder '"
-                + String.join("/", one.folder().levels())
+                + String.join("/", named.folder().levels())
                 + "' is named '"
-                + one.name()
+                + named.name()
                 + "' here");
       }
       FolderImport folder =
           new FolderImport(
-              one,
-              one.folder().use().filter(uses::add),
+              named,
+              named.folder().use().filter(specialUses::add),
               options,
-              one.name().equals("INBOX") ? uidls : UidlStrategy.NONE,
+              named.name().equals("INBOX") ? uidlStrategy : UidlStrategy.NONE,
               duplicates,
               report);
-      imports.put(one, folder);
+      imports.put(named, folder);
       if (duplicates.isNeeded() && !options.expunges()) {
-        tryFolder(one, folder::keepImportedInPlace);
+        tryFolder(named, folder::keepImportedInPlace);
       }
     }
     return imports;
   }
 
-  /** Says what an excluded folder holds. */
-  private void exclude(FolderNames.Named one, DuplicateFilter duplicates, boolean isFirstPass) {
-    Optional<MailSource.Opener> opener = one.folder().opener();
-    OptionalLong count = one.folder().count();
+  /** Reports how many messages are left out with an excluded folder. */
+  private void exclude(FolderNames.Named named, DuplicateFilter duplicates, boolean isFirstPass) {
+    Optional<MailSource.Opener> opener = named.folder().opener();
+    OptionalLong count = named.folder().count();
     if (opener.isPresent() && duplicates.isNeeded()) {
       try {
         MailSource.Listing listing = opener.get().open();
         count =
             OptionalLong.of(
-                duplicates.select(one, listing, listing.items(), List.of()).items().size());
+                duplicates.select(named, listing, listing.items(), List.of()).items().size());
       } catch (IOException e) {
-        report.notice(one.name() + ": " + SourceText.reason(e));
+        report.notice(named.name() + ": " + SourceText.reason(e));
       }
     }
-    boolean isArchive = one.folder().kind() == MailSource.Kind.ALL && count.orElse(1) > 0;
+    boolean isArchive = named.folder().kind() == MailSource.Kind.ALL && count.orElse(1) > 0;
     excludesArchivedMail |= isArchive;
     String reason =
         "the folder is excluded"
@@ -195,13 +200,13 @@ public final class AccountImport {
                 ? ", and archived mail is in no other; without --exclude, each message is still imported only once"
                 : "");
     if (isFirstPass && count.orElse(0) > 0) {
-      report.leaveOut(one.name(), count.getAsLong(), reason);
+      report.leaveOut(named.name(), count.getAsLong(), reason);
     } else if (isFirstPass && opener.isPresent()) {
-      report.notice(one.name() + ": " + reason);
+      report.notice(named.name() + ": " + reason);
     }
   }
 
-  /** Returns whether the step succeeded. Only a cluster that does not answer ends the import. */
+  /** Returns whether the step succeeded. Only an unresponsive cluster aborts the whole import. */
   private boolean tryFolder(FolderNames.Named folder, Step step)
       throws CommandFailedException, InterruptedException {
     try {
@@ -218,7 +223,10 @@ public final class AccountImport {
     return false;
   }
 
-  /** A node may be in a failover. Each attempt resumes from what the cluster has acknowledged. */
+  /**
+   * Retries transient failures, such as during a failover. Each attempt resumes from what the
+   * cluster has acknowledged.
+   */
   private void runWithRetries(Step step)
       throws IOException, CommandFailedException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
@@ -232,7 +240,7 @@ public final class AccountImport {
           throw e;
         }
         report.notice(e.getMessage() + "; retrying");
-        Thread.sleep(FIRST_PAUSE.toMillis() << (attempt - 1));
+        Thread.sleep(INITIAL_BACKOFF.toMillis() << (attempt - 1));
         findNode();
       }
     }
@@ -240,9 +248,9 @@ public final class AccountImport {
 
   private void findNode() {
     try {
-      client = nodes.find();
-    } catch (CommandFailedException noneAnswers) {
-      // The next attempt reports it, unless the node is back by then.
+      client = nodeFinder.find();
+    } catch (CommandFailedException unreachable) {
+      // The next attempt reports the failure, unless a node is back by then.
     }
   }
 }

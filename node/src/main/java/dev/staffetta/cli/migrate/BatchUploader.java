@@ -19,51 +19,54 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Sends messages to a node in requests of some megabytes. While one request is under way the next
+ * Sends messages to a node in requests of a few megabytes. While one request is in flight, the next
  * is read from the source. Used by one thread.
  */
 final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
   private final MigrationClient client;
-  private final String folder;
+  private final String folderName;
   private final ImportReport report;
   private final LongConsumer progress;
-  private final ExecutorService sender = Executors.newSingleThreadExecutor();
+  private final ExecutorService uploadExecutor = Executors.newSingleThreadExecutor();
   private CompletableFuture<ImportTarget> lastRequest;
   private MessageBatch batch = new MessageBatch();
-  private long processed;
-  private long skipped;
-  private long empty;
-  private final AtomicLong stored = new AtomicLong();
+  private long processedCount;
+  private long skippedCount;
+  private long emptyCount;
+  private final AtomicLong storedCount = new AtomicLong();
 
-  /** What became of the messages. */
+  /** How many messages were stored, skipped or empty. */
   record Counts(long stored, long skipped, long empty) {
     static final Counts NONE = new Counts(0, 0, 0);
   }
 
   /**
-   * @param progress takes the number of messages that have been read or skipped
+   * Creates an uploader for one folder.
+   *
+   * @param progress receives the number of messages that have been read or skipped
    */
   BatchUploader(
       MigrationClient client,
       ImportTarget target,
-      String folder,
+      String folderName,
       ImportReport report,
       LongConsumer progress) {
     this.client = client;
-    this.folder = folder;
+    this.folderName = folderName;
     this.report = report;
     this.progress = progress;
     this.lastRequest = CompletableFuture.completedFuture(target);
   }
 
-  /** Returns the folder's status once all is acknowledged. */
+  /** Uploads the messages, and returns the folder's status once all are acknowledged. */
   ImportTarget upload(MailSource.ItemReader reader, List<Item> items)
       throws IOException, CommandFailedException {
     try {
       try {
         reader.read(items, false, this);
       } catch (IOException sourceFailed) {
-        // A server that throttles would make the next run pay for these messages again.
+        // Store what was read so far, so that the next run need not download it again from a server
+        // that throttles.
         send();
         lastRequest.join();
         throw sourceFailed;
@@ -81,9 +84,9 @@ final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
     }
   }
 
-  /** Final once this is closed. */
+  /** The counts so far; final once the uploader is closed. */
   Counts counts() {
-    return new Counts(stored.get(), skipped, empty);
+    return new Counts(storedCount.get(), skippedCount, emptyCount);
   }
 
   @Override
@@ -92,12 +95,12 @@ final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
       case ADDED -> {}
       case HAD_NUL -> notice(item, "it has NUL bytes; body parts with them are stored encoded");
       case EMPTY -> {
-        empty++;
+        emptyCount++;
         notice(item, "it is empty, and is left out");
       }
       case TOO_LARGE -> skip(item, "it is larger than 1 GiB");
     }
-    progress.accept(++processed);
+    progress.accept(++processedCount);
     if (batch.isFull()) {
       send();
     }
@@ -105,19 +108,19 @@ final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
 
   @Override
   public void skip(Item item, String reason) {
-    skipped++;
-    report.error(folder + ": " + item.location() + " is skipped: " + reason);
+    skippedCount++;
+    report.error(folderName + ": " + item.location() + " is skipped: " + reason);
   }
 
   private void notice(Item item, String text) {
-    report.notice(folder + ": " + item.location() + ": " + text);
+    report.notice(folderName + ": " + item.location() + ": " + text);
   }
 
   private void send() {
     ImportTarget from = lastRequest.join();
     MessageBatch full = batch;
     batch = new MessageBatch();
-    lastRequest = CompletableFuture.supplyAsync(() -> request(from, full), sender);
+    lastRequest = CompletableFuture.supplyAsync(() -> request(from, full), uploadExecutor);
   }
 
   private ImportTarget request(ImportTarget from, MessageBatch messages) {
@@ -126,11 +129,11 @@ final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
         return from;
       }
       ImportTarget after = client.append(from, messages.body());
-      stored.addAndGet(messages.count());
+      storedCount.addAndGet(messages.count());
       report.addMessages(messages.count(), messages.messageBytes());
       if (after.status().lacksKeywords()) {
         report.notice(
-            folder
+            folderName
                 + ": some keywords are left out; a folder has at most "
                 + Keywords.MAX_IN_MAILBOX);
       }
@@ -140,11 +143,11 @@ final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
     }
   }
 
-  /** Waits for the request under way, so that the next attempt sees what it wrote. */
+  /** Waits for the request in flight, so that the next attempt sees what it wrote. */
   @Override
   public void close() {
     lastRequest.handle((target, failure) -> true).join();
-    sender.shutdown();
+    uploadExecutor.shutdown();
     batch.close();
   }
 }

@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Gives a message that the source shows in several folders, as Gmail does, to the first that lists
- * it. Only a listing of this run decides, so a message that moves meanwhile is never left out of
- * all.
+ * Assigns a message that the source shows in several folders, as Gmail does, to the first folder
+ * that lists it. Only this run's listings decide, so a message that moves meanwhile is never left
+ * out of all folders.
  */
 final class DuplicateFilter {
   private final boolean isNeeded;
 
-  /** The folder of each message, by its fingerprint. */
-  private final Map<Long, String> homes = new HashMap<>();
+  /** The name of the folder that each message is assigned to. */
+  private final Map<Long, String> folderByFingerprint = new HashMap<>();
 
-  private final Set<Long> importedEarlier = new HashSet<>();
+  private final Set<Long> importedFingerprints = new HashSet<>();
 
-  /** The messages that a folder gets, and the account of the others. */
+  /** The messages that a folder gets, and a tally of those left out. */
   record Selection(List<Item> items, Coverage coverage) {}
 
   DuplicateFilter(List<FolderNames.Named> folders) {
@@ -49,20 +49,20 @@ final class DuplicateFilter {
             });
   }
 
-  /** Whether the source has folders that show the messages of others. */
+  /** Whether the source has folders that repeat the messages of other folders. */
   boolean isNeeded() {
     return isNeeded;
   }
 
-  /** Keeps a message in the folder that an earlier run gave it to. */
+  /** Keeps a message in the folder that an earlier run imported it into. */
   void keepInPlace(MessageOriginal imported) {
-    importedEarlier.add(imported.fingerprint());
+    importedFingerprints.add(imported.fingerprint());
   }
 
   /**
-   * Selects from a folder's messages. It may be repeated.
+   * Selects the messages to import into a folder. Can be repeated for the same folder.
    *
-   * @param imported what earlier runs brought into this folder
+   * @param imported what earlier runs imported into this folder
    */
   Selection select(
       FolderNames.Named folder,
@@ -72,7 +72,8 @@ final class DuplicateFilter {
     if (!isNeeded) {
       return new Selection(items, listing.coverage());
     }
-    Set<Long> own = imported.stream().map(MessageOriginal::fingerprint).collect(Collectors.toSet());
+    Set<Long> fingerprintsInFolder =
+        imported.stream().map(MessageOriginal::fingerprint).collect(Collectors.toSet());
     // Release 0.2.0 made a copy for each label, and stored no fingerprints. Those copies stay.
     Set<Long> legacyUids =
         imported.stream()
@@ -84,16 +85,19 @@ final class DuplicateFilter {
     long moved = 0;
     for (Item item : items) {
       long id = item.original().fingerprint();
-      boolean mayYield =
+      boolean mayBeDuplicate =
           id != 0
               && folder.folder().kind() != Kind.ORDINARY
               && !legacyUids.contains(item.original().uid());
-      if (mayYield && !homes.getOrDefault(id, folder.name()).equals(folder.name())) {
+      if (mayBeDuplicate
+          && !folderByFingerprint.getOrDefault(id, folder.name()).equals(folder.name())) {
         duplicates++;
-      } else if (mayYield && importedEarlier.contains(id) && !own.contains(id)) {
+      } else if (mayBeDuplicate
+          && importedFingerprints.contains(id)
+          && !fingerprintsInFolder.contains(id)) {
         moved++;
       } else {
-        homes.putIfAbsent(id, folder.name());
+        folderByFingerprint.putIfAbsent(id, folder.name());
         selected.add(item);
       }
     }

@@ -35,50 +35,54 @@ final class FolderImport {
   private static final int CHANGES_PER_REQUEST = 5000;
 
   private final FolderNames.Named source;
-  private final Optional<String> use;
+  private final Optional<String> specialUse;
   private final ImportOptions options;
-  private final UidlStrategy uidls;
-  private final DuplicateFilter duplicates;
+  private final UidlStrategy uidlStrategy;
+  private final DuplicateFilter duplicateFilter;
   private final ImportReport report;
 
-  /** Of the last attempt that listed the folder. */
-  private Optional<Attempt> last = Optional.empty();
+  /** The last attempt that got as far as listing the folder. */
+  private Optional<Attempt> lastAttempt = Optional.empty();
 
-  private BatchUploader.Counts uploaded = BatchUploader.Counts.NONE;
+  private BatchUploader.Counts uploadCounts = BatchUploader.Counts.NONE;
   private long storedByAllAttempts;
-  private Optional<PendingExpunge> expunge = Optional.empty();
+  private Optional<PendingExpunge> pendingExpunge = Optional.empty();
 
   private record Attempt(Coverage coverage, int listed, int wanted) {}
 
   /**
-   * @param use the special use that the folder is to get
+   * Prepares the import of one folder.
+   *
+   * @param specialUse the special-use attribute that the folder is to get
    */
   FolderImport(
       FolderNames.Named source,
-      Optional<String> use,
+      Optional<String> specialUse,
       ImportOptions options,
-      UidlStrategy uidls,
-      DuplicateFilter duplicates,
+      UidlStrategy uidlStrategy,
+      DuplicateFilter duplicateFilter,
       ImportReport report) {
     this.source = source;
-    this.use = use;
+    this.specialUse = specialUse;
     this.options = options;
-    this.uidls = uidls;
-    this.duplicates = duplicates;
+    this.uidlStrategy = uidlStrategy;
+    this.duplicateFilter = duplicateFilter;
     this.report = report;
   }
 
-  /** Tells the duplicate filter what earlier runs brought into this folder. */
+  /** Tells the duplicate filter what earlier runs imported into this folder. */
   void keepImportedInPlace(MigrationClient client) throws CommandFailedException {
     if (source.folder().opener().isPresent()) {
       FolderInfo folder =
-          new FolderInfo(source.name(), true, use, source.folder().subscribed(), 0, 0, 0);
-      imported(client, client.begin(folder)).values().forEach(duplicates::keepInPlace);
+          new FolderInfo(source.name(), true, specialUse, source.folder().subscribed(), 0, 0, 0);
+      imported(client, client.begin(folder)).values().forEach(duplicateFilter::keepInPlace);
     }
   }
 
   /**
-   * @param progress takes the fraction of the folder that is done
+   * Makes one attempt to import the folder.
+   *
+   * @param progress receives the fraction of the folder that is done
    */
   void run(MigrationClient client, DoubleConsumer progress)
       throws IOException, CommandFailedException {
@@ -88,12 +92,12 @@ final class FolderImport {
       return;
     }
     MailSource.Listing listing = source.folder().opener().get().open();
-    List<Item> items = uidls.assign(listing).stream().map(this::repaired).toList();
+    List<Item> items = uidlStrategy.assign(listing).stream().map(this::sanitize).toList();
     FolderInfo folder =
         new FolderInfo(
             source.name(),
             true,
-            use,
+            specialUse,
             subscribed,
             listing.uidValidity(),
             listing.uidNext(),
@@ -109,28 +113,30 @@ final class FolderImport {
                     .map(MessageOriginal::fingerprint)
                     .collect(Collectors.toSet()));
     DuplicateFilter.Selection selection =
-        duplicates.select(source, listing, items, imported.values());
+        duplicateFilter.select(source, listing, items, imported.values());
     ImportPlan plan =
         ImportPlan.of(selection.items(), imported, listing.uidValidity(), target.status(), options);
-    last = Optional.of(new Attempt(selection.coverage(), plan.total(), plan.missing().size()));
-    explain(plan, target.status(), listing.uidValidity(), !imported.isEmpty());
+    lastAttempt =
+        Optional.of(new Attempt(selection.coverage(), plan.total(), plan.missing().size()));
+    reportRenumbering(plan, target.status(), listing.uidValidity(), !imported.isEmpty());
     target = upload(client, target, listing, plan, progress);
-    for (List<MessageChange> some : Lists.partition(plan.changes(), CHANGES_PER_REQUEST)) {
-      target = client.change(target, some);
-      report.addUpdated(some.size());
+    for (List<MessageChange> batch : Lists.partition(plan.changes(), CHANGES_PER_REQUEST)) {
+      target = client.change(target, batch);
+      report.addUpdated(batch.size());
     }
     client.finish(target, folder);
     if (options.expunges() && plan.isMixed()) {
       notice(
           "nothing is expunged, because it has mail from another source with the same UIDVALIDITY");
     } else if (options.expunges() && !plan.gone().isEmpty()) {
-      expunge = Optional.of(new PendingExpunge(folder, Maps.toMap(plan.gone(), imported::get)));
+      pendingExpunge =
+          Optional.of(new PendingExpunge(folder, Maps.toMap(plan.gone(), imported::get)));
     }
   }
 
-  /** The messages here that the source's folder no longer has, if they are to be expunged. */
+  /** The imported messages that the source's folder no longer has, if they are to be expunged. */
   Optional<PendingExpunge> expunge() {
-    return expunge;
+    return pendingExpunge;
   }
 
   /**
@@ -139,22 +145,26 @@ final class FolderImport {
    * @param hasFailed whether that attempt failed, which the caller reports
    */
   void reportMissing(boolean hasFailed) {
-    if (last.isEmpty()) {
+    if (lastAttempt.isEmpty()) {
       report.addMissing(source.folder().count().orElse(0));
       return;
     }
-    Coverage coverage = last.get().coverage();
-    report.addSkipped(coverage.skipped().size() + uploaded.skipped());
+    Coverage coverage = lastAttempt.get().coverage();
+    report.addSkipped(coverage.skipped().size() + uploadCounts.skipped());
     coverage.skipped().forEach(one -> error(one.location() + " is skipped: " + one.reason()));
     coverage.gaps().forEach(this::error);
-    long unlisted = coverage.unlisted(last.get().listed());
+    long unlisted = coverage.unlisted(lastAttempt.get().listed());
     if (unlisted > 0) {
       long count = coverage.count().orElseThrow();
       error("the source counts " + count + " messages, but lists only " + (count - unlisted));
     }
     long unread =
         Math.max(
-            0, last.get().wanted() - uploaded.stored() - uploaded.skipped() - uploaded.empty());
+            0,
+            lastAttempt.get().wanted()
+                - uploadCounts.stored()
+                - uploadCounts.skipped()
+                - uploadCounts.empty());
     if (unread > 0 && !hasFailed) {
       error(unread + " of the listed messages did not arrive from the source");
     }
@@ -163,23 +173,23 @@ final class FolderImport {
 
   /** Reports the messages that did not need to be imported, after the last attempt. */
   void reportUnneeded(boolean hasFailed) {
-    last.ifPresent(
+    lastAttempt.ifPresent(
         attempt -> {
           if (!hasFailed) {
             report.addFolder();
           }
-          long storedByEarlierAttempts = storedByAllAttempts - uploaded.stored();
+          long storedByEarlierAttempts = storedByAllAttempts - uploadCounts.stored();
           report.addPresent(
               Math.max(0, attempt.listed() - attempt.wanted() - storedByEarlierAttempts));
-          report.addLeftOut(uploaded.empty());
+          report.addLeftOut(uploadCounts.empty());
           attempt
               .coverage()
               .leftOut()
-              .forEach(some -> report.leaveOut(source.name(), some.count(), some.reason()));
+              .forEach(group -> report.leaveOut(source.name(), group.count(), group.reason()));
         });
   }
 
-  /** By the UID here. */
+  /** The messages imported earlier, by their local UID. */
   private static Map<Long, MessageOriginal> imported(MigrationClient client, ImportTarget target)
       throws CommandFailedException {
     Map<Long, MessageOriginal> imported = new HashMap<>();
@@ -197,7 +207,7 @@ final class FolderImport {
       ImportPlan plan,
       DoubleConsumer progress)
       throws IOException, CommandFailedException {
-    uploaded = BatchUploader.Counts.NONE;
+    uploadCounts = BatchUploader.Counts.NONE;
     if (plan.missing().isEmpty()) {
       return target;
     }
@@ -212,12 +222,12 @@ final class FolderImport {
     try (uploader) {
       return uploader.upload(listing.reader(), plan.missing());
     } finally {
-      uploaded = uploader.counts();
-      storedByAllAttempts += uploaded.stored();
+      uploadCounts = uploader.counts();
+      storedByAllAttempts += uploadCounts.stored();
     }
   }
 
-  private void explain(
+  private void reportRenumbering(
       ImportPlan plan, MailboxImports.Status status, long uidValidity, boolean wasImportedInto) {
     if (uidValidity == 0 || plan.renumbered() == 0) {
       return;
@@ -234,8 +244,8 @@ final class FolderImport {
     }
   }
 
-  /** Drops what no client could be sent. */
-  private Item repaired(Item item) {
+  /** Drops or clamps flags, UIDLs and dates that could not be sent to a client. */
+  private Item sanitize(Item item) {
     MessageOriginal original = item.original();
     Set<String> flags = new HashSet<>();
     for (String flag : new TreeSet<>(original.flags())) {

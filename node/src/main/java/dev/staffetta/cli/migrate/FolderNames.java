@@ -11,16 +11,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Gives the folders of a source distinct names that are valid here, the same ones in every run. */
+/**
+ * Gives the folders of a source distinct names that are valid in Staffetta, the same ones in every
+ * run.
+ */
 final class FolderNames {
   /**
+   * A source folder with its local name.
+   *
    * @param isRenamed whether the source's name could not be kept
    */
   record Named(String name, MailSource.Folder folder, boolean isRenamed) {}
 
   private FolderNames() {}
 
-  /** INBOX comes first, then the folders with a special use. */
+  /** Assigns the names. In the result, INBOX comes first, then the special-use folders. */
   static List<Named> assign(List<MailSource.Folder> folders, String inbox) {
     List<Named> wanted = new ArrayList<>();
     for (MailSource.Folder folder : folders) {
@@ -34,22 +39,24 @@ final class FolderNames {
       wanted.add(new Named(name.equals("INBOX") ? inbox : name, folder, isRenamed));
     }
     wanted.sort(
-        Comparator.comparing((Named one) -> one.folder().opener().isEmpty())
+        Comparator.comparing((Named candidate) -> candidate.folder().opener().isEmpty())
             .thenComparing(Named::isRenamed));
     Set<String> taken = new HashSet<>();
     List<Named> named = new ArrayList<>();
-    for (Named one : wanted) {
-      String name = one.name();
+    for (Named candidate : wanted) {
+      String name = candidate.name();
       for (int n = 2;
-          !taken.add(FolderTree.toNfc(name)) && one.folder().opener().isPresent();
+          !taken.add(FolderTree.toNfc(name)) && candidate.folder().opener().isPresent();
           n++) {
-        name = one.name() + " (" + n + ")";
+        name = candidate.name() + " (" + n + ")";
       }
-      named.add(new Named(name, one.folder(), one.isRenamed() || !name.equals(one.name())));
+      named.add(
+          new Named(
+              name, candidate.folder(), candidate.isRenamed() || !name.equals(candidate.name())));
     }
     named.sort(
-        Comparator.comparing((Named one) -> !one.name().equals(inbox))
-            .thenComparing(one -> one.folder().use().isEmpty()));
+        Comparator.comparing((Named candidate) -> !candidate.name().equals(inbox))
+            .thenComparing(candidate -> candidate.folder().use().isEmpty()));
     return named;
   }
 

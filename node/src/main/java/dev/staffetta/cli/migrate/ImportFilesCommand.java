@@ -56,7 +56,9 @@ abstract class ImportFilesCommand implements Callable<Integer> {
   private Optional<String> template = Optional.empty();
 
   /**
-   * @param inbox the folder that takes the source's INBOX
+   * Opens the mail at a path.
+   *
+   * @param inbox the folder that receives the source's INBOX
    */
   abstract MailSource source(
       Path source, String inbox, ImportHistory history, Consumer<String> notices);

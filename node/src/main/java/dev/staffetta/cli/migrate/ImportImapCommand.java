@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code staffetta import imap}. */
+/** {@code staffetta import imap}: copies mail from another IMAP server. */
 @Command(
     name = "imap",
     description = {
@@ -132,16 +132,16 @@ final class ImportImapCommand implements Callable<Integer> {
     Optional<RemoteServer> pop3Server =
         pop3.map(this::hostAndPort)
             .map(
-                given ->
+                endpoint ->
                     new RemoteServer(
-                        given.getHost(),
-                        given.getPortOrDefault(mode == Tls.IMPLICIT ? 995 : 110),
+                        endpoint.getHost(),
+                        endpoint.getPortOrDefault(mode == Tls.IMPLICIT ? 995 : 110),
                         mode,
                         trust));
     Optional<AccessTokens> tokens = oauth.tokens(this::password);
-    boolean isNeeded = master.isPresent() || address.isPresent();
+    boolean needsPassword = master.isPresent() || address.isPresent();
     Optional<String> password =
-        tokens.isEmpty() && (isNeeded || isPasswordOnInput || passwordFile.isPresent())
+        tokens.isEmpty() && (needsPassword || isPasswordOnInput || passwordFile.isPresent())
             ? Optional.of(
                 password(master.or(() -> user).or(() -> address).orElse("") + " on " + host))
             : Optional.empty();
@@ -164,7 +164,7 @@ final class ImportImapCommand implements Callable<Integer> {
         });
   }
 
-  private RemoteLogin login(Row row, Optional<String> given, Optional<AccessTokens> tokens)
+  private RemoteLogin login(Row row, Optional<String> commonPassword, Optional<AccessTokens> tokens)
       throws CommandFailedException {
     String name = user.or(() -> row.get(Column.USER)).orElse(row.address());
     if (tokens.isPresent()) {
@@ -173,7 +173,7 @@ final class ImportImapCommand implements Callable<Integer> {
     String password =
         row.get(Column.PASSWORD)
             .filter(own -> master.isEmpty())
-            .or(() -> given)
+            .or(() -> commonPassword)
             .orElseThrow(
                 () ->
                     new CommandFailedException(
@@ -216,7 +216,7 @@ final class ImportImapCommand implements Callable<Integer> {
                           "cannot prompt for a password without a terminal; use --password-file or --password-stdin"));
     }
     try {
-      // Not as a CSV file is read: this may be a pipe, which can be read only once.
+      // Read in one pass, unlike a CSV file: this may be a pipe, which can be read only once.
       return new String(Files.readAllBytes(passwordFile.get()), UTF_8)
           .replace("\uFEFF", "")
           .lines()

@@ -26,14 +26,14 @@ public final class ImportList {
     PASSWORD("password|pass|passwd"),
     PATH("path|maildir|mbox|directory|file|source");
 
-    private final Pattern heading;
+    private final Pattern headerPattern;
 
-    Column(String heading) {
-      this.heading = Pattern.compile(heading, Pattern.CASE_INSENSITIVE);
+    Column(String headerPattern) {
+      this.headerPattern = Pattern.compile(headerPattern, Pattern.CASE_INSENSITIVE);
     }
   }
 
-  /** One account; it has an address. */
+  /** The row of one account; it always has an address. */
   public record Row(Map<Column, String> fields) {
     public String address() {
       return get(Column.ADDRESS).orElseThrow();
@@ -43,7 +43,7 @@ public final class ImportList {
       return Optional.ofNullable(fields.get(column)).filter(value -> !value.isEmpty());
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return address();
@@ -63,8 +63,8 @@ public final class ImportList {
     List<Row> rows = new ArrayList<>();
     int number = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      String place = file + ":" + ++number + ": ";
-      List<String> fields = fields(line.replace("\uFEFF", ""), place);
+      String location = file + ":" + ++number + ": ";
+      List<String> fields = fields(line.replace("\uFEFF", ""), location);
       if (fields.stream().allMatch(String::isEmpty) || fields.get(0).startsWith("#")) {
         continue;
       }
@@ -81,7 +81,8 @@ public final class ImportList {
       }
       if (!values.getOrDefault(Column.ADDRESS, "").matches("[^@]+@[^@]+")) {
         throw new CommandFailedException(
-            place + "the row has no address; without a header row, it must be in the first column");
+            location
+                + "the row has no address; without a header row, it must be in the first column");
       }
       rows.add(new Row(values));
     }
@@ -91,17 +92,17 @@ public final class ImportList {
     return rows;
   }
 
-  private static List<String> fields(String line, String place) throws CommandFailedException {
+  private static List<String> fields(String line, String location) throws CommandFailedException {
     try {
       return AccountCsvParser.fields(line);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailedException(place + e.getMessage(), e);
+      throw new CommandFailedException(location + e.getMessage(), e);
     }
   }
 
   private static Optional<Column> column(String heading) {
     return Arrays.stream(Column.values())
-        .filter(column -> column.heading.matcher(heading).matches())
+        .filter(column -> column.headerPattern.matcher(heading).matches())
         .findFirst();
   }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 final class ImportOAuthOptions {
   private static final String MICROSOFT_SCOPE = "https://outlook.office365.com/.default";
 
-  /** Reads a secret as the password options say. */
+  /** Reads a secret from the source that the password options select. */
   interface Secrets {
     String read(String owner) throws CommandFailedException;
   }
@@ -70,7 +70,7 @@ final class ImportOAuthOptions {
     return sources() > 0;
   }
 
-  /** Empty if the login is by password. */
+  /** The source of access tokens; empty if the login is by password. */
   Optional<AccessTokens> tokens(Secrets secrets) throws CommandFailedException {
     if (sources() > 1) {
       throw usage(

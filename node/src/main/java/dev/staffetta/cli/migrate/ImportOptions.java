@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What an import does, whatever its source.
+ * The options of an import that apply to any source.
  *
- * @param inbox the folder that takes the source's INBOX
- * @param excluded folders that are left out, by their names here
- * @param expunges whether messages that the source no longer has are expunged here
- * @param replacesUidls whether the unique-ids of messages imported earlier are corrected
+ * @param inbox the folder that receives the source's INBOX
+ * @param excluded patterns for the local names of folders to leave out
+ * @param expunges whether to expunge messages that the source no longer has
+ * @param replacesUidls whether to correct the POP3 UIDLs of messages imported earlier
  */
 public record ImportOptions(
     String inbox, List<Pattern> excluded, boolean expunges, boolean replacesUidls) {

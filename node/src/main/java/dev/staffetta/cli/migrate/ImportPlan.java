@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The difference between a source's folder and what earlier imports brought from it.
+ * The difference between a source's folder and what earlier runs imported from it.
  *
- * @param total the messages of the source's folder
- * @param missing in the order in which they must be appended: first those that can keep their UIDs
- * @param renumbered how many of them cannot
- * @param changes of flags and unique-ids
- * @param gone the UIDs here of messages that the source's folder no longer lists
+ * @param total the number of messages in the source's folder
+ * @param missing the messages to append, in order: first those that can keep their UIDs
+ * @param renumbered how many of the missing messages get new UIDs
+ * @param changes changes of flags and UIDLs
+ * @param gone the local UIDs of messages that the source's folder no longer lists
  * @param isMixed whether one of those has the UID of a listed message, so that it must have come
  *     from another source with the same UIDVALIDITY
  */
@@ -41,7 +41,9 @@ record ImportPlan(
   }
 
   /**
-   * @param imported by the UID here
+   * Compares a folder's listing with earlier imports.
+   *
+   * @param imported the messages imported earlier, by local UID
    */
   static ImportPlan of(
       List<Item> items,
@@ -66,12 +68,13 @@ record ImportPlan(
     List<MessageChange> changes = new ArrayList<>();
     boolean keepsUids = target.keepsUids() && target.uidValidity() == uidValidity;
     for (Item item : items) {
-      MessageOriginal now = item.original();
-      Long uid = byIdentity.getOrDefault(Identity.of(now), byFingerprint.get(now.fingerprint()));
+      MessageOriginal current = item.original();
+      Long uid =
+          byIdentity.getOrDefault(Identity.of(current), byFingerprint.get(current.fingerprint()));
       if (uid == null || !matched.add(uid)) {
-        (keepsUids && now.uid() >= target.uidNext() ? kept : renumbered).add(item);
+        (keepsUids && current.uid() >= target.uidNext() ? kept : renumbered).add(item);
       } else {
-        change(uid, imported.get(uid), now, options).ifPresent(changes::add);
+        change(uid, imported.get(uid), current, options).ifPresent(changes::add);
       }
     }
     List<Long> gone =
@@ -90,11 +93,11 @@ record ImportPlan(
   }
 
   private static Optional<MessageChange> change(
-      long uid, MessageOriginal before, MessageOriginal now, ImportOptions options) {
+      long uid, MessageOriginal before, MessageOriginal current, ImportOptions options) {
     MessageOriginal after =
         before
-            .withFlags(now.flags())
-            .withUidl(options.replacesUidls() ? now.uidl().or(before::uidl) : before.uidl());
+            .withFlags(current.flags())
+            .withUidl(options.replacesUidls() ? current.uidl().or(before::uidl) : before.uidl());
     return after.equals(before)
         ? Optional.empty()
         : Optional.of(

@@ -6,7 +6,9 @@ import java.util.function.Consumer;
 
 /** What the import of one account has done so far. Thread-safe. */
 public final class ImportReport {
-  /** Further notices and errors are printed, but not kept for the summary. */
+  /**
+   * Maximum number of notices, and of errors, kept for the summary; further ones are only printed.
+   */
   private static final int MAX_KEPT = 100;
 
   /**
@@ -14,7 +16,7 @@ public final class ImportReport {
    *
    * @param messages imported by this run
    * @param present imported earlier
-   * @param updated of those, with changed flags or unique-ids
+   * @param updated imported earlier, and now given changed flags or UIDLs
    * @param skipped could not be imported
    * @param leftOut not imported on purpose, for the reasons in the notices
    * @param missing counted by the source, but neither found here, imported, skipped nor left out
@@ -39,21 +41,21 @@ public final class ImportReport {
   private final Consumer<String> printer;
   private final List<String> errors = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
-  private int folders;
-  private long messages;
-  private long bytes;
-  private long present;
-  private long updated;
-  private long expunged;
-  private long skipped;
-  private long leftOut;
-  private long missing;
+  private int folderCount;
+  private long messageCount;
+  private long importedBytes;
+  private long alreadyImportedCount;
+  private long updatedCount;
+  private long expungedCount;
+  private long skippedCount;
+  private long leftOutCount;
+  private long missingCount;
   private volatile double fractionDone;
 
   /**
-   * An empty report.
+   * Creates an empty report.
    *
-   * @param printer takes each error and notice at once
+   * @param printer receives each error and notice immediately
    */
   public ImportReport(String account, Consumer<String> printer) {
     this.account = account;
@@ -78,8 +80,8 @@ public final class ImportReport {
   }
 
   synchronized void addMessages(long count, long size) {
-    messages += count;
-    bytes += size;
+    messageCount += count;
+    importedBytes += size;
   }
 
   synchronized boolean hasErrors() {
@@ -87,28 +89,28 @@ public final class ImportReport {
   }
 
   synchronized void addFolder() {
-    folders++;
+    folderCount++;
   }
 
   synchronized void addPresent(long count) {
-    present += count;
+    alreadyImportedCount += count;
   }
 
   synchronized void addUpdated(long count) {
-    updated += count;
+    updatedCount += count;
   }
 
   synchronized void addExpunged(long count) {
-    expunged += count;
+    expungedCount += count;
   }
 
   synchronized void addSkipped(long count) {
-    skipped += count;
+    skippedCount += count;
   }
 
   /** Counts messages that are not imported on purpose, and says why. */
   synchronized void leaveOut(String folder, long count, String reason) {
-    leftOut += count;
+    leftOutCount += count;
     notice(
         folder
             + ": "
@@ -118,13 +120,13 @@ public final class ImportReport {
             + reason);
   }
 
-  /** Counts such messages where each has its own notice. */
+  /** Counts messages that were left out on purpose and already have their own notices. */
   synchronized void addLeftOut(long count) {
-    leftOut += count;
+    leftOutCount += count;
   }
 
   synchronized void addMissing(long count) {
-    missing += count;
+    missingCount += count;
   }
 
   public void setFractionDone(double fraction) {
@@ -138,15 +140,15 @@ public final class ImportReport {
   public synchronized Summary summary() {
     return new Summary(
         account,
-        folders,
-        messages,
-        bytes,
-        present,
-        updated,
-        expunged,
-        skipped,
-        leftOut,
-        missing,
+        folderCount,
+        messageCount,
+        importedBytes,
+        alreadyImportedCount,
+        updatedCount,
+        expungedCount,
+        skippedCount,
+        leftOutCount,
+        missingCount,
         List.copyOf(errors),
         List.copyOf(notices));
   }

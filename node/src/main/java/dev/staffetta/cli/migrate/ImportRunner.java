@@ -40,13 +40,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that all import commands share, and the run over one account or many. */
+/** The options shared by all import commands, and the code that imports one account or many. */
 final class ImportRunner {
   /** Opens the source of a row. */
   interface Sources {
     MailSource open(Row row, Consumer<String> notices) throws CommandFailedException;
 
-    /** Asks the old POP3 server, if the command was given one. */
+    /** A strategy that gets the UIDLs from the old POP3 server, if the command names one. */
     default Optional<UidlStrategy> pop3(Row row, Consumer<String> notices)
         throws CommandFailedException {
       return Optional.empty();
@@ -113,12 +113,12 @@ final class ImportRunner {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean isJson;
 
-  /** The folder that takes the source's INBOX. */
+  /** The folder that receives the source's INBOX. */
   String inbox() {
     return FolderTree.toNfc(FolderTree.canonical(inbox));
   }
 
-  /** The rows of the CSV file, or the one that the command line gives. */
+  /** The rows of the CSV file, or a single row for the address on the command line. */
   List<Row> rows(Optional<String> address, List<Column> columns) throws CommandFailedException {
     if (address.isPresent() == csv.isPresent()) {
       throw usage("give either ADDRESS or --csv FILE");
@@ -133,7 +133,7 @@ final class ImportRunner {
     }
   }
 
-  /** Imports them, and returns the exit code: a failure if any mail was left behind. */
+  /** Imports the rows and returns the exit code, which is a failure if any mail was left behind. */
   int run(AdminApiOptions api, List<Row> rows, boolean hasFileNames, Sources sources)
       throws CommandFailedException, InterruptedException {
     if (parallel < 1 || parallel > 32) {
@@ -143,7 +143,7 @@ final class ImportRunner {
     PrintWriter err = command.commandLine().getErr();
     List<ImportReport> reports =
         rows.stream().map(row -> new ImportReport(row.address(), err::println)).toList();
-    // Sources for the same account take turns: two imports cannot write to one folder.
+    // Sources for the same account run sequentially: two imports cannot write to one folder.
     Map<String, List<Integer>> byAccount =
         IntStream.range(0, rows.size())
             .boxed()
@@ -160,8 +160,8 @@ final class ImportRunner {
             workers.submit(
                 () -> indexes.forEach(i -> importOne(job, rows.get(i), reports.get(i)))));
       }
-      for (Future<?> one : running) {
-        one.get();
+      for (Future<?> task : running) {
+        task.get();
       }
       return printResult(reports.stream().map(ImportReport::summary).toList(), progress.elapsed());
     } catch (ExecutionException e) {
@@ -171,23 +171,24 @@ final class ImportRunner {
     }
   }
 
-  private record Job(AdminApiOptions api, AdminClient first, Sources sources, UidlStrategy uidls) {}
+  private record Job(
+      AdminApiOptions api, AdminClient initialClient, Sources sources, UidlStrategy uidlStrategy) {}
 
   private void importOne(Job job, Row row, ImportReport report) {
     try {
-      Optional<UidlStrategy> asked = job.sources().pop3(row, report::notice);
+      Optional<UidlStrategy> pop3Uidls = job.sources().pop3(row, report::notice);
       ImportOptions options =
           new ImportOptions(
               FolderTree.canonical(inbox),
               excluded.stream().map(ImportRunner::glob).toList(),
               expunges,
-              uidl.isPresent() || asked.isPresent());
-      AdminClient node = job.first().isAlive() ? job.first() : job.api().client();
+              uidl.isPresent() || pop3Uidls.isPresent());
+      AdminClient node = job.initialClient().isAlive() ? job.initialClient() : job.api().client();
       new AccountImport(
               node.migration(row.address()),
               () -> job.api().client().migration(row.address()),
               options,
-              asked.orElse(job.uidls()),
+              pop3Uidls.orElse(job.uidlStrategy()),
               report)
           .run(job.sources().open(row, report::notice));
     } catch (CommandFailedException | IllegalArgumentException e) {
@@ -241,25 +242,25 @@ final class ImportRunner {
         reports.stream().mapToDouble(ImportReport::fractionDone).average().orElse(1));
   }
 
-  private static String line(ImportReport.Summary one) {
-    return one.account()
+  private static String line(ImportReport.Summary summary) {
+    return summary.account()
         + ": "
-        + QuantityFormat.count(one.messages(), "message")
+        + QuantityFormat.count(summary.messages(), "message")
         + " imported ("
-        + QuantityFormat.bytes(one.bytes())
+        + QuantityFormat.bytes(summary.bytes())
         + ") in "
-        + QuantityFormat.count(one.folders(), "folder")
-        + part(one.present(), "already present")
-        + part(one.updated(), "updated")
-        + part(one.expunged(), "expunged")
-        + part(one.leftOut(), "left out")
-        + part(one.skipped(), "skipped")
-        + part(one.missing(), "missing")
-        + (one.errors().isEmpty() ? "" : "; incomplete");
+        + QuantityFormat.count(summary.folders(), "folder")
+        + part(summary.present(), "already present")
+        + part(summary.updated(), "updated")
+        + part(summary.expunged(), "expunged")
+        + part(summary.leftOut(), "left out")
+        + part(summary.skipped(), "skipped")
+        + part(summary.missing(), "missing")
+        + (summary.errors().isEmpty() ? "" : "; incomplete");
   }
 
-  private static String part(long count, String what) {
-    return count == 0 ? "" : ", " + count + " " + what;
+  private static String part(long count, String label) {
+    return count == 0 ? "" : ", " + count + " " + label;
   }
 
   private int printResult(List<ImportReport.Summary> accounts, Duration elapsed) {
@@ -269,7 +270,7 @@ final class ImportRunner {
             accounts.stream().mapToLong(ImportReport.Summary::bytes).sum(),
             accounts.stream().mapToLong(ImportReport.Summary::skipped).sum(),
             accounts.stream().mapToLong(ImportReport.Summary::missing).sum(),
-            accounts.stream().filter(one -> !one.errors().isEmpty()).count(),
+            accounts.stream().filter(summary -> !summary.errors().isEmpty()).count(),
             elapsed.toMillis() / 1000.0,
             accounts);
     PrintWriter out = command.commandLine().getOut();

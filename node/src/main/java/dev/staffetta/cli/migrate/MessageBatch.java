@@ -13,12 +13,15 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import org.apache.pekko.util.ByteString;
 
-/** The frames of one request. They are in memory, unless a large message moves them to a file. */
+/**
+ * The frames of one import request. They are buffered in memory, and spill to a file if a message
+ * is large.
+ */
 final class MessageBatch implements AutoCloseable {
-  private static final int FULL_BYTES = 4 * 1024 * 1024;
-  private static final int MEMORY_BYTES = 8 * 1024 * 1024;
+  private static final int BATCH_SIZE_BYTES = 4 * 1024 * 1024;
+  private static final int MAX_MEMORY_BYTES = 8 * 1024 * 1024;
 
-  /** What became of a message. */
+  /** The outcome of adding a message. */
   enum Outcome {
     ADDED,
     HAD_NUL,
@@ -26,13 +29,15 @@ final class MessageBatch implements AutoCloseable {
     TOO_LARGE
   }
 
-  private final FileBackedOutputStream frames = new FileBackedOutputStream(MEMORY_BYTES);
+  private final FileBackedOutputStream frames = new FileBackedOutputStream(MAX_MEMORY_BYTES);
   private final byte[] chunk = new byte[Frame.DATA_BYTES];
   private long frameBytes;
   private long messageBytes;
-  private int count;
+  private int messageCount;
 
   /**
+   * Appends a message's frames to the batch.
+   *
    * @throws IOException if the content cannot be read; the batch can still be used
    * @throws UncheckedIOException if the temporary file cannot be written
    */
@@ -46,22 +51,22 @@ final class MessageBatch implements AutoCloseable {
       throw e;
     }
     data.emit();
-    if (data.size == data.nuls || data.size > MessageAssembler.MAX_MESSAGE_BYTES) {
+    if (data.size == data.nulCount || data.size > MessageAssembler.MAX_MESSAGE_BYTES) {
       addFrame(Frame.of(Frame.Type.ABORT));
-      return data.size == data.nuls ? Outcome.EMPTY : Outcome.TOO_LARGE;
+      return data.size == data.nulCount ? Outcome.EMPTY : Outcome.TOO_LARGE;
     }
     addFrame(Frame.of(Frame.Type.END));
-    count++;
+    messageCount++;
     messageBytes += data.size;
-    return data.nuls > 0 ? Outcome.HAD_NUL : Outcome.ADDED;
+    return data.nulCount > 0 ? Outcome.HAD_NUL : Outcome.ADDED;
   }
 
   boolean isFull() {
-    return frameBytes >= FULL_BYTES;
+    return frameBytes >= BATCH_SIZE_BYTES;
   }
 
   int count() {
-    return count;
+    return messageCount;
   }
 
   long messageBytes() {
@@ -99,11 +104,11 @@ final class MessageBatch implements AutoCloseable {
     }
   }
 
-  /** Cuts one message into frames. What exceeds the size limit is only counted. */
+  /** Splits one message into data frames. Bytes beyond the size limit are only counted. */
   private final class DataFrames extends OutputStream {
-    private int filled;
+    private int chunkLength;
     private long size;
-    private long nuls;
+    private long nulCount;
 
     @Override
     public void write(int octet) {
@@ -113,25 +118,25 @@ final class MessageBatch implements AutoCloseable {
     @Override
     public void write(byte[] bytes, int from, int length) {
       for (int done = 0; done < length; ) {
-        int part = Math.min(length - done, chunk.length - filled);
-        System.arraycopy(bytes, from + done, chunk, filled, part);
-        filled += part;
+        int part = Math.min(length - done, chunk.length - chunkLength);
+        System.arraycopy(bytes, from + done, chunk, chunkLength, part);
+        chunkLength += part;
         done += part;
-        if (filled == chunk.length) {
+        if (chunkLength == chunk.length) {
           emit();
         }
       }
     }
 
     void emit() {
-      for (int i = 0; i < filled; i++) {
-        nuls += chunk[i] == 0 ? 1 : 0;
+      for (int i = 0; i < chunkLength; i++) {
+        nulCount += chunk[i] == 0 ? 1 : 0;
       }
-      size += filled;
-      if (filled > 0 && size <= MessageAssembler.MAX_MESSAGE_BYTES) {
-        addFrame(new Frame(Frame.Type.DATA, ByteString.fromArrayUnsafe(chunk, 0, filled)));
+      size += chunkLength;
+      if (chunkLength > 0 && size <= MessageAssembler.MAX_MESSAGE_BYTES) {
+        addFrame(new Frame(Frame.Type.DATA, ByteString.fromArrayUnsafe(chunk, 0, chunkLength)));
       }
-      filled = 0;
+      chunkLength = 0;
     }
   }
 }

@@ -15,24 +15,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Messages of a folder that its source no longer has.
+ * Imported messages of a folder that its source no longer has.
  *
- * @param messages their import records, by the UID here
+ * @param messages their import records, by local UID
  */
 record PendingExpunge(FolderInfo folder, Map<Long, MessageOriginal> messages) {
   private static final int MESSAGES_PER_REQUEST = 2500;
 
-  /** The messages that an earlier listing lacked too. */
+  /** Keeps only the messages that were also missing from an earlier listing. */
   PendingExpunge confirmedBy(PendingExpunge earlier) {
     return new PendingExpunge(folder, Maps.filterKeys(messages, earlier.messages()::containsKey));
   }
 
-  /** It may be repeated. */
+  /** Expunges the messages. Can safely be repeated. */
   void run(MigrationClient client) throws CommandFailedException {
     ImportTarget target = client.begin(folder);
-    for (List<Long> some : Iterables.partition(messages.keySet(), MESSAGES_PER_REQUEST)) {
+    for (List<Long> batch : Iterables.partition(messages.keySet(), MESSAGES_PER_REQUEST)) {
       List<MessageChange> changes = new ArrayList<>();
-      for (long uid : some) {
+      for (long uid : batch) {
         changes.add(new MessageChange(uid, List.of(), Optional.empty()));
         changes.add(new MessageChange(uid, List.of(), Optional.of(tombstone(messages.get(uid)))));
       }
@@ -41,8 +41,8 @@ record PendingExpunge(FolderInfo folder, Map<Long, MessageOriginal> messages) {
   }
 
   /**
-   * A record that matches no message of any source, so that one which returns to the source's
-   * folder is imported again. Its UIDL stays taken.
+   * An import record that matches no source message, so that a message that returns to the source's
+   * folder is imported again. Its UIDL stays reserved.
    */
   private static MessageInfo tombstone(MessageOriginal expunged) {
     return new MessageInfo(0, 0, 0, 0, List.of(), expunged.uidl());

@@ -13,12 +13,14 @@ final class TransferProgress implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * @param fraction of the whole, from 0 to 1
+   * A snapshot of the progress.
+   *
+   * @param fraction the completed fraction, from 0 to 1
    */
   record State(long messages, long bytes, double fraction) {}
 
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final long start = System.nanoTime();
+  private final long startNanos = System.nanoTime();
 
   TransferProgress(PrintWriter out, Supplier<State> state) {
     var unused =
@@ -48,7 +50,7 @@ final class TransferProgress implements AutoCloseable {
   }
 
   Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime() - start);
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
   @Override

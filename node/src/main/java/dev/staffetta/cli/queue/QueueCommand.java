@@ -29,7 +29,7 @@ public final class QueueCommand implements Runnable {
 
   @Spec private CommandSpec spec;
 
-  /** One message, all of a domain, or all that an account submitted. */
+  /** Selects one message, all messages for a destination, or all that an account submitted. */
   static final class MessageSelector {
     @Parameters(index = "0", paramLabel = "ID", description = "A message ID from 'queue list'.")
     private Optional<String> id = Optional.empty();
@@ -54,7 +54,7 @@ public final class QueueCommand implements Runnable {
 
   @Command(name = "list", description = "List queued messages, in no particular order.")
   void list(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Option(
               names = "--domain",
               paramLabel = "D",
@@ -72,7 +72,7 @@ public final class QueueCommand implements Runnable {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1, not " + limit);
     }
     PrintWriter out = spec.commandLine().getOut();
-    QueueListPrinter listing = new QueueListPrinter(access.client(), domain, limit, out);
+    QueueListPrinter listing = new QueueListPrinter(api.client(), domain, limit, out);
     if (isJson) {
       listing.printJson();
     } else {
@@ -88,11 +88,11 @@ public final class QueueCommand implements Runnable {
         "Also works for a message that has left the queue, while its history is retained."
       })
   void show(
-      @Mixin AdminApiOptions access,
+      @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ID", description = "A message ID from 'queue list'.") String id,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    QueueMessage message = access.client().queue().message(id);
+    QueueMessage message = api.client().queue().message(id);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(message));
@@ -109,36 +109,37 @@ public final class QueueCommand implements Runnable {
         "Select messages by ID, --domain or --submitter; the default is all messages."
             + " Held messages are not retried."
       })
-  void retry(@Mixin AdminApiOptions access, @ArgGroup MessageSelector given)
+  void retry(@Mixin AdminApiOptions api, @ArgGroup MessageSelector options)
       throws CommandFailedException {
-    // Picocli leaves a group out that nothing of was given.
-    MessageSelector which = Optional.ofNullable(given).orElseGet(MessageSelector::new);
-    change(access, Change.RETRY, which, "due now");
+    // Picocli passes null for a group if none of its options was given.
+    MessageSelector selector = Optional.ofNullable(options).orElseGet(MessageSelector::new);
+    change(api, Change.RETRY, selector, "due now");
   }
 
   @Command(name = "hold", description = "Put messages on hold until they are released.")
-  void hold(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+  void hold(@Mixin AdminApiOptions api, @ArgGroup(multiplicity = "1") MessageSelector selector)
       throws CommandFailedException {
-    change(access, Change.HOLD, which, "held");
+    change(api, Change.HOLD, selector, "held");
   }
 
   @Command(name = "release", description = "Release held messages.")
-  void release(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+  void release(@Mixin AdminApiOptions api, @ArgGroup(multiplicity = "1") MessageSelector selector)
       throws CommandFailedException {
-    change(access, Change.RELEASE, which, "released");
+    change(api, Change.RELEASE, selector, "released");
   }
 
   @Command(
       name = "cancel",
       description = "Remove messages from the queue. Senders are notified only with --bounce.")
   void cancel(
-      @Mixin AdminApiOptions access,
-      @ArgGroup(multiplicity = "1") MessageSelector which,
+      @Mixin AdminApiOptions api,
+      @ArgGroup(multiplicity = "1") MessageSelector selector,
       @Option(names = "--bounce", description = "Send a bounce message to the sender.")
           boolean isBounced,
       @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
-    QueueAdmin.Changed changed = changed(access, isBounced ? Change.BOUNCE : Change.CANCEL, which);
+    QueueAdmin.Changed changed =
+        applyChange(api, isBounced ? Change.BOUNCE : Change.CANCEL, selector);
     if (isJson) {
       spec.commandLine().getOut().println(AdminJson.write(changed));
       spec.commandLine().getOut().flush();
@@ -148,24 +149,24 @@ public final class QueueCommand implements Runnable {
   }
 
   @Command(name = "flush", description = "Retry all messages that are not on hold.")
-  void flush(@Mixin AdminApiOptions access) throws CommandFailedException {
-    change(access, Change.RETRY, new MessageSelector(), "due now");
+  void flush(@Mixin AdminApiOptions api) throws CommandFailedException {
+    change(api, Change.RETRY, new MessageSelector(), "due now");
   }
 
-  private void change(AdminApiOptions access, Change change, MessageSelector which, String result)
+  private void change(AdminApiOptions api, Change change, MessageSelector selector, String result)
       throws CommandFailedException {
-    print(changed(access, change, which), result);
+    print(applyChange(api, change, selector), result);
   }
 
-  private static QueueAdmin.Changed changed(
-      AdminApiOptions access, Change change, MessageSelector which) throws CommandFailedException {
-    if (which.id.isEmpty()) {
-      return access.client().queue().changeAll(change, which.domain, which.submitter);
+  private static QueueAdmin.Changed applyChange(
+      AdminApiOptions api, Change change, MessageSelector selector) throws CommandFailedException {
+    if (selector.id.isEmpty()) {
+      return api.client().queue().changeAll(change, selector.domain, selector.submitter);
     }
-    QueueAdmin.Changed changed = access.client().queue().change(change, which.id.get());
+    QueueAdmin.Changed changed = api.client().queue().change(change, selector.id.get());
     if (changed.busy() > 0) {
       throw new CommandFailedException(
-          which.id.get() + " is being delivered right now; check the result with 'queue show'");
+          selector.id.get() + " is being delivered right now; check the result with 'queue show'");
     }
     return changed;
   }

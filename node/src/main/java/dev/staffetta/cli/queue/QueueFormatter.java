@@ -16,13 +16,13 @@ import java.util.Locale;
 final class QueueFormatter {
   private static final int MAX_REPLY_LENGTH = 60;
 
-  /** Of the columns that {@link #rows} gives. */
+  /** The column headings for {@link #rows}. */
   static final List<String> HEADING =
       List.of("ID", "AGE", "SIZE", "TRIES", "NEXT", "SENDER", "RECIPIENTS", "LAST ANSWER");
 
   private QueueFormatter() {}
 
-  /** A row a message. */
+  /** Formats each message as a table row. */
   static List<List<String>> rows(List<QueueMessage> messages, Instant now) {
     List<List<String>> rows = new ArrayList<>();
     for (QueueMessage message : messages) {
@@ -65,7 +65,7 @@ final class QueueFormatter {
     return message.sender().isEmpty() ? "<>" : message.sender();
   }
 
-  /** All that is known of a message. */
+  /** Prints all details of a message. */
   static void print(PrintWriter out, QueueMessage message) {
     line(out, "message", message.id());
     line(out, "message-id", message.messageId().orElse("none"));
@@ -92,13 +92,13 @@ final class QueueFormatter {
     }
   }
 
-  /** Says that some queues are missing from what was printed, if they are. */
-  static void printUnavailableQueues(PrintWriter out, int silent) {
-    if (silent > 0) {
+  /** Prints how many queues did not respond, if any. */
+  static void printUnavailableQueues(PrintWriter out, int unresponsiveQueues) {
+    if (unresponsiveQueues > 0) {
       out.println(
           "skipped: "
-              + silent
-              + (silent == 1 ? " queue" : " queues")
+              + unresponsiveQueues
+              + (unresponsiveQueues == 1 ? " queue" : " queues")
               + " that did not respond; see 'staffetta status'");
     }
   }
@@ -154,12 +154,12 @@ final class QueueFormatter {
     recipient
         .reports()
         .ifPresent(
-            asked ->
+            conditions ->
                 line.append("  NOTIFY=")
                     .append(
-                        asked.isEmpty()
+                        conditions.isEmpty()
                             ? "NEVER"
-                            : String.join(",", asked).toUpperCase(Locale.ROOT)));
+                            : String.join(",", conditions).toUpperCase(Locale.ROOT)));
     recipient.originalRecipient().ifPresent(address -> line.append("  ORCPT=").append(address));
     return line.toString();
   }

@@ -21,11 +21,13 @@ final class QueueListPrinter {
   private final int limit;
   private final PrintWriter out;
   private String separator = "";
-  private int silent;
+  private int unresponsiveQueues;
 
   /**
-   * @param domain only those that wait for this destination; empty: all
-   * @param limit how many at most
+   * Creates a printer.
+   *
+   * @param domain list only messages for this destination; empty for all
+   * @param limit the maximum number of messages
    */
   QueueListPrinter(AdminClient client, Optional<String> domain, int limit, PrintWriter out) {
     this.client = client;
@@ -41,14 +43,14 @@ final class QueueListPrinter {
       out.println(
           "more messages are queued: use --limit or --domain, or 'staffetta status' for totals");
     }
-    QueueFormatter.printUnavailableQueues(out, silent);
+    QueueFormatter.printUnavailableQueues(out, unresponsiveQueues);
   }
 
-  /** One line. */
+  /** Prints the messages as one line of JSON. */
   void printJson() throws CommandFailedException {
     out.print("{\"messages\":[");
     boolean hasMore = fetch(page -> page.forEach(this::printJson));
-    out.println("],\"hasMore\":" + hasMore + ",\"silent\":" + silent + "}");
+    out.println("],\"hasMore\":" + hasMore + ",\"silent\":" + unresponsiveQueues + "}");
   }
 
   private void printJson(QueueMessage message) {
@@ -56,22 +58,22 @@ final class QueueListPrinter {
     separator = ",";
   }
 
-  /** Whether there are more. */
+  /** Passes each page to the consumer, and returns whether more messages exist beyond the limit. */
   private boolean fetch(Consumer<List<QueueMessage>> pages) throws CommandFailedException {
     Optional<String> after = Optional.empty();
-    int missing = limit;
+    int remaining = limit;
     do {
-      // One more, to know whether there is one.
-      int asked = (int) Math.min(missing + 1L, QueueAdmin.MAX_PAGE_SIZE);
-      QueueMessage.Page page = client.queue().page(domain, after, asked);
-      silent += page.silent();
+      // Ask for one extra message, to detect whether there are more.
+      int pageSize = (int) Math.min(remaining + 1L, QueueAdmin.MAX_PAGE_SIZE);
+      QueueMessage.Page page = client.queue().page(domain, after, pageSize);
+      unresponsiveQueues += page.silent();
       List<QueueMessage> wanted =
-          page.messages().subList(0, Math.min(missing, page.messages().size()));
+          page.messages().subList(0, Math.min(remaining, page.messages().size()));
       pages.accept(wanted);
       if (wanted.size() < page.messages().size()) {
         return true;
       }
-      missing -= wanted.size();
+      remaining -= wanted.size();
       after = page.next();
     } while (after.isPresent());
     return false;

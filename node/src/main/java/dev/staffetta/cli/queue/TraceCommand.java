@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
       "Searches the deliveries and refusals of all nodes, which keep them for 'delivery.trace.days'. For the MESSAGE-ID of an outbound message it also shows its queues, each delivery attempt with the server's response, and the outcome; that history is kept for 'relay.schedule.trace-days'."
     })
 public final class TraceCommand implements Callable<Integer> {
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(
       arity = "0..1",
@@ -76,7 +76,7 @@ public final class TraceCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     Map<String, String> query = new TreeMap<>();
     Map.of("message", message, "from", from, "to", to, "since", since, "until", until)
-        .forEach((name, value) -> value.ifPresent(given -> query.put(name, given)));
+        .forEach((name, value) -> value.ifPresent(text -> query.put(name, text)));
     if (query.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "give a MESSAGE-ID, --from, --to or --since");
@@ -84,7 +84,7 @@ public final class TraceCommand implements Callable<Integer> {
     if (limit < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
     }
-    AdminClient client = access.client();
+    AdminClient client = api.client();
     return message.isPresent() && query.size() == 1
         ? traceMessage(client, query)
         : traceEvents(client, query);

@@ -46,7 +46,7 @@ record TraceSearch(
     }
   }
 
-  /** Prints the events, and on standard error what they lack. */
+  /** Prints the events, and warns on standard error if they may be incomplete. */
   void print(CommandLine command, boolean isJson) {
     PrintWriter out = command.getOut();
     if (isJson) {

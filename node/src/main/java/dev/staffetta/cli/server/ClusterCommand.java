@@ -67,25 +67,25 @@ public final class ClusterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Path directory = data.toAbsolutePath().normalize();
-    int present = nodesIn(directory);
-    int wanted = nodes.orElse(present == 0 ? DEFAULT_NODES : present);
+    int existingNodes = nodesIn(directory);
+    int wanted = nodes.orElse(existingNodes == 0 ? DEFAULT_NODES : existingNodes);
     if (wanted < 1 || wanted > MAX_NODES) {
       throw usage("--nodes must be from 1 to " + MAX_NODES + ", not " + wanted);
     }
-    if (wanted < present) {
+    if (wanted < existingNodes) {
       throw usage(
           directory
               + " has a cluster of "
-              + present
+              + existingNodes
               + " nodes, and --nodes "
               + wanted
               + " would leave some of them out; omit --nodes, or remove a node: 'staffetta node"
-              + " remove node%d' while it runs, then stop it and delete ".formatted(present)
-              + directory.resolve("node" + present));
+              + " remove node%d' while it runs, then stop it and delete ".formatted(existingNodes)
+              + directory.resolve("node" + existingNodes));
     }
     ExistingSettings.warnIfIgnored(directory, spec.commandLine().getErr());
     PrintWriter out = spec.commandLine().getOut();
-    String token = prepare(directory, present == 0);
+    String token = prepare(directory, existingNodes == 0);
     LocalCluster cluster = new LocalCluster(directory, wanted, out);
     return new GracefulShutdown().run(() -> run(cluster, directory, token, out), cluster::close);
   }
@@ -93,7 +93,7 @@ public final class ClusterCommand implements Callable<Integer> {
   private static int run(LocalCluster cluster, Path directory, String token, PrintWriter out)
       throws CommandFailedException {
     List<AdminClient> clients = cluster.start(token);
-    makeFirstAccounts(new DemoAccounts(directory, out), clients);
+    createDemoAccounts(new DemoAccounts(directory, out), clients);
     out.println("Webmail: " + LocalNodeSettings.webmailUrl(1));
     out.printf(
         "Admin console: %s/ with the token in %s%n",
@@ -104,14 +104,17 @@ public final class ClusterCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
-  /** By the first node that lives: any of them may have died since it started. */
-  private static void makeFirstAccounts(DemoAccounts accounts, List<AdminClient> clients)
+  /**
+   * Creates the demo accounts through the first live node, since any node may have died after it
+   * started.
+   */
+  private static void createDemoAccounts(DemoAccounts accounts, List<AdminClient> clients)
       throws CommandFailedException {
     accounts.createIfPending(
         () -> clients.stream().filter(AdminClient::isAlive).findFirst().orElse(clients.get(0)));
   }
 
-  /** Makes what the nodes share; returns the admin token. */
+  /** Creates the files that the nodes share, and returns the admin token. */
   private static String prepare(Path directory, boolean isNew) throws CommandFailedException {
     try {
       if (isNew) {
@@ -123,7 +126,7 @@ public final class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  /** The highest number of a node there; 0: none. */
+  /** The highest node number in the data directory; 0 if there is no node. */
   private static int nodesIn(Path directory) throws CommandFailedException {
     if (!Files.isDirectory(directory)) {
       return 0;

@@ -17,43 +17,44 @@ import java.util.function.Supplier;
 
 /**
  * The accounts that a new server started without settings gets in its {@link DemoDomain}. If the
- * server is killed before it has printed their passwords, it does so at its next start.
+ * server is killed before it has printed their passwords, it prints new ones at its next start.
  */
 final class DemoAccounts {
   private static final List<String> NAMES = List.of("alice", "bob");
 
-  /** Without those that look alike. */
+  /** Omits characters that look alike. */
   private static final String PASSWORD_ALPHABET = "abcdefghijkmnpqrstuvwxyz23456789";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private final Path data;
+  private final Path dataDirectory;
   private final PrintWriter out;
 
-  DemoAccounts(Path data, PrintWriter out) {
-    this.data = data;
+  DemoAccounts(Path dataDirectory, PrintWriter out) {
+    this.dataDirectory = dataDirectory;
     this.out = out;
   }
 
-  /** Notes that a new data directory is to get its first accounts. */
-  static void markPending(Path data) throws CommandFailedException {
+  /** Marks a new data directory as still needing its demo accounts. */
+  static void markPending(Path dataDirectory) throws CommandFailedException {
     try {
-      DemoDomain.markPending(data);
+      DemoDomain.markPending(dataDirectory);
     } catch (IOException e) {
-      throw new CommandFailedException("cannot write to " + data + ": " + e.getMessage(), e);
+      throw new CommandFailedException(
+          "cannot write to " + dataDirectory + ": " + e.getMessage(), e);
     }
   }
 
   /**
-   * Makes them and prints their passwords, if that is still to be done. Nodes that have only just
-   * started may be busy: then once more.
+   * Creates the accounts and prints their passwords, if that is still pending. Retries transient
+   * failures, since nodes that have just started may be busy.
    *
-   * @param node to ask, each time
+   * @param node supplies the client for each attempt
    */
   void createIfPending(Supplier<AdminClient> node) throws CommandFailedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (DemoDomain.isPending(data)) {
+    while (DemoDomain.isPending(dataDirectory)) {
       try {
         create(node.get());
       } catch (CommandFailedException e) {
@@ -75,12 +76,12 @@ final class DemoAccounts {
   }
 
   private void create(AdminClient client) throws CommandFailedException {
-    List<String> present = client.accounts().names(Optional.of(DemoDomain.NAME));
+    List<String> existing = client.accounts().names(Optional.of(DemoDomain.NAME));
     Map<String, String> passwords = new LinkedHashMap<>();
     for (String name : NAMES) {
       String address = name + "@" + DemoDomain.NAME;
       String password = password();
-      if (present.contains(address)) {
+      if (existing.contains(address)) {
         client.accounts().setPassword(address, password);
       } else {
         client.accounts().add(address, password);
@@ -91,13 +92,14 @@ final class DemoAccounts {
     passwords.forEach((address, password) -> out.printf("  %-18s %s%n", address, password));
     out.flush();
     try {
-      DemoDomain.markComplete(data);
+      DemoDomain.markComplete(dataDirectory);
     } catch (IOException e) {
-      throw new CommandFailedException("cannot write to " + data + ": " + e.getMessage(), e);
+      throw new CommandFailedException(
+          "cannot write to " + dataDirectory + ": " + e.getMessage(), e);
     }
   }
 
-  /** Four groups of four, 80 random bits. */
+  /** Generates a password of four groups of four characters, with 80 random bits. */
   static String password() {
     SecureRandom random = new SecureRandom();
     StringBuilder password = new StringBuilder();

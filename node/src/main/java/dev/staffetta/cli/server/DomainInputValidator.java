@@ -7,25 +7,28 @@ import dev.staffetta.config.DomainName;
 final class DomainInputValidator {
   private DomainInputValidator() {}
 
-  static String domain(String typed) {
-    return name(typed, "a domain such as example.com");
+  static String domain(String input) {
+    return name(input, "a domain such as example.com");
   }
 
-  static String host(String typed) {
-    return name(typed, "a fully qualified host name such as node1.example.com");
+  static String host(String input) {
+    return name(input, "a fully qualified host name such as node1.example.com");
   }
 
-  /** A name beside a machine's, or below it where that is a whole domain's. */
+  /**
+   * A host name with the given label in the same domain as {@code host}, or directly below {@code
+   * host} if that is a registered domain.
+   */
   static String sibling(String host, String label) {
     InternetDomainName name = InternetDomainName.from(host);
     boolean isDomain = name.isTopPrivateDomain() || !name.parent().hasParent();
     return label + "." + (isDomain ? name : name.parent());
   }
 
-  private static String name(String typed, String wanted) {
-    String name = DomainName.normalize(typed.strip().replaceFirst("\\.$", ""));
+  private static String name(String input, String expected) {
+    String name = DomainName.normalize(input.strip().replaceFirst("\\.$", ""));
     if (!DomainName.isHost(name)) {
-      throw new IllegalArgumentException("'" + typed + "' is not " + wanted);
+      throw new IllegalArgumentException("'" + input + "' is not " + expected);
     }
     return name;
   }

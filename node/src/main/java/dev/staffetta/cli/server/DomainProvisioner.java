@@ -26,74 +26,84 @@ import java.util.Optional;
  */
 final class DomainProvisioner {
   private final Settings settings;
-  private final SettingsFile file;
-  private final TerminalPrompter questions;
+  private final SettingsFile settingsFile;
+  private final TerminalPrompter prompter;
   private final PrintWriter out;
 
   DomainProvisioner(
-      Settings settings, SettingsFile file, TerminalPrompter questions, PrintWriter out) {
+      Settings settings, SettingsFile settingsFile, TerminalPrompter prompter, PrintWriter out) {
     this.settings = settings;
-    this.file = file;
-    this.questions = questions;
+    this.settingsFile = settingsFile;
+    this.prompter = prompter;
     this.out = out;
   }
 
   /** The command that starts the node of a settings file. */
-  static String startCommand(SettingsFile file) {
+  static String startCommand(SettingsFile settingsFile) {
     return Optional.ofNullable(System.getenv("STAFFETTA_START"))
         .filter(command -> !command.isBlank())
-        .orElseGet(() -> launcher() + " serve --config " + file.path());
+        .orElseGet(() -> launcher() + " serve --config " + settingsFile.path());
   }
 
-  /** As this command could be typed here: what was only unpacked is in no PATH. */
+  /**
+   * How to invoke {@code staffetta} from the current directory; an unpacked archive is not on the
+   * PATH.
+   */
   private static String launcher() {
-    Path here = Path.of("").toAbsolutePath();
+    Path workingDirectory = Path.of("").toAbsolutePath();
     return Optional.ofNullable(System.getProperty(NodeProcess.LAUNCHER))
         .filter(script -> System.getenv("STAFFETTA_START") == null)
         .map(Path::of)
-        .map(script -> script.startsWith(here) ? here.relativize(script) : script)
+        .map(
+            script ->
+                script.startsWith(workingDirectory) ? workingDirectory.relativize(script) : script)
         .map(Path::toString)
         .orElse("staffetta");
   }
 
-  /** A command that finds the node from here. */
-  private String command(String words) {
-    Path found =
+  /** A command line to print, with {@code --data} if that is needed to find the node. */
+  private String command(String arguments) {
+    Path defaultData =
         Path.of(Optional.ofNullable(System.getenv("STAFFETTA_DATA")).orElse("data"))
             .toAbsolutePath()
             .normalize();
     Path data = settings.node().dataDirectory().toAbsolutePath().normalize();
-    return "  " + launcher() + " " + words + (data.equals(found) ? "" : " --data " + data);
+    return "  "
+        + launcher()
+        + " "
+        + arguments
+        + (data.equals(defaultData) ? "" : " --data " + data);
   }
 
   /**
-   * Takes them.
+   * Creates whatever is missing and prints the next steps.
    *
-   * @param account as {@link #address} has it; empty: asked for, where the domain has none
-   * @param password empty: a random one is made and printed
+   * @param account as returned by {@link #address}; if empty and the domain has no account, the
+   *     user is prompted
+   * @param password if empty, a random one is generated and printed
    */
   void provision(String domain, Optional<String> account, Optional<String> password)
       throws CommandFailedException {
     Path data = settings.node().dataDirectory();
     Optional<AdminClient> running = AdminApiOptions.running(data);
     if (running.isPresent()) {
-      make(running.get(), domain, account, password);
+      createMissing(running.get(), domain, account, password);
     } else {
-      Node node = begin();
+      Node node = startTemporaryNode();
       try {
-        make(new AdminClient(node.adminUrl(), node.token()), domain, account, password);
+        createMissing(new AdminClient(node.adminUrl(), node.token()), domain, account, password);
       } finally {
         node.stop();
       }
       out.println("Start the node:");
-      out.println("  " + startCommand(file));
+      out.println("  " + startCommand(settingsFile));
     }
     out.println("Webmail (the second URL works before DNS is set up):");
     out.println(
         "  "
-            + page(settings.domains().clientHost().orElse(domain))
+            + webmailUrl(settings.domains().clientHost().orElse(domain))
             + "  "
-            + page(settings.cluster().actors().host()));
+            + webmailUrl(settings.cluster().actors().host()));
     out.println("After publishing the records, check them with:");
     out.println(command("domain check " + domain));
     out.println("To add another machine, run this here while the node is running:");
@@ -101,17 +111,17 @@ final class DomainProvisioner {
     out.flush();
   }
 
-  private String page(String host) {
+  private String webmailUrl(String host) {
     int port = settings.listeners().services().get(ListenerService.WEB).port();
     return "https://" + new NodeAddress(host, port).toString().replaceFirst(":443$", "") + "/";
   }
 
-  private Node begin() throws CommandFailedException {
+  private Node startTemporaryNode() throws CommandFailedException {
     if (!ExistingSettings.isFounder(settings)) {
       throw new CommandFailedException(
           "this node belongs to a cluster and is not running; start it and run this command"
               + " again: "
-              + startCommand(file));
+              + startCommand(settingsFile));
     }
     Optional<String> prohibition = new FoundingPolicy(settings).prohibition();
     if (prohibition.isPresent() && !Node.hasData(settings)) {
@@ -124,7 +134,7 @@ final class DomainProvisioner {
     }
   }
 
-  private void make(
+  private void createMissing(
       AdminClient admin, String domain, Optional<String> account, Optional<String> password)
       throws CommandFailedException {
     boolean isNew = !admin.domains().exists(domain);
@@ -134,7 +144,7 @@ final class DomainProvisioner {
     out.println("Domain:   " + domain + (isNew ? " (new)" : " (kept)"));
     List<String> accounts = admin.accounts().names(Optional.of(domain));
     if (accounts.isEmpty() || account.filter(one -> !accounts.contains(one)).isPresent()) {
-      String address = account.isPresent() ? account.get() : askAccount(questions, domain);
+      String address = account.isPresent() ? account.get() : askAccount(prompter, domain);
       String secret = password.orElseGet(DemoAccounts::password);
       admin.accounts().add(address, secret);
       out.println(
@@ -158,18 +168,17 @@ final class DomainProvisioner {
     out.println();
   }
 
-  /** Who is to have a domain's first account. */
-  static String askAccount(TerminalPrompter questions, String domain)
-      throws CommandFailedException {
-    return questions.ask("First account", "postmaster", typed -> address(typed, domain));
+  /** Prompts for the address of a domain's first account. */
+  static String askAccount(TerminalPrompter prompter, String domain) throws CommandFailedException {
+    return prompter.ask("First account", "postmaster", input -> address(input, domain));
   }
 
-  /** An account's address; where only a name is typed, that is what stands before the @. */
-  static String address(String typed, String domain) {
+  /** Validates an account's address; a bare name is taken as the local part. */
+  static String address(String input, String domain) {
     AccountId account =
-        AddressValidator.account(typed.contains("@") ? typed : typed.strip() + "@" + domain);
+        AddressValidator.account(input.contains("@") ? input : input.strip() + "@" + domain);
     if (!account.domain().equals(domain)) {
-      throw new IllegalArgumentException("'" + typed + "' is not an address of " + domain);
+      throw new IllegalArgumentException("'" + input + "' is not an address of " + domain);
     }
     return account.address();
   }

@@ -16,15 +16,15 @@ import java.util.Optional;
  * the change.
  */
 public final class ExistingSettings {
-  /** Beside the data, unless something else is said. */
+  /** The settings file's name. By default it is next to the data directory. */
   private static final String DEFAULT_FILE = "staffetta.conf";
 
-  private final SettingsFile file;
+  private final SettingsFile settingsFile;
   private final Settings settings;
 
-  ExistingSettings(SettingsFile file) throws SetupException {
-    this.file = file;
-    this.settings = file.load();
+  ExistingSettings(SettingsFile settingsFile) throws SetupException {
+    this.settingsFile = settingsFile;
+    this.settings = settingsFile.load();
   }
 
   Settings settings() {
@@ -32,25 +32,25 @@ public final class ExistingSettings {
   }
 
   /**
-   * Says so where the data is of a node that {@code staffetta setup} made here, and its settings
-   * are passed over: it is another server then to all who know it.
+   * Warns if the data directory belongs to a node created by {@code staffetta setup} but is used
+   * without that node's settings, which would make it a different server to its clients and peers.
    */
   public static void warnIfIgnored(Path data, PrintWriter err) {
-    SettingsFile file =
+    SettingsFile settingsFile =
         new SettingsFile(
             Optional.ofNullable(System.getenv("STAFFETTA_CONFIG"))
                 .map(Path::of)
                 .orElseGet(() -> data.toAbsolutePath().resolveSibling(DEFAULT_FILE)));
     try {
-      if (file.exists() && isSame(file.load().node().dataDirectory(), data)) {
+      if (settingsFile.exists() && isSame(settingsFile.load().node().dataDirectory(), data)) {
         err.printf(
             "staffetta: %s belongs to the node created by 'staffetta setup', but is starting"
                 + " without its settings; to use them, run: %s%n",
-            data.toAbsolutePath().normalize(), DomainProvisioner.startCommand(file));
+            data.toAbsolutePath().normalize(), DomainProvisioner.startCommand(settingsFile));
         err.flush();
       }
     } catch (SetupException e) {
-      // A file that cannot be read is nobody's settings here.
+      // An unreadable settings file is treated as unrelated.
     }
   }
 
@@ -58,39 +58,43 @@ public final class ExistingSettings {
     return one.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
   }
 
-  /** Whether the node founded its cluster, and did not join that of others. */
+  /** Whether the node founded its cluster rather than joining an existing one. */
   static boolean isFounder(Settings settings) {
     ClusterSettings.Actors actors = settings.cluster().actors();
-    NodeAddress own = new NodeAddress(actors.host(), Math.max(1, actors.port()));
+    NodeAddress selfAddress = new NodeAddress(actors.host(), Math.max(1, actors.port()));
     List<NodeAddress> seeds = settings.cluster().seedNodes();
-    return seeds.isEmpty() || seeds.get(0).equals(own);
+    return seeds.isEmpty() || seeds.get(0).equals(selfAddress);
   }
 
   /**
-   * Of something that may change while the node lives.
+   * Rejects an option that contradicts a setting which can be changed by editing the file.
    *
-   * @param given by the option, as the settings would have it; empty: it was not used
-   * @param there in the settings, in the same form
+   * @param optionValue the option's value in settings syntax; empty if it was not used
+   * @param configuredValue the configured value, in the same syntax
    */
-  ExistingSettings require(String option, String key, Optional<String> given, String there)
+  ExistingSettings require(
+      String option, String key, Optional<String> optionValue, String configuredValue)
       throws SetupException {
-    if (given.isPresent() && !given.get().equals(there)) {
+    if (optionValue.isPresent() && !optionValue.get().equals(configuredValue)) {
       throw new SetupException(
           ("%s does not change existing settings; add the line 'staffetta.%s = %s' at the"
                   + " end of %s, restart the node, and run this command without the option")
-              .formatted(option, key, given.get(), file.path()));
+              .formatted(option, key, optionValue.get(), settingsFile.path()));
     }
     return this;
   }
 
-  /** Of something that data and other nodes rely on. */
-  ExistingSettings requireFixed(String option, Optional<String> given, String there)
+  /**
+   * Rejects an option that contradicts a setting which cannot change, because data and other nodes
+   * rely on it.
+   */
+  ExistingSettings requireFixed(String option, Optional<String> optionValue, String configuredValue)
       throws SetupException {
-    if (given.isPresent() && !given.get().equals(there)) {
+    if (optionValue.isPresent() && !optionValue.get().equals(configuredValue)) {
       throw new SetupException(
           ("%s is already set to %s in %s; omit the option, or create another node with a"
                   + " different --config")
-              .formatted(option, there, file.path()));
+              .formatted(option, configuredValue, settingsFile.path()));
     }
     return this;
   }

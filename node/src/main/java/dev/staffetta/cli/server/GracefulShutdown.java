@@ -11,9 +11,10 @@ final class GracefulShutdown {
   private volatile boolean hasReturned;
 
   /**
-   * Runs it.
+   * Runs the command and returns its exit code.
    *
-   * @param stop called on a signal and at the end; waits until all has stopped; may be called twice
+   * @param stop called on a signal and at the end; waits until everything has stopped; may be
+   *     called twice
    */
   int run(Callable<Integer> command, Runnable stop) throws Exception {
     Thread onSignal =

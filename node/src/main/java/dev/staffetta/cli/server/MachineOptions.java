@@ -28,13 +28,16 @@ import picocli.CommandLine.Spec;
  * prompting.
  */
 public final class MachineOptions {
-  /** What counts as an address where there is none to propose. */
+  /** The default answer when the public IP address is not known. */
   private static final String UNKNOWN = "unknown";
 
-  /** Who types this makes do with certificates that programs warn of. */
-  private static final String NO_ADDRESS = "none";
+  /**
+   * The answer that declines Let's Encrypt and keeps a locally issued certificate, which mail
+   * clients warn about.
+   */
+  private static final String NO_CONTACT = "none";
 
-  private static final String HOST = "DNS name of this machine";
+  private static final String HOST_PROMPT = "DNS name of this machine";
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -91,7 +94,9 @@ public final class MachineOptions {
               + " certificate, which mail clients warn about.")
   private Optional<String> certificates = Optional.empty();
 
-  /** Fails with what no answer would mend: an option that is wrong, or a machine that cannot be. */
+  /**
+   * Fails early on problems that no prompt could fix: an invalid option or an unsuitable machine.
+   */
   void validate() throws SetupException {
     host.ifPresent(DomainInputValidator::host);
     clientHost.ifPresent(DomainInputValidator::host);
@@ -100,162 +105,175 @@ public final class MachineOptions {
     NodeSetupOptions.validate(directory(), portOffset);
   }
 
-  /** Fails where its data is not that of a cluster's first node. */
+  /** Fails if the data directory holds data that is not that of a cluster's first node. */
   void requireFounderData() throws SetupException {
     HostInspector.requireFounderData(directory());
   }
 
-  private static void requireAddress(String typed) {
+  private static void requireAddress(String input) {
     try {
-      IpAddresses.parse(typed);
+      IpAddresses.parse(input);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--address " + e.getMessage(), e);
     }
   }
 
-  /** Of all mail. */
+  /** The absolute data directory. */
   private Path directory() {
     return data.toAbsolutePath().normalize();
   }
 
-  /** The first node of a cluster, with a domain. */
-  public NodeSetupOptions founder(String domain, TerminalPrompter questions)
+  /** The setup options for the first node of a cluster, prompting for missing values. */
+  public NodeSetupOptions founder(String domain, TerminalPrompter prompter)
       throws CommandFailedException, SetupException {
-    String hostName = host(questions, HostInspector.fullName().orElse("node1." + domain));
-    String clients = chosen(clientHost, questions, "Host name for mail clients", "mail." + domain);
-    List<String> known = addresses(questions);
-    return choices("node1", place.orElseGet(HostInspector::likeliestAddress), authority(questions))
-        .withPublicNames(hostName, clients, known);
+    String hostName = host(prompter, HostInspector.fullName().orElse("node1." + domain));
+    String clientHostName =
+        hostOrPrompt(clientHost, prompter, "Host name for mail clients", "mail." + domain);
+    List<String> publicAddresses = addresses(prompter);
+    return setupOptions(
+            "node1", place.orElseGet(HostInspector::likeliestAddress), chooseAcmeProvider(prompter))
+        .withPublicNames(hostName, clientHostName, publicAddresses);
   }
 
   /**
-   * A node that is to get the rest of what it needs from others.
+   * The setup options for a joining node, which gets the rest from the cluster.
    *
-   * @param seen the address that they see it under
+   * @param observedAddress this machine's address as the cluster sees it
    */
-  NodeSetupOptions joiner(String seen) throws SetupException {
-    return choices("node", place.orElse(seen), Optional.empty());
+  NodeSetupOptions joiner(String observedAddress) throws SetupException {
+    return setupOptions("node", place.orElse(observedAddress), Optional.empty());
   }
 
-  /** The same with what other servers know it by. */
-  NodeSetupOptions withPublicNames(NodeSetupOptions joined, TerminalPrompter questions)
+  /** Adds the public host name and addresses to a joined node's options. */
+  NodeSetupOptions withPublicNames(NodeSetupOptions joined, TerminalPrompter prompter)
       throws CommandFailedException {
     String hostName =
         host(
-            questions,
+            prompter,
             HostInspector.fullName()
                 .orElseGet(() -> DomainInputValidator.sibling(joined.clientHost(), joined.name())));
-    return joined.withPublicNames(hostName, joined.clientHost(), addresses(questions));
+    return joined.withPublicNames(hostName, joined.clientHost(), addresses(prompter));
   }
 
-  private NodeSetupOptions choices(
-      String node, String reached, Optional<AcmeProviderChoice> authority) throws SetupException {
+  private NodeSetupOptions setupOptions(
+      String node, String clusterAddress, Optional<AcmeProviderChoice> acmeProvider)
+      throws SetupException {
     return new NodeSetupOptions(
         node,
         directory(),
         "",
         "",
         List.of(),
-        reached,
-        !HostInspector.isLocal(reached),
+        clusterAddress,
+        !HostInspector.isLocal(clusterAddress),
         portOffset,
         List.of(),
-        authority);
+        acmeProvider);
   }
 
-  private String host(TerminalPrompter questions, String proposal) throws CommandFailedException {
-    return chosen(host, questions, HOST, proposal);
+  private String host(TerminalPrompter prompter, String defaultAnswer)
+      throws CommandFailedException {
+    return hostOrPrompt(host, prompter, HOST_PROMPT, defaultAnswer);
   }
 
-  private static String chosen(
-      Optional<String> given, TerminalPrompter questions, String question, String proposal)
+  private static String hostOrPrompt(
+      Optional<String> given, TerminalPrompter prompter, String question, String defaultAnswer)
       throws CommandFailedException {
     return given.isPresent()
         ? DomainInputValidator.host(given.get())
-        : questions.ask(question, proposal, DomainInputValidator::host);
+        : prompter.ask(question, defaultAnswer, DomainInputValidator::host);
   }
 
-  /** Behind address translation a machine cannot know them. */
-  private List<String> addresses(TerminalPrompter questions) throws CommandFailedException {
+  /**
+   * The public IP addresses. Prompts if no interface has one, since a machine behind NAT cannot
+   * know them.
+   */
+  private List<String> addresses(TerminalPrompter prompter) throws CommandFailedException {
     if (!addresses.isEmpty() || HostInspector.hasPublicAddress()) {
       return addresses;
     }
-    String known =
-        questions.ask(
+    String answer =
+        prompter.ask(
             "Public IP address of this machine",
             UNKNOWN,
-            typed ->
-                typed.equalsIgnoreCase(UNKNOWN)
+            input ->
+                input.equalsIgnoreCase(UNKNOWN)
                     ? UNKNOWN
-                    : InetAddresses.toAddrString(IpAddresses.parse(typed)));
-    return known.equals(UNKNOWN) ? List.of() : List.of(known);
+                    : InetAddresses.toAddrString(IpAddresses.parse(input)));
+    return answer.equals(UNKNOWN) ? List.of() : List.of(answer);
   }
 
-  /** None could look at other ports than the well-known ones. */
-  private Optional<AcmeProviderChoice> authority(TerminalPrompter questions)
+  /**
+   * The ACME provider, if any. With a port offset there is no prompt, since a CA validates only on
+   * the well-known ports.
+   */
+  private Optional<AcmeProviderChoice> chooseAcmeProvider(TerminalPrompter prompter)
       throws CommandFailedException {
     if (certificates.isPresent() || portOffset > 0) {
       return certificates.map(AcmeProviderChoice::letsEncrypt);
     }
     String contact =
-        questions.ask(
+        prompter.ask(
             "Your email address for Let's Encrypt certificates (entering one accepts its terms)",
-            NO_ADDRESS,
-            typed ->
-                typed.toLowerCase(Locale.ROOT).equals(NO_ADDRESS)
-                    ? NO_ADDRESS
-                    : AcmeProviderChoice.letsEncrypt(typed).contact());
+            NO_CONTACT,
+            input ->
+                input.toLowerCase(Locale.ROOT).equals(NO_CONTACT)
+                    ? NO_CONTACT
+                    : AcmeProviderChoice.letsEncrypt(input).contact());
     return Optional.of(contact)
-        .filter(given -> !given.equals(NO_ADDRESS))
+        .filter(given -> !given.equals(NO_CONTACT))
         .map(AcmeProviderChoice::letsEncrypt);
   }
 
-  /** Settings that are there, which no option changes. */
+  /** Loads the existing settings, and rejects any option that contradicts them. */
   ExistingSettings existingSettings(SettingsFile file) throws SetupException {
-    ExistingSettings kept = new ExistingSettings(file);
-    Settings there = kept.settings();
-    return kept.requireFixed(
+    ExistingSettings existing = new ExistingSettings(file);
+    Settings configured = existing.settings();
+    return existing
+        .requireFixed(
             "--data",
-            typed("--data", directory()),
-            there.node().dataDirectory().toAbsolutePath().normalize().toString())
-        .requireFixed("--cluster-address", place, there.cluster().actors().host())
+            ifGiven("--data", directory()),
+            configured.node().dataDirectory().toAbsolutePath().normalize().toString())
+        .requireFixed("--cluster-address", place, configured.cluster().actors().host())
         .requireFixed(
             "--port-offset",
-            typed("--port-offset", portOffset),
-            Integer.toString(there.admin().port() - NodeSetupOptions.ADMIN_PORT))
+            ifGiven("--port-offset", portOffset),
+            Integer.toString(configured.admin().port() - NodeSetupOptions.ADMIN_PORT))
         .require(
             "--host",
             "node.host-name",
             host.map(DomainInputValidator::host).map(ConfigUtil::quoteString),
-            ConfigUtil.quoteString(there.node().hostName().map(DomainName::normalize).orElse("")))
+            ConfigUtil.quoteString(
+                configured.node().hostName().map(DomainName::normalize).orElse("")))
         .require(
             "--client-host",
             "domains.client-host",
             clientHost.map(DomainInputValidator::host).map(ConfigUtil::quoteString),
-            ConfigUtil.quoteString(there.domains().clientHost().orElse("")))
+            ConfigUtil.quoteString(configured.domains().clientHost().orElse("")))
         .require(
             "--address",
             "domains.addresses",
             Optional.of(addresses)
                 .filter(given -> !given.isEmpty())
                 .map(given -> list(given.stream().map(IpAddresses::parse))),
-            list(there.domains().addresses().stream()))
+            list(configured.domains().addresses().stream()))
         .require(
             "--certificates",
             "tls.acme",
             certificates.map(AcmeProviderChoice::letsEncrypt).map(AcmeProviderChoice::text),
-            there
+            configured
                 .acme()
                 .directory()
                 .map(
                     url ->
-                        new AcmeProviderChoice(url.toString(), there.acme().contact().orElse("")))
+                        new AcmeProviderChoice(
+                            url.toString(), configured.acme().contact().orElse("")))
                 .map(AcmeProviderChoice::text)
                 .orElse(""));
   }
 
-  /** What was typed, and not what counts without it. */
-  private Optional<String> typed(String option, Object value) {
+  /** An option's value if it was given on the command line; empty if it has only its default. */
+  private Optional<String> ifGiven(String option, Object value) {
     return command.commandLine().getParseResult().hasMatchedOption(option)
         ? Optional.of(value.toString())
         : Optional.empty();

@@ -28,7 +28,7 @@ final class ProtocolWarmUp {
 
   private static final int TIMEOUT_MILLIS = 60_000;
 
-  private static final String MAIL =
+  private static final String MESSAGE =
       String.join(
           "\r\n",
           "From: Rider <" + ACCOUNT + ">",
@@ -52,7 +52,8 @@ final class ProtocolWarmUp {
           "--b--");
 
   private static final List<String> TRANSACTION =
-      List.of("MAIL FROM:<" + ACCOUNT + ">", "RCPT TO:<" + ACCOUNT + ">", "DATA", MAIL + "\r\n.");
+      List.of(
+          "MAIL FROM:<" + ACCOUNT + ">", "RCPT TO:<" + ACCOUNT + ">", "DATA", MESSAGE + "\r\n.");
 
   private final List<Listeners.Status> listeners;
 
@@ -60,7 +61,7 @@ final class ProtocolWarmUp {
     this.listeners = List.copyOf(listeners);
   }
 
-  /** Fails where a server does not do as it should. */
+  /** Runs the workload; fails on any unexpected response. */
   void run() throws IOException {
     try (Dialogue smtp = new Dialogue(ListenerService.SMTP)) {
       smtp.exchange("EHLO " + DOMAIN, "250 ");
@@ -115,7 +116,9 @@ final class ProtocolWarmUp {
     smtp.exchange("QUIT", "221");
   }
 
-  /** One connection; it is this machine's own, so any certificate will do. */
+  /**
+   * One client connection. It goes to this process over loopback, so any certificate is accepted.
+   */
   private final class Dialogue implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader in;
@@ -130,20 +133,20 @@ final class ProtocolWarmUp {
       in.readLine();
     }
 
-    /** Says a line and reads until one begins as its answer's last does. */
-    void exchange(String line, String lastBegins) throws IOException {
+    /** Sends a command, and reads until a line starts with the expected prefix. */
+    void exchange(String line, String expectedPrefix) throws IOException {
       out.write((line + "\r\n").getBytes(StandardCharsets.UTF_8));
       out.flush();
-      String read = "";
-      while (!read.startsWith(lastBegins)) {
-        read = in.readLine();
-        if (read == null
-            || read.startsWith("a NO")
-            || read.startsWith("a BAD")
-            || read.startsWith("-ERR")
-            || read.matches("[45]\\d\\d .*")) {
+      String response = "";
+      while (!response.startsWith(expectedPrefix)) {
+        response = in.readLine();
+        if (response == null
+            || response.startsWith("a NO")
+            || response.startsWith("a BAD")
+            || response.startsWith("-ERR")
+            || response.matches("[45]\\d\\d .*")) {
           throw new IOException(
-              "'" + line.lines().findFirst().orElse("") + "' got the response: " + read);
+              "'" + line.lines().findFirst().orElse("") + "' got the response: " + response);
         }
       }
     }
@@ -157,18 +160,18 @@ final class ProtocolWarmUp {
   private Socket connect(ListenerService service) throws IOException {
     Listeners.Status listener =
         listeners.stream().filter(l -> l.service() == service).findFirst().orElseThrow();
-    InetAddress here = InetAddress.getLoopbackAddress();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
     int port = listener.address().getPort();
     Socket socket =
         service.startsWithTls()
-            ? trustingAll().getSocketFactory().createSocket(here, port)
-            : new Socket(here, port);
+            ? trustingAll().getSocketFactory().createSocket(loopback, port)
+            : new Socket(loopback, port);
     socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 
   private static SSLContext trustingAll() throws IOException {
-    TrustManager all =
+    TrustManager trustManager =
         new X509TrustManager() {
           @Override
           public void checkClientTrusted(X509Certificate[] chain, String type) {}
@@ -183,7 +186,7 @@ final class ProtocolWarmUp {
         };
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {all}, null);
+      context.init(null, new TrustManager[] {trustManager}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("TLS is unavailable", e);

@@ -109,9 +109,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (!outcome.lost().isEmpty()) {
       out.printf("It had no usable replica of partitions %s; they start empty.%n", outcome.lost());
     }
-    outcome
-        .setAside()
-        .forEach(place -> out.printf("Unusable replica data is kept in %s.%n", place));
+    outcome.setAside().forEach(path -> out.printf("Unusable replica data is kept in %s.%n", path));
     out.printf(
         "Its data now belongs to cluster %s; the data of the other nodes does not.%n",
         outcome.cluster());

@@ -43,7 +43,10 @@ public final class ServeCommand implements Callable<Integer> {
               + " documents every key and its default.")
   private Optional<Path> file = Optional.empty();
 
-  /** The command 'cluster' holds the other end; a node must not outlive it. */
+  /**
+   * Used by 'staffetta cluster', which holds the other end of standard input; a node must not
+   * outlive it.
+   */
   @Option(names = "--stop-at-end-of-input", hidden = true)
   private boolean stopsAtEndOfInput;
 
@@ -57,7 +60,7 @@ public final class ServeCommand implements Callable<Integer> {
       ExistingSettings.warnIfIgnored(settings.node().dataDirectory(), spec.commandLine().getErr());
     }
     if (file.isEmpty() && !Files.exists(settings.node().directory())) {
-      // Before the node starts: it makes the domain before it opens a port.
+      // Must precede the node's start, which creates the demo domain before it opens a port.
       DemoAccounts.markPending(settings.node().dataDirectory());
     }
     Node node = begin(settings);
@@ -99,7 +102,7 @@ public final class ServeCommand implements Callable<Integer> {
         listener.service().tls());
   }
 
-  /** Those of a file, or the defaults. */
+  /** Loads the settings from a file, or returns the defaults if none is given. */
   public static Settings settings(Optional<Path> file) throws CommandFailedException {
     if (file.isEmpty()) {
       return SettingsLoader.defaults();
@@ -124,7 +127,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  /** However long it has to wait for its cluster. */
+  /** Waits without a timeout, since the node may have to wait for its cluster. */
   private static boolean awaitStart(Node node) throws CommandFailedException {
     try {
       return node.awaitStart();
@@ -142,7 +145,7 @@ public final class ServeCommand implements Callable<Integer> {
                   // Nothing is ever written; only the end matters.
                 }
               } catch (IOException e) {
-                // As good as the end.
+                // Treat a read error as the end of input.
               }
               node.stop();
             },

@@ -78,7 +78,9 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   /**
-   * @param terminal who answers
+   * Creates the command.
+   *
+   * @param terminal supplies the terminal to prompt on, if there is one
    */
   public SetupCommand(Supplier<Optional<TerminalPrompter.Terminal>> terminal) {
     this.terminal = terminal;
@@ -92,14 +94,14 @@ public final class SetupCommand implements Callable<Integer> {
     }
     SettingsFile file = new SettingsFile(config);
     PrintWriter out = spec.commandLine().getOut();
-    TerminalPrompter questions = new TerminalPrompter(terminal.get(), out);
-    try (InterruptMessageHook word =
+    TerminalPrompter prompter = new TerminalPrompter(terminal.get(), out);
+    try (InterruptMessageHook hook =
         new InterruptMessageHook(
             spec.commandLine().getErr(), "interrupted; run the command again to resume")) {
       if (invitation.isPresent()) {
-        join(file, Invitation.parse(invitation.get()), questions, out);
+        join(file, Invitation.parse(invitation.get()), prompter, out);
       } else {
-        found(file, DomainInputValidator.domain(domain.get()), questions, out);
+        foundCluster(file, DomainInputValidator.domain(domain.get()), prompter, out);
       }
       return ExitCodes.SUCCESS;
     } catch (SetupException | IllegalArgumentException e) {
@@ -112,41 +114,42 @@ public final class SetupCommand implements Callable<Integer> {
     }
   }
 
-  private void found(SettingsFile file, String name, TerminalPrompter questions, PrintWriter out)
+  private void foundCluster(
+      SettingsFile file, String name, TerminalPrompter prompter, PrintWriter out)
       throws CommandFailedException, SetupException {
-    Optional<String> first = account.map(typed -> DomainProvisioner.address(typed, name));
+    Optional<String> firstAccount = account.map(input -> DomainProvisioner.address(input, name));
     Optional<String> secret = password.readIfGiven();
     file.requireUsable();
     Settings settings;
     if (file.exists()) {
-      settings = kept(file, out);
+      settings = keepExistingSettings(file, out);
     } else {
       machine.requireFounderData();
       machine.validate();
-      NodeSetupOptions choices = machine.founder(name, questions);
-      if (first.isEmpty() && Files.notExists(choices.data())) {
-        first = Optional.of(DomainProvisioner.askAccount(questions, name));
+      NodeSetupOptions options = machine.founder(name, prompter);
+      if (firstAccount.isEmpty() && Files.notExists(options.data())) {
+        firstAccount = Optional.of(DomainProvisioner.askAccount(prompter, name));
       }
-      file.write(choices);
+      file.write(options);
       out.println("Settings: " + file.path() + " (new)");
       settings = file.load();
     }
-    new DomainProvisioner(settings, file, questions, out).provision(name, first, secret);
+    new DomainProvisioner(settings, file, prompter, out).provision(name, firstAccount, secret);
   }
 
-  /** Those that are there, which no option changes. */
-  private Settings kept(SettingsFile file, PrintWriter out) throws SetupException {
+  /** Loads the existing settings, which no option changes. */
+  private Settings keepExistingSettings(SettingsFile file, PrintWriter out) throws SetupException {
     Settings settings = machine.existingSettings(file).settings();
     out.println("Settings: " + file.path() + " (kept)");
     return settings;
   }
 
   private void join(
-      SettingsFile file, Invitation invited, TerminalPrompter questions, PrintWriter out)
+      SettingsFile file, Invitation parsedInvitation, TerminalPrompter prompter, PrintWriter out)
       throws CommandFailedException, SetupException {
     file.requireUsable();
     if (file.exists()) {
-      if (ExistingSettings.isFounder(kept(file, out))) {
+      if (ExistingSettings.isFounder(keepExistingSettings(file, out))) {
         throw new SetupException(
             ("this machine already has its own cluster, configured in %s and the file next to"
                     + " it; to join another, move both files and the data directory away")
@@ -154,9 +157,10 @@ public final class SetupCommand implements Callable<Integer> {
       }
     } else {
       machine.validate();
-      InvitationClient joining = new InvitationClient(invited);
-      NodeSetupOptions joined = joining.join(machine.joiner(joining.ownAddress()));
-      file.write(machine.withPublicNames(joined, questions));
+      InvitationClient invitationClient = new InvitationClient(parsedInvitation);
+      NodeSetupOptions joined =
+          invitationClient.join(machine.joiner(invitationClient.ownAddress()));
+      file.write(machine.withPublicNames(joined, prompter));
       out.println("Settings: " + file.path() + " (new); this node will be " + joined.name());
       file.load();
     }

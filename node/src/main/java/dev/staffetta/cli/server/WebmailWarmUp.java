@@ -18,7 +18,7 @@ final class WebmailWarmUp {
   private static final Pattern ACCOUNT_ID = Pattern.compile("\"accounts\":\\{\"([^\"]+)\"");
   private static final Pattern INBOX = Pattern.compile("\"inbox\":\"([^\"]+)\"");
 
-  private static final String CALLS =
+  private static final String JMAP_CALLS =
       """
       {"using": ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail",
           "urn:ietf:params:jmap:submission"],
@@ -43,31 +43,33 @@ final class WebmailWarmUp {
     Socket open() throws IOException;
   }
 
-  private final Connector web;
+  private final Connector connector;
 
-  WebmailWarmUp(Connector web) {
-    this.web = web;
+  WebmailWarmUp(Connector connector) {
+    this.connector = connector;
   }
 
-  /** Fails where the server does not do as it should. */
+  /** Sends the requests; fails on any unexpected response. */
   void run(String address, String password) throws IOException {
-    ask("GET / HTTP/1.1", "", "");
+    send("GET / HTTP/1.1", "", "");
     String login = "{\"address\": \"%s\", \"password\": \"%s\"}".formatted(address, password);
-    Reply begun = ask("POST /login HTTP/1.1", "", login);
+    Reply loginReply = send("POST /login HTTP/1.1", "", login);
     String cookie =
         "Cookie: "
-            + begun
+            + loginReply
                 .header("set-cookie")
                 .orElseThrow(() -> new IOException("the login returned no session cookie"))
                 .replaceFirst(";.*", "")
             + "\r\n";
-    ask(
+    send(
         "POST /jmap/api HTTP/1.1",
         cookie,
-        CALLS.replace("ACCOUNT", begun.find(ACCOUNT_ID)).replace("INBOX", begun.find(INBOX)));
+        JMAP_CALLS
+            .replace("ACCOUNT", loginReply.find(ACCOUNT_ID))
+            .replace("INBOX", loginReply.find(INBOX)));
   }
 
-  /** An answer as it came: chunked, it has numbers between its lines. */
+  /** A raw HTTP response. A chunked body still contains its chunk sizes. */
   private record Reply(String head, String body) {
     Optional<String> header(String name) {
       return head.lines()
@@ -85,8 +87,8 @@ final class WebmailWarmUp {
     }
   }
 
-  private Reply ask(String request, String header, String body) throws IOException {
-    try (Socket socket = web.open()) {
+  private Reply send(String request, String header, String body) throws IOException {
+    try (Socket socket = connector.open()) {
       OutputStream out = socket.getOutputStream();
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       out.write(
@@ -99,17 +101,20 @@ final class WebmailWarmUp {
               .getBytes(StandardCharsets.UTF_8));
       out.write(bytes);
       out.flush();
-      String answer = all(socket.getInputStream());
-      if (!answer.startsWith("HTTP/1.1 200 ")) {
+      String response = readAll(socket.getInputStream());
+      if (!response.startsWith("HTTP/1.1 200 ")) {
         throw new IOException(
-            "'" + request + "' got the response: " + answer.lines().findFirst().orElse("nothing"));
+            "'"
+                + request
+                + "' got the response: "
+                + response.lines().findFirst().orElse("nothing"));
       }
-      int end = answer.indexOf("\r\n\r\n");
-      return new Reply(answer.substring(0, end), answer.substring(end));
+      int end = response.indexOf("\r\n\r\n");
+      return new Reply(response.substring(0, end), response.substring(end));
     }
   }
 
-  private static String all(InputStream in) throws IOException {
+  private static String readAll(InputStream in) throws IOException {
     return new String(in.readAllBytes(), StandardCharsets.UTF_8);
   }
 }

@@ -16,7 +16,7 @@ public final class EscapedOutput extends FilterWriter {
     super(out);
   }
 
-  /** From now on the command and those below it print so. */
+  /** Escapes all further output of the command and its subcommands. */
   public static void install(CommandLine command) {
     command.setOut(new PrintWriter(new EscapedOutput(command.getOut()), true));
     command.setErr(new PrintWriter(new EscapedOutput(command.getErr()), true));

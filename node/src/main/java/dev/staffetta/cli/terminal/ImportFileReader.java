@@ -20,15 +20,15 @@ import java.util.Optional;
  * by its byte order mark or by every other byte being zero. Other encodings cannot be detected.
  */
 public final class ImportFileReader {
-  /** Of which the encoding is told. */
+  /** The number of leading bytes from which the encoding is detected. */
   private static final int SNIFF_LENGTH = 4_096;
 
   private ImportFileReader() {}
 
   /**
-   * Opens it, after all of it could be read.
+   * Opens a CSV file after checking that all of it can be decoded.
    *
-   * @param encoding what it is in, if somebody knows
+   * @param encoding the file's encoding; empty to detect it
    */
   public static BufferedReader open(Path file, Optional<Charset> encoding)
       throws IOException, CommandFailedException {
@@ -36,9 +36,9 @@ public final class ImportFileReader {
   }
 
   /**
-   * The same for another kind of file.
+   * Opens a text file after checking that all of it can be decoded.
    *
-   * @param format what to save the file as, if it cannot be read
+   * @param format the format that the error message recommends saving the file in
    */
   public static BufferedReader open(Path file, Optional<Charset> encoding, String format)
       throws IOException, CommandFailedException {
@@ -51,7 +51,9 @@ public final class ImportFileReader {
     return Files.newBufferedReader(file, charset);
   }
 
-  /** Streams the file, which may be larger than the heap. */
+  /**
+   * Checks that the whole file can be decoded. Streams it, since it may be larger than the heap.
+   */
   private static void requireReadable(Path file, Charset charset, String format)
       throws IOException, CommandFailedException {
     CharsetDecoder decoder = charset.newDecoder();
@@ -63,7 +65,7 @@ public final class ImportFileReader {
         boolean isEnd = input.read(bytes) < 0;
         CoderResult result = decoder.decode(bytes.flip(), text, isEnd);
         bytes.compact();
-        line += text.flip().chars().filter(letter -> letter == '\n').count();
+        line += text.flip().chars().filter(c -> c == '\n').count();
         text.clear();
         if (result.isError()) {
           throw new CommandFailedException(
@@ -86,11 +88,11 @@ public final class ImportFileReader {
         zeros[i % 2]++;
       }
     }
-    int enough = length / 8;
-    if (startsWith(beginning, 0xFF, 0xFE) || (zeros[1] > enough && zeros[0] == 0)) {
+    int threshold = length / 8;
+    if (startsWith(beginning, 0xFF, 0xFE) || (zeros[1] > threshold && zeros[0] == 0)) {
       return StandardCharsets.UTF_16LE;
     }
-    if (startsWith(beginning, 0xFE, 0xFF) || (zeros[0] > enough && zeros[1] == 0)) {
+    if (startsWith(beginning, 0xFE, 0xFF) || (zeros[0] > threshold && zeros[1] == 0)) {
       return StandardCharsets.UTF_16BE;
     }
     return StandardCharsets.UTF_8;

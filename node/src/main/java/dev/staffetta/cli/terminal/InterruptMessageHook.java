@@ -7,27 +7,27 @@ import java.io.PrintWriter;
  * example by Ctrl-C.
  */
 public final class InterruptMessageHook implements AutoCloseable {
-  private final Thread onSignal;
+  private final Thread shutdownHook;
 
   public InterruptMessageHook(PrintWriter err, String line) {
-    onSignal =
+    shutdownHook =
         new Thread(
             () -> {
-              // The terminal's cursor may stand behind a question.
+              // The cursor may be at the end of a prompt.
               err.println();
               err.println("staffetta: " + line);
             },
             "word-at-stop");
-    Runtime.getRuntime().addShutdownHook(onSignal);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
-  /** The command has ended by itself, and says how. */
+  /** Removes the hook: the command has ended by itself and reports its own result. */
   @Override
   public void close() {
     try {
-      Runtime.getRuntime().removeShutdownHook(onSignal);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // It is being said.
+      // The JVM is already shutting down, and the hook prints the message.
     }
   }
 }

@@ -25,13 +25,15 @@ public final class PasswordInput {
       description = "Read the password from the first line of standard input instead of prompting.")
   private boolean isFromInput;
 
-  /** The one on standard input, if it is to be there; nobody is asked. */
+  /**
+   * Reads the password from standard input if {@code --password-stdin} was given; never prompts.
+   */
   public Optional<String> readIfGiven() throws CommandFailedException {
     return isFromInput ? Optional.of(firstLine()) : Optional.empty();
   }
 
   public String read(String address) throws CommandFailedException {
-    return isFromInput ? firstLine() : asked(address);
+    return isFromInput ? firstLine() : promptTwice(address);
   }
 
   public static String firstLine() throws CommandFailedException {
@@ -48,10 +50,10 @@ public final class PasswordInput {
     }
   }
 
-  /** Prompts once, for a password that somebody already has; empty without a terminal. */
-  public static Optional<String> existing(String whose) {
+  /** Prompts once for an existing password; empty without a terminal. */
+  public static Optional<String> existing(String owner) {
     return console()
-        .map(console -> console.readPassword("Password of %s: ", whose))
+        .map(console -> console.readPassword("Password of %s: ", owner))
         .map(String::new);
   }
 
@@ -59,7 +61,7 @@ public final class PasswordInput {
     return Optional.ofNullable(System.console());
   }
 
-  private String asked(String address) throws CommandFailedException {
+  private String promptTwice(String address) throws CommandFailedException {
     Console console =
         console()
             .orElseThrow(
@@ -68,8 +70,8 @@ public final class PasswordInput {
                         command.commandLine(),
                         "cannot prompt for a password without a terminal; use --password-stdin"));
     char[] password = console.readPassword("New password for %s: ", address);
-    char[] again = console.readPassword("Repeat password: ");
-    if (password == null || !Arrays.equals(password, again)) {
+    char[] repeated = console.readPassword("Repeat password: ");
+    if (password == null || !Arrays.equals(password, repeated)) {
       throw new CommandFailedException("the passwords do not match; nothing was changed");
     }
     return new String(password);

@@ -22,13 +22,13 @@ public final class PastTime {
    * @return empty if the text is none of these
    */
   public static Optional<Instant> parse(String text, Clock clock) {
-    String written = text.strip().toUpperCase(Locale.ROOT);
+    String normalized = text.strip().toUpperCase(Locale.ROOT);
     Optional<Duration> ago =
-        SettingType.DURATION.parser().apply(written.replaceFirst(" +AGO$", ""));
+        SettingType.DURATION.parser().apply(normalized.replaceFirst(" +AGO$", ""));
     if (ago.isPresent()) {
       return ago.filter(time -> !time.isZero()).map(clock.instant()::minus);
     }
-    String iso = written.replaceFirst(" ", "T");
+    String iso = normalized.replaceFirst(" ", "T");
     try {
       if (!iso.contains("T")) {
         return Optional.of(LocalDate.parse(iso).atStartOfDay(clock.getZone()).toInstant());

@@ -15,12 +15,12 @@ public final class QuantityFormat {
 
   private QuantityFormat() {}
 
-  /** So many of a thing. */
-  public static String count(long number, String thing) {
-    return number + " " + thing + (number == 1 ? "" : "s");
+  /** Formats a count with its noun, in the plural unless the count is 1. */
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /** A time with its two largest units. */
+  /** Formats a duration in its two largest units. */
   public static String duration(Duration time) {
     return time.toDays() > 0
         ? time.toDays() + "d" + time.toHoursPart() + "h"
@@ -31,7 +31,7 @@ public final class QuantityFormat {
                 : time.toSeconds() + "s";
   }
 
-  /** A size with three digits or so. */
+  /** Formats a size in binary units, with about three significant digits. */
   public static String bytes(long bytes) {
     double amount = bytes;
     int unit = 0;
@@ -45,13 +45,13 @@ public final class QuantityFormat {
   }
 
   /**
-   * Reads a size as people write it, {@code 5gb}, {@code 500 MiB}, {@code 2G}: a unit that ends in
-   * B is in thousands, one with an i, or with one letter, in 1,024s, as in the settings.
+   * Parses a size such as {@code 5gb}, {@code 500 MiB} or {@code 2G}. As in the settings, KB, MB
+   * and so on are powers of 1000; a unit with an i, or of one letter, is a power of 1024.
    *
-   * @return octets, 0 for {@code unlimited}; empty: it is none, or nothing
+   * @return bytes, or 0 for {@code unlimited}; empty if the text is not a size, or is zero
    */
-  public static Optional<Long> parseBytes(String written) {
-    String size = written.strip().toLowerCase(Locale.ROOT);
+  public static Optional<Long> parseBytes(String text) {
+    String size = text.strip().toLowerCase(Locale.ROOT);
     if (size.equals("unlimited") || size.equals("none")) {
       return Optional.of(0L);
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
 public final class SubcommandUsage {
   private SubcommandUsage() {}
 
-  /** Wrong usage, with the subcommands there are. */
+  /** The usage error for a missing subcommand; it lists the available ones. */
   public static ParameterException missing(CommandSpec spec) {
     return new ParameterException(
         spec.commandLine(),

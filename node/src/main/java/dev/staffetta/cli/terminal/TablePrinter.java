@@ -8,41 +8,41 @@ import java.util.List;
 /** Prints rows in aligned columns. */
 public final class TablePrinter {
   private final PrintWriter out;
-  private final int[] widths;
+  private final int[] columnWidths;
 
-  /** Until it is printed, with the first rows. */
+  /** The header row, until it is printed with the first rows; then empty. */
   private List<List<String>> heading;
 
   public TablePrinter(PrintWriter out, List<String> heading) {
     this.out = out;
-    this.widths = new int[heading.size()];
+    this.columnWidths = new int[heading.size()];
     this.heading = List.of(heading);
   }
 
   /**
-   * Prints the rows.
+   * Prints a whole table.
    *
-   * @param rows all of the same number of columns; the first is the heading
+   * @param rows all with the same number of columns; the first is the header row
    */
   public static void print(PrintWriter out, List<List<String>> rows) {
     new TablePrinter(out, rows.get(0)).add(rows.subList(1, rows.size()));
   }
 
   /** Prints some more rows. A column is as wide as its widest cell so far. */
-  public void add(List<List<String>> more) {
+  public void add(List<List<String>> newRows) {
     List<List<String>> rows = new ArrayList<>(heading);
-    more.forEach(row -> rows.add(row.stream().map(ControlCharacterEscaper::escape).toList()));
+    newRows.forEach(row -> rows.add(row.stream().map(ControlCharacterEscaper::escape).toList()));
     heading = List.of();
     for (List<String> row : rows) {
-      for (int column = 0; column < widths.length; column++) {
-        widths[column] = Math.max(widths[column], row.get(column).length());
+      for (int column = 0; column < columnWidths.length; column++) {
+        columnWidths[column] = Math.max(columnWidths[column], row.get(column).length());
       }
     }
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
-      for (int column = 0; column < widths.length; column++) {
+      for (int column = 0; column < columnWidths.length; column++) {
         String cell = row.get(column);
-        line.append(cell).append(" ".repeat(widths[column] - cell.length() + 2));
+        line.append(cell).append(" ".repeat(columnWidths[column] - cell.length() + 2));
       }
       out.println(line.toString().stripTrailing());
     }

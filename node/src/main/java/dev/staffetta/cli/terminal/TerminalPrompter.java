@@ -14,22 +14,24 @@ public final class TerminalPrompter {
   private final Optional<Terminal> terminal;
   private final PrintWriter out;
 
-  /** Somebody who answers. */
+  /** An interactive terminal. */
   @FunctionalInterface
   public interface Terminal {
-    /** Shows a question and waits for a line; empty: there will be none any more. */
+    /** Shows a prompt and waits for a line; empty at the end of input. */
     Optional<String> answer(String question);
   }
 
   /**
-   * @param terminal empty: nobody answers
+   * Creates a prompter.
+   *
+   * @param terminal empty if the command is not interactive
    */
   public TerminalPrompter(Optional<Terminal> terminal, PrintWriter out) {
     this.terminal = terminal;
     this.out = out;
   }
 
-  /** That of this process, if it has one. */
+  /** This process's terminal, if it has one. */
   @SuppressWarnings("SystemConsoleNull") // The launcher sets jdk.console to the old behaviour.
   public static Optional<Terminal> terminal() {
     return Optional.ofNullable(System.console()).map(TerminalPrompter::terminal);
@@ -40,28 +42,29 @@ public final class TerminalPrompter {
   }
 
   /**
-   * An answer that will do.
+   * Prompts until the answer is valid, and returns it.
    *
-   * @param proposal counts where nothing is typed
-   * @param reading of what was typed; throws IllegalArgumentException with what would be right
+   * @param defaultAnswer the default, used if nothing is typed
+   * @param parser validates and normalizes the input; throws IllegalArgumentException with a hint
+   *     if it is invalid
    */
-  public String ask(String question, String proposal, UnaryOperator<String> reading)
+  public String ask(String question, String defaultAnswer, UnaryOperator<String> parser)
       throws CommandFailedException {
     if (terminal.isEmpty()) {
-      out.println(question + ": " + proposal);
-      return reading.apply(proposal);
+      out.println(question + ": " + defaultAnswer);
+      return parser.apply(defaultAnswer);
     }
     while (true) {
-      Optional<String> typed =
-          terminal.get().answer("%s [%s]: ".formatted(question, proposal)).map(String::strip);
-      if (typed.isEmpty()) {
+      Optional<String> input =
+          terminal.get().answer("%s [%s]: ".formatted(question, defaultAnswer)).map(String::strip);
+      if (input.isEmpty()) {
         out.println();
         throw new CommandFailedException(
             "no answer to '%s'; run the command again, or pass the value as an option (see --help)"
                 .formatted(question));
       }
       try {
-        return reading.apply(typed.get().isEmpty() ? proposal : typed.get());
+        return parser.apply(input.get().isEmpty() ? defaultAnswer : input.get());
       } catch (IllegalArgumentException e) {
         out.println("  " + e.getMessage());
         out.flush();
