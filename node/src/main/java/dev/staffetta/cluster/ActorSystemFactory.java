@@ -27,8 +27,11 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
 /** Creates a node's actor systems from the cluster settings. */
 public final class ActorSystemFactory {
-  /** The same on every node, as it is part of every actor's address. */
-  private static final String NAME = "staffetta";
+  /**
+   * The actor system's name. It is the same on every node, since it is part of every actor's
+   * address.
+   */
+  private static final String SYSTEM_NAME = "staffetta";
 
   private ActorSystemFactory() {}
 
@@ -36,15 +39,18 @@ public final class ActorSystemFactory {
    * Starts the system that runs a node's sessions, and lives as long as the node. It is in no
    * cluster.
    *
-   * @param tls with the other nodes; empty: none
+   * @param tls TLS between nodes; empty if disabled
    */
   public static ActorSystem<Void> startLocal(Settings settings, Optional<PeerTls> tls) {
     Config config =
         ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local"))
             .withFallback(ConfigFactory.parseResources("actor-system.conf"));
     ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), NAME, ConfigFactory.load(config));
-    tls.ifPresent(with -> watch(with.certificates(), settings.tls().reloadInterval(), system));
+        ActorSystem.create(Behaviors.empty(), SYSTEM_NAME, ConfigFactory.load(config));
+    tls.ifPresent(
+        peerTls ->
+            scheduleCertificateReload(
+                peerTls.certificates(), settings.tls().reloadInterval(), system));
     return system;
   }
 
@@ -53,7 +59,7 @@ public final class ActorSystemFactory {
    * of the node's own system, so that a request from a session to an entity need not switch
    * threads.
    *
-   * @param tls with the other nodes; empty: none
+   * @param tls TLS between nodes; empty if disabled
    * @throws CannotJoinException when its address is not available
    */
   public static ActorSystem<Void> startMember(
@@ -71,21 +77,26 @@ public final class ActorSystemFactory {
     if (tls.isPresent()) {
       setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.get()));
     }
-    ClusterSettings.Actors at = settings.cluster().actors();
+    ClusterSettings.Actors actorSettings = settings.cluster().actors();
     try {
-      ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), NAME, setup);
+      ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), SYSTEM_NAME, setup);
       MemberResolveCaches.install(member);
       return member;
     } catch (RuntimeException e) {
       throw new CannotJoinException(
           "cannot listen on %s port %d for the actors of other nodes: %s or change"
                   .formatted(
-                      at.bindAddress().orElse(at.host()), at.port(), BindErrorFormatter.explain(e))
+                      actorSettings.bindAddress().orElse(actorSettings.host()),
+                      actorSettings.port(),
+                      BindErrorFormatter.explain(e))
               + " staffetta.cluster.actors");
     }
   }
 
-  /** Starts one that can only be a cluster of itself, logs nothing, and stops without leaving. */
+  /**
+   * Starts a system without sockets, which can only form a cluster of one, logs nothing, and stops
+   * without leaving.
+   */
   public static ActorSystem<Void> startSocketless(String name, Settings settings) {
     Map<String, Object> overrides = overrides(settings, false);
     overrides.put("pekko.actor.provider", SocketlessProvider.class.getName());
@@ -113,14 +124,17 @@ public final class ActorSystemFactory {
     };
   }
 
-  /** From the start on: a node may wait for its cluster until its certificate is renewed. */
-  private static void watch(
-      PeerCertificateProvider certificates, Duration every, ActorSystem<?> system) {
+  /**
+   * Reloads changed certificates from startup on, since a node may be unable to join until its
+   * certificate is renewed.
+   */
+  private static void scheduleCertificateReload(
+      PeerCertificateProvider certificates, Duration interval, ActorSystem<?> system) {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            every,
-            every,
+            interval,
+            interval,
             certificates::reloadIfChanged,
             system.dispatchers().lookup(DispatcherSelector.blocking()));
   }

@@ -13,18 +13,18 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Callers {
   private static final int MAX_NODES = 32;
 
-  private final Map<NodeAddress, String> clusters = new ConcurrentHashMap<>();
+  private final Map<NodeAddress, String> clusterIdByNode = new ConcurrentHashMap<>();
 
-  /** Notes a node that has asked. */
+  /** Records a node that has asked for admission, if it has data. */
   void add(JoinCandidate caller) {
-    if (clusters.size() < MAX_NODES) {
-      caller.cluster().ifPresent(cluster -> clusters.put(caller.address(), cluster));
+    if (clusterIdByNode.size() < MAX_NODES) {
+      caller.cluster().ifPresent(cluster -> clusterIdByNode.put(caller.address(), cluster));
     }
   }
 
-  /** Those with data of a cluster; of any, if none is named. */
+  /** The recorded nodes with data of the given cluster, or of any cluster if none is given. */
   List<NodeAddress> of(Optional<String> cluster) {
-    return clusters.entrySet().stream()
+    return clusterIdByNode.entrySet().stream()
         .filter(caller -> cluster.map(caller.getValue()::equals).orElse(true))
         .map(Map.Entry::getKey)
         .sorted()

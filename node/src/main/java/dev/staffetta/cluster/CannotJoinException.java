@@ -4,22 +4,26 @@ package dev.staffetta.cluster;
 public final class CannotJoinException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean isWorthAnother;
+  private final boolean isRetryable;
 
-  CannotJoinException(String line) {
-    this(line, false);
+  CannotJoinException(String message) {
+    this(message, false);
   }
 
   /**
-   * @param isWorthAnother whether it may get in if it begins again from the start
+   * Creates the exception.
+   *
+   * @param isRetryable whether joining may succeed if it starts over
    */
-  CannotJoinException(String line, boolean isWorthAnother) {
-    super(line);
-    this.isWorthAnother = isWorthAnother;
+  CannotJoinException(String message, boolean isRetryable) {
+    super(message);
+    this.isRetryable = isRetryable;
   }
 
-  /** Whether nothing is wrong but that the cluster lost sight of it on its way in. */
+  /**
+   * Whether the failure is transient: the cluster lost contact with the node while it was joining.
+   */
   public boolean isRetryable() {
-    return isWorthAnother;
+    return isRetryable;
   }
 }

@@ -24,15 +24,15 @@ import java.util.stream.Collectors;
  * creates a store only if it was meant to: it knows no other node, is the first seed, or is the
  * lowest of the discovered nodes.
  *
- * @param self its own address
- * @param cluster whose data it has; empty: none
- * @param seeds of the settings, in order
- * @param others all whom it asks, without itself
- * @param discovery what the settings say of it, and who was found, itself among them perhaps
- * @param answers that came, by whom
- * @param leads whether it leads partition 0, and a majority has just confirmed it
- * @param waited since its start
- * @param foundingTimeout of the first seed with those who do not answer
+ * @param self this node's address
+ * @param cluster the id of the cluster whose data it has; empty if it has none
+ * @param seeds the configured seed nodes, in order
+ * @param others all other nodes that it asks
+ * @param discovery the result of node discovery, which may include this node
+ * @param answers the responses received, by node
+ * @param leads whether it leads partition 0, as a quorum has just confirmed
+ * @param waited the time since the node started
+ * @param foundingTimeout how long the first seed waits for nodes that do not respond
  */
 record ClusterFormation(
     NodeAddress self,
@@ -44,72 +44,75 @@ record ClusterFormation(
     boolean leads,
     Duration waited,
     Duration foundingTimeout) {
-  /** For so long a reason may be one that passes, such as this node's own former life. */
+  /**
+   * How long a possibly transient refusal is retried, such as one caused by this node's previous
+   * incarnation.
+   */
   private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(15);
 
   /**
-   * Nodes that were discovered.
+   * The result of node discovery.
    *
-   * @param isUsed whether there is discovery at all
-   * @param required so many must be found before one founds
+   * @param isUsed whether discovery is configured
+   * @param required how many nodes must be found before a cluster is founded
    */
   record Discovered(boolean isUsed, int required, Collection<NodeAddress> found) {
-    /** The settings have none. */
+    /** The result when discovery is not configured. */
     static final Discovered NONE = new Discovered(false, 0, List.of());
   }
 
-  /** What to do. */
+  /** The node's next step. */
   sealed interface Step {}
 
-  /** Join who said welcome. */
+  /** Join the node that accepted the request. */
   record Join(Accepted welcome) implements Step {}
 
   /** Make a new cluster. */
   record CreateCluster() implements Step {}
 
-  /** Make a cluster of actors over the store that there is. */
+  /** Form an actor cluster over the existing store. */
   record FormActorCluster() implements Step {}
 
   /**
    * Ask again.
    *
-   * @param why for the log
+   * @param why the reason, for the log
    */
   record Wait(String why) implements Step {}
 
   /**
-   * Ask again, and lead nothing meanwhile: the cluster is running without this node.
+   * Ask again, and lead no partition meanwhile: the cluster is running without this node.
    *
-   * @param why for the log
+   * @param why the reason, for the log
    */
   record StayOutside(String why) implements Step {}
 
-  /** Stop: it will not become better by itself. */
+  /** Stop, because retrying will not help. */
   record GiveUp(String why) implements Step {}
 
   Step next() {
-    Optional<Accepted> welcome = all(Accepted.class).findFirst();
-    if (welcome.isPresent()) {
-      return joinIfAllAnswer(welcome.get());
+    Optional<Accepted> acceptance = responsesOfType(Accepted.class).findFirst();
+    if (acceptance.isPresent()) {
+      return joinIfAllAnswer(acceptance.get());
     }
-    Optional<Refused> refused = all(Refused.class).findFirst();
+    Optional<Refused> refused = responsesOfType(Refused.class).findFirst();
     if (refused.isPresent()) {
-      boolean mayPass = refused.get().mayPass() && waited.compareTo(REFUSAL_TIMEOUT) < 0;
-      return mayPass ? new Wait(refused.get().why()) : new GiveUp(refused.get().why());
+      boolean isTransient = refused.get().mayPass() && waited.compareTo(REFUSAL_TIMEOUT) < 0;
+      return isTransient ? new Wait(refused.get().why()) : new GiveUp(refused.get().why());
     }
     return cluster.isPresent() ? withData() : withoutData();
   }
 
   /** A node that joined without a link to some member would only get one of the two marked down. */
-  private Step joinIfAllAnswer(Accepted welcome) {
+  private Step joinIfAllAnswer(Accepted acceptance) {
     List<NodeAddress> silent =
-        welcome.members().values().stream()
+        acceptance.members().values().stream()
             .filter(member -> !member.equals(self) && whySilent(member).isPresent())
             .sorted()
             .toList();
     return silent.isEmpty()
-        ? new Join(welcome)
-        : new StayOutside("until it can reach all members; no answer from " + inWords(silent));
+        ? new Join(acceptance)
+        : new StayOutside("until it can reach all members; no answer from " + describe(silent));
   }
 
   private Step withData() {
@@ -120,33 +123,34 @@ record ClusterFormation(
                 + cluster.get()
                 + " is up, or this one leads partition 0 with a majority of its replicas;"
                 + " no answer from "
-                + inWords(silent()));
+                + describe(silent()));
   }
 
   private Step withoutData() {
-    Optional<String> theirs =
-        all(RetryLater.class).flatMap(answer -> answer.cluster().stream()).findFirst();
-    if (theirs.isPresent()) {
-      return new Wait("until cluster " + theirs.get() + " is up");
+    Optional<String> existingCluster =
+        responsesOfType(RetryLater.class).flatMap(answer -> answer.cluster().stream()).findFirst();
+    if (existingCluster.isPresent()) {
+      return new Wait("until cluster " + existingCluster.get() + " is up");
     }
-    List<NodeAddress> mute =
+    List<NodeAddress> unresponsive =
         silent().stream().filter(node -> answers.get(node) instanceof Unresponsive).toList();
-    if (!mute.isEmpty()) {
-      // It may be a living cluster, beside which an empty one would turn its mail away.
+    if (!unresponsive.isEmpty()) {
+      // They may belong to a running cluster, whose mail a new, empty cluster would reject.
       return new Wait(
-          "for nodes that accept connections but do not answer this node: " + inWords(mute));
+          "for nodes that accept connections but do not answer this node: "
+              + describe(unresponsive));
     }
     boolean isAlone = others.isEmpty() && !discovery.isUsed();
-    if (isAlone || (mayFound() && (silent().isEmpty() || !isPatient()))) {
+    if (isAlone || (mayFound() && (silent().isEmpty() || !isWithinFoundingTimeout()))) {
       return new CreateCluster();
     }
     return new Wait(
         mayFound()
-            ? "for an answer from " + inWords(silent())
-            : "until a cluster is founded; " + founders());
+            ? "for an answer from " + describe(silent())
+            : "until a cluster is founded; " + describeFounder());
   }
 
-  private boolean isPatient() {
+  private boolean isWithinFoundingTimeout() {
     return waited.compareTo(foundingTimeout) < 0;
   }
 
@@ -159,7 +163,7 @@ record ClusterFormation(
         && new TreeSet<>(discovery.found()).first().equals(self);
   }
 
-  private String founders() {
+  private String describeFounder() {
     if (!seeds.isEmpty()) {
       return "the first seed does that, which is " + seeds.get(0) + "; this node is " + self;
     }
@@ -177,25 +181,25 @@ record ClusterFormation(
     return others.stream().filter(address -> whySilent(address).isPresent()).sorted().toList();
   }
 
-  /** Empty: it has answered. */
+  /** Why a node has not responded; empty if it has. */
   private Optional<String> whySilent(NodeAddress address) {
     JoinResponse answer = answers.get(address);
     if (answer == null) {
       return Optional.of("it is slow");
     }
-    if (answer instanceof Unresponsive mute) {
-      return Optional.of(mute.why());
+    if (answer instanceof Unresponsive unresponsive) {
+      return Optional.of(unresponsive.why());
     }
     return answer instanceof Unreachable absent ? Optional.of(absent.why()) : Optional.empty();
   }
 
-  private String inWords(List<NodeAddress> silent) {
+  private String describe(List<NodeAddress> silent) {
     return silent.stream()
         .map(address -> address + " (" + whySilent(address).orElse("") + ")")
         .collect(Collectors.joining(", "));
   }
 
-  private <A extends JoinResponse> java.util.stream.Stream<A> all(Class<A> kind) {
+  private <A extends JoinResponse> java.util.stream.Stream<A> responsesOfType(Class<A> kind) {
     return answers.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)

@@ -41,10 +41,10 @@ public final class ClusterJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
-  /** A longest wait for answers; each has its own, shorter deadline. */
+  /** The upper bound for one round of join requests; each request has its own, shorter deadline. */
   private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(10);
 
-  /** One who said welcome may have died since: then another is asked. */
+  /** How long to wait for a join. The accepting node may have died since; then another is asked. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
@@ -53,72 +53,72 @@ public final class ClusterJoiner {
   private final Cluster cluster;
   private final ClusterSettings settings;
 
-  /** What the settings call the cluster; empty: any will do. */
-  private final String wanted;
+  /** The cluster named in {@code store.cluster}; empty to accept any. */
+  private final String configuredCluster;
 
-  private final JoinRequestSender enquiry;
-  private final ConnectionProbe knock;
-  private final ActorRef<JoinRequestHandler.Command> admission;
-  private final KnownMembersFile known;
+  private final JoinRequestSender joinRequests;
+  private final ConnectionProbe connectionProbe;
+  private final ActorRef<JoinRequestHandler.Command> joinRequestHandler;
+  private final KnownMembersFile knownMembers;
   private final Callers callers;
-  private final FoundingPolicy founding;
+  private final FoundingPolicy foundingPolicy;
   private final Supplier<Collection<NodeAddress>> discovery;
-  private final CompletableFuture<?> stopAsked;
+  private final CompletableFuture<?> stopRequested;
   private final CompletableFuture<?> terminated;
 
-  /** Either of the two. */
+  /** Completes when a stop is requested or the actor system terminates. */
   private final CompletableFuture<?> interruption;
 
-  private final CompletableFuture<Void> up = new CompletableFuture<>();
-  private final long begin = System.nanoTime();
-  private JoinCandidate applicant;
-  private long lastLogLine = begin - LOG_INTERVAL.toNanos();
+  private final CompletableFuture<Void> memberUp = new CompletableFuture<>();
+  private final long startNanos = System.nanoTime();
+  private JoinCandidate candidate;
+  private long lastLogNanos = startNanos - LOG_INTERVAL.toNanos();
 
   private ClusterJoiner(
       ActorSystem<?> system,
-      ConnectionProbe knock,
+      ConnectionProbe connectionProbe,
       Settings settings,
-      JoinCandidate applicant,
-      ActorRef<JoinRequestHandler.Command> admission,
-      KnownMembersFile known,
+      JoinCandidate candidate,
+      ActorRef<JoinRequestHandler.Command> joinRequestHandler,
+      KnownMembersFile knownMembers,
       Callers callers,
       Supplier<Collection<NodeAddress>> discovery,
-      CompletionStage<?> stopAsked) {
+      CompletionStage<?> stopRequested) {
     this.system = system;
     this.cluster = Cluster.get(system);
     this.settings = settings.cluster();
-    this.wanted = settings.store().cluster();
-    this.enquiry = new JoinRequestSender(system);
-    this.knock = knock;
-    this.applicant = applicant;
-    this.admission = admission;
-    this.known = known;
+    this.configuredCluster = settings.store().cluster();
+    this.joinRequests = new JoinRequestSender(system);
+    this.connectionProbe = connectionProbe;
+    this.candidate = candidate;
+    this.joinRequestHandler = joinRequestHandler;
+    this.knownMembers = knownMembers;
     this.callers = callers;
-    this.founding = new FoundingPolicy(settings);
+    this.foundingPolicy = new FoundingPolicy(settings);
     this.discovery = discovery;
-    this.stopAsked = stopAsked.toCompletableFuture();
+    this.stopRequested = stopRequested.toCompletableFuture();
     this.terminated = system.getWhenTerminated().toCompletableFuture();
-    this.interruption = CompletableFuture.anyOf(this.stopAsked, terminated);
-    org.apache.pekko.cluster.Cluster.get(system).registerOnMemberUp(() -> up.complete(null));
+    this.interruption = CompletableFuture.anyOf(this.stopRequested, terminated);
+    org.apache.pekko.cluster.Cluster.get(system).registerOnMemberUp(() -> memberUp.complete(null));
   }
 
   /**
-   * From here on others that ask get an answer.
+   * Creates the joiner; from then on, this node answers other nodes' join requests.
    *
-   * @param tls as its actors have it; empty: none
-   * @param version of the software
-   * @param leader who leads partition 0, as far as this node knows
-   * @param stopAsked completes when the node is to stop
-   * @throws CannotJoinException when nodes cannot be discovered as the settings want
+   * @param tls the actors' TLS; empty if disabled
+   * @param version the software version
+   * @param leader the leader of partition 0, as far as this node knows
+   * @param stopRequested completes when the node is to stop
+   * @throws CannotJoinException when the configured node discovery cannot be used
    */
   public static ClusterJoiner begin(
       ActorSystem<?> system,
       Optional<PeerTls> tls,
       Settings settings,
       String version,
-      KnownMembersFile known,
+      KnownMembersFile knownMembers,
       Supplier<Optional<String>> leader,
-      CompletionStage<?> stopAsked)
+      CompletionStage<?> stopRequested)
       throws CannotJoinException {
     JoinCandidate self =
         new JoinCandidate(
@@ -136,64 +136,68 @@ public final class ClusterJoiner {
         settings,
         self,
         JoinRequestHandler.start(system, self.withoutData(), leader, callers),
-        known,
+        knownMembers,
         callers,
         NodeDiscovery.of(system, settings.cluster()),
-        stopAsked);
+        stopRequested);
   }
 
-  /** Where a node without data belongs. */
+  /** Whether a node without data founds a cluster or joins one. */
   public sealed interface BootstrapRole {
     /** The number of partitions at the creation of the cluster. */
     int partitions();
 
-    /** It founds a cluster. */
+    /** The node founds a new cluster. */
     record Founder(int partitions) implements BootstrapRole {}
 
-    /** It becomes one more node of a cluster. */
+    /** The node joins an existing cluster. */
     record Joiner(String cluster, int partitions) implements BootstrapRole {}
   }
 
-  /** For a node without data: asks until it is known whether it founds or whom it joins. */
+  /**
+   * For a node without data: queries other nodes until it is clear whether it founds a cluster or
+   * joins one.
+   */
   public BootstrapRole determineRole() throws CannotJoinException, InterruptedException {
     ClusterFormation.Step step = decide(() -> false, () -> {}, false);
-    LOG.info("{} {}", applicant.node(), inWords(step));
+    LOG.info("{} {}", candidate.node(), describe(step));
     if (step instanceof ClusterFormation.Join join
-        && !ClusterLineage.of(join.welcome().cluster()).matchesSetting(wanted)) {
+        && !ClusterLineage.of(join.welcome().cluster()).matchesSetting(configuredCluster)) {
       throw new CannotJoinException(
           "%s is of cluster %s, store.cluster says %s; correct that, or cluster.seed-nodes"
-              .formatted(join.welcome().join(), join.welcome().cluster(), wanted));
+              .formatted(join.welcome().join(), join.welcome().cluster(), configuredCluster));
     }
     return step instanceof ClusterFormation.Join join
         ? new BootstrapRole.Joiner(join.welcome().cluster(), join.welcome().partitions())
         : new BootstrapRole.Founder(
-            applicant.partitions() == JoinCandidate.ANY_PARTITIONS
+            candidate.partitions() == JoinCandidate.ANY_PARTITIONS
                 ? StoreSettings.DEFAULT_PARTITIONS
-                : applicant.partitions());
+                : candidate.partitions());
   }
 
   /**
-   * The node has data of a cluster from now on.
+   * Records that the node now has data of a cluster.
    *
-   * @param partitions how many its store has at the time of the call
+   * @param partitions returns the store's current number of partitions
    */
-  public void markHasData(String ofCluster, int initialPartitions, IntSupplier partitions) {
-    applicant = applicant.withData(ofCluster).withPartitions(initialPartitions);
-    founding.usePermit();
-    admission.tell(new JoinRequestHandler.DataAcquired(applicant, partitions));
+  public void markHasData(String clusterId, int initialPartitions, IntSupplier partitions) {
+    candidate = candidate.withData(clusterId).withPartitions(initialPartitions);
+    foundingPolicy.usePermit();
+    joinRequestHandler.tell(new JoinRequestHandler.DataAcquired(candidate, partitions));
   }
 
   /**
-   * For a node with data: asks until it is up in the actors' cluster.
+   * For a node with data: retries until it is up in the actor cluster.
    *
-   * @param leads whether it leads partition 0, as a majority confirms; may block
-   * @param handOver gives up the node's leaderships while it has to stay outside; may block
+   * @param leadsPartitionZero whether it leads partition 0, as a quorum confirms; may block
+   * @param transferLeadership transfers the node's leaderships while it has to stay outside; may
+   *     block
    */
-  public void join(BooleanSupplier leads, Runnable handOver)
+  public void join(BooleanSupplier leadsPartitionZero, Runnable transferLeadership)
       throws CannotJoinException, InterruptedException {
-    while (!up.isDone()) {
-      ClusterFormation.Step step = decide(leads, handOver, true);
-      LOG.debug("{} {}", applicant.node(), inWords(step));
+    while (!memberUp.isDone()) {
+      ClusterFormation.Step step = decide(leadsPartitionZero, transferLeadership, true);
+      LOG.debug("{} {}", candidate.node(), describe(step));
       Address address =
           step instanceof ClusterFormation.Join join
               ? address(join.welcome().join())
@@ -204,28 +208,29 @@ public final class ClusterJoiner {
   }
 
   /**
-   * Once the node is up: watches over its place from then on.
+   * Starts monitoring the node's membership, once it is up.
    *
-   * @param leader who leads partition 0, as far as this node's own replica knows
-   * @param lonely hears why the node had better end and join anew
-   * @param heard whether the node of a name has said anything within a time, other than by its
-   *     actors
+   * @param leader the leader of partition 0, as far as this node's own replica knows
+   * @param onIsolated is called with a reason when the node should leave and rejoin
+   * @param wasHeardWithin whether the named node has been heard from within a duration, other than
+   *     through its actors
    */
   public void watch(
       Supplier<Optional<String>> leader,
-      Consumer<String> lonely,
-      BiPredicate<String, Duration> heard) {
+      Consumer<String> onIsolated,
+      BiPredicate<String, Duration> wasHeardWithin) {
     Duration pause = settings.failures().acceptablePause();
     WitnessedFailureDetector.registerLivenessCheck(
         system,
         address ->
             ClusterMembers.nameAt(cluster.state(), address)
-                .filter(node -> heard.test(node, pause))
+                .filter(node -> wasHeardWithin.test(node, pause))
                 .isPresent());
     Set<NodeAddress> others = others(discovered());
-    SplitClusterDetector.start(system, applicant, settings.rejoinAfter(), others, leader, lonely);
-    MemberRecorder.start(system, known);
-    FastNodeDowner.start(system, applicant, heard);
+    SplitClusterDetector.start(
+        system, candidate, settings.rejoinAfter(), others, leader, onIsolated);
+    MemberRecorder.start(system, knownMembers);
+    FastNodeDowner.start(system, candidate, wasHeardWithin);
   }
 
   private Address address(NodeAddress node) {
@@ -233,43 +238,44 @@ public final class ClusterJoiner {
   }
 
   /**
-   * Returns when it is up, or if nobody has accepted it in time. Once accepted it cannot join
-   * another cluster, and Pekko never marks it down if all members that are up end just then. So
-   * after a while the node starts over; the split brain resolver gets its time to act first.
+   * Returns when the node is up, or if no cluster has accepted it in time. Once accepted it cannot
+   * join another cluster, and Pekko never marks it down if all members that are up stop just then.
+   * So after a while the node starts over; the split brain resolver gets its time to act first.
    */
   private void awaitUp() throws CannotJoinException, InterruptedException {
-    long asked = System.nanoTime();
-    long deadline = asked + JOIN_TIMEOUT.toNanos();
+    long requestNanos = System.nanoTime();
+    long deadline = requestNanos + JOIN_TIMEOUT.toNanos();
     Duration limit = settings.rejoinAfter().plus(settings.failures().stableAfter().multipliedBy(2));
-    while (!up.isDone()
+    while (!memberUp.isDone()
         && (System.nanoTime() < deadline
             || !cluster.selfMember().status().equals(MemberStatus.removed()))) {
-      if (System.nanoTime() >= deadline && System.nanoTime() - asked > limit.toNanos()) {
+      if (System.nanoTime() >= deadline && System.nanoTime() - requestNanos > limit.toNanos()) {
         throw new CannotJoinException(
             "the cluster that accepted it has not marked it up within %d s"
                 .formatted(limit.toSeconds()),
             true);
       }
-      pause(up, Duration.ofSeconds(1));
+      pause(memberUp, Duration.ofSeconds(1));
       if (System.nanoTime() >= deadline) {
-        sayNowAndThen("it has joined and is waiting for membership to converge");
+        logWaiting("it has joined and is waiting for membership to converge");
       }
     }
   }
 
-  private ClusterFormation.Step decide(BooleanSupplier leads, Runnable handOver, boolean hasData)
+  private ClusterFormation.Step decide(
+      BooleanSupplier leadsPartitionZero, Runnable transferLeadership, boolean hasData)
       throws CannotJoinException, InterruptedException {
     while (true) {
-      ClusterFormation.Step step = step(leads, hasData);
+      ClusterFormation.Step step = step(leadsPartitionZero, hasData);
       if (step instanceof ClusterFormation.GiveUp giveUp) {
         throw new CannotJoinException(giveUp.why());
       }
       if (step instanceof ClusterFormation.Wait wait) {
-        sayNowAndThen(wait.why());
+        logWaiting(wait.why());
         pause(interruption, RETRY_DELAY);
       } else if (step instanceof ClusterFormation.StayOutside outside) {
-        sayNowAndThen(outside.why());
-        handOver.run();
+        logWaiting(outside.why());
+        transferLeadership.run();
         pause(interruption, RETRY_DELAY);
       } else {
         return step;
@@ -277,7 +283,7 @@ public final class ClusterJoiner {
     }
   }
 
-  private ClusterFormation.Step step(BooleanSupplier leads, boolean hasData)
+  private ClusterFormation.Step step(BooleanSupplier leadsPartitionZero, boolean hasData)
       throws CannotJoinException, InterruptedException {
     ClusterFormation.Discovered discovered = discovered();
     Set<NodeAddress> others = others(discovered);
@@ -285,23 +291,23 @@ public final class ClusterJoiner {
     if (others.addAll(membersNamedIn(answers))) {
       answers = answers(others);
     }
-    Duration waited = Duration.ofNanos(System.nanoTime() - begin);
+    Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
     ClusterFormation.Step next =
         new ClusterFormation(
-                applicant.address(),
-                hasData ? applicant.cluster() : Optional.empty(),
+                candidate.address(),
+                hasData ? candidate.cluster() : Optional.empty(),
                 settings.seedNodes(),
                 others,
                 discovered,
                 answers,
-                hasData && leads.getAsBoolean(),
+                hasData && leadsPartitionZero.getAsBoolean(),
                 waited,
                 settings.foundingTimeout())
             .next();
     if (next instanceof ClusterFormation.CreateCluster) {
-      List<NodeAddress> evidence = new ArrayList<>(known.addresses());
+      List<NodeAddress> evidence = new ArrayList<>(knownMembers.addresses());
       evidence.addAll(callers.of(Optional.empty()));
-      return founding
+      return foundingPolicy
           .objection(evidence, waited)
           .<ClusterFormation.Step>map(ClusterFormation.Wait::new)
           .orElse(next);
@@ -313,22 +319,25 @@ public final class ClusterJoiner {
     return answers.values().stream()
         .filter(JoinResponse.Accepted.class::isInstance)
         .flatMap(accepted -> ((JoinResponse.Accepted) accepted).members().values().stream())
-        .filter(member -> !member.equals(applicant.address()))
+        .filter(member -> !member.equals(candidate.address()))
         .toList();
   }
 
   private Set<NodeAddress> others(ClusterFormation.Discovered discovered) {
     Set<NodeAddress> others = new LinkedHashSet<>(settings.seedNodes());
-    others.addAll(known.addresses());
+    others.addAll(knownMembers.addresses());
     others.addAll(discovered.found());
-    others.remove(applicant.address());
+    others.remove(candidate.address());
     if (others.isEmpty() && !settings.seedNodes().isEmpty()) {
-      others.addAll(callers.of(applicant.cluster()));
+      others.addAll(callers.of(candidate.cluster()));
     }
     return others;
   }
 
-  /** The release before admits only a node that names its number of partitions. */
+  /**
+   * Asks again with the required number of partitions, since the previous release admits only a
+   * node that names it.
+   */
   private Map<NodeAddress, JoinResponse> answersWithRequiredPartitions(Set<NodeAddress> others)
       throws CannotJoinException, InterruptedException {
     Map<NodeAddress, JoinResponse> answers = answers(others);
@@ -338,10 +347,10 @@ public final class ClusterJoiner {
             .flatMap(
                 refusal -> JoinPolicy.requiredPartitions((JoinResponse.Refused) refusal).stream())
             .findFirst();
-    if (applicant.partitions() != JoinCandidate.ANY_PARTITIONS || required.isEmpty()) {
+    if (candidate.partitions() != JoinCandidate.ANY_PARTITIONS || required.isEmpty()) {
       return answers;
     }
-    applicant = applicant.withPartitions(required.get());
+    candidate = candidate.withPartitions(required.get());
     return answers(others);
   }
 
@@ -350,30 +359,33 @@ public final class ClusterJoiner {
     if (others.isEmpty()) {
       return Map.of();
     }
-    CompletableFuture<Map<NodeAddress, JoinResponse>> asked =
-        enquiry.askOrProbe(applicant, others, knock).toCompletableFuture();
-    pause(asked, ROUND_TIMEOUT);
-    return asked.isDone() ? asked.join() : Map.of();
+    CompletableFuture<Map<NodeAddress, JoinResponse>> round =
+        joinRequests.askOrProbe(candidate, others, connectionProbe).toCompletableFuture();
+    pause(round, ROUND_TIMEOUT);
+    return round.isDone() ? round.join() : Map.of();
   }
 
   private ClusterFormation.Discovered discovered() {
-    ClusterSettings.Discovery by = settings.discovery();
-    return by.method() == ClusterSettings.Discovery.Method.NONE
+    ClusterSettings.Discovery discoverySettings = settings.discovery();
+    return discoverySettings.method() == ClusterSettings.Discovery.Method.NONE
         ? ClusterFormation.Discovered.NONE
-        : new ClusterFormation.Discovered(true, by.requiredNodes(), discovery.get());
+        : new ClusterFormation.Discovered(true, discoverySettings.requiredNodes(), discovery.get());
   }
 
-  /** Waits for something, but not longer than so, and not when the node is to stop. */
-  private void pause(CompletableFuture<?> until, Duration longest)
+  /**
+   * Waits for a future, up to a timeout. Afterwards throws if the node is to stop or was marked
+   * down.
+   */
+  private void pause(CompletableFuture<?> future, Duration timeout)
       throws CannotJoinException, InterruptedException {
     try {
-      until.get(longest.toMillis(), TimeUnit.MILLISECONDS);
+      future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      // That is what a pause is.
+      // The timeout is expected.
     } catch (ExecutionException e) {
       throw new IllegalStateException("cannot wait for the cluster", e);
     }
-    if (stopAsked.isDone()) {
+    if (stopRequested.isDone()) {
       throw new CannotJoinException("asked to stop before it joined its cluster");
     }
     if (terminated.isDone()) {
@@ -381,15 +393,15 @@ public final class ClusterJoiner {
     }
   }
 
-  private void sayNowAndThen(String why) {
+  private void logWaiting(String reason) {
     long now = System.nanoTime();
-    if (now - lastLogLine >= LOG_INTERVAL.toNanos()) {
-      lastLogLine = now;
-      LOG.info("{} is not in its cluster yet; it waits: {}", applicant.node(), why);
+    if (now - lastLogNanos >= LOG_INTERVAL.toNanos()) {
+      lastLogNanos = now;
+      LOG.info("{} is not in its cluster yet; it waits: {}", candidate.node(), reason);
     }
   }
 
-  private static String inWords(ClusterFormation.Step step) {
+  private static String describe(ClusterFormation.Step step) {
     if (step instanceof ClusterFormation.Join join) {
       return "joins cluster " + join.welcome().cluster() + " at " + join.welcome().join();
     }

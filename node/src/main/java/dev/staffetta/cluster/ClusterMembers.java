@@ -14,8 +14,8 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** Maps the members of the actor cluster to node names and addresses. */
 final class ClusterMembers {
-  /** In a cluster, and not on their way out for good. */
-  private static final Set<MemberStatus> PRESENT =
+  /** The statuses of members that are in the cluster and not yet exiting or down. */
+  private static final Set<MemberStatus> PRESENT_STATUSES =
       Set.of(
           MemberStatus.joining(),
           MemberStatus.weaklyUp(),
@@ -24,7 +24,7 @@ final class ClusterMembers {
 
   private ClusterMembers() {}
 
-  /** Where a member's actors are reached; empty for an address without a host. */
+  /** Converts a Pekko address to a node address; empty if it has no host. */
   static Optional<NodeAddress> addressOf(Address address) {
     return address.getHost().isPresent() && address.getPort().isPresent()
         ? Optional.of(
@@ -33,21 +33,21 @@ final class ClusterMembers {
         : Optional.empty();
   }
 
-  /** The same for Pekko. */
+  /** Converts a node address to a Pekko address. */
   static Address addressOf(String system, NodeAddress node) {
     return new Address("pekko", system, host(node.host()), node.port());
   }
 
-  /** Pekko writes it into URIs, in which an IPv6 address has brackets (RFC 3986 3.2.2). */
+  /** Puts an IPv6 address in brackets, as Pekko's URIs require (RFC 3986 3.2.2). */
   static String host(String host) {
     return host.contains(":") ? "[" + host + "]" : host;
   }
 
-  /** Those that are present, as this node sees them. */
+  /** The members that are present, as this node sees them. */
   static List<JoinPolicy.ExistingMember> present(ClusterEvent.CurrentClusterState state) {
     Set<Member> unreachable = state.getUnreachable();
     return StreamSupport.stream(state.getMembers().spliterator(), false)
-        .filter(member -> PRESENT.contains(member.status()))
+        .filter(member -> PRESENT_STATUSES.contains(member.status()))
         .filter(member -> addressOf(member.address()).isPresent())
         .map(
             member ->
@@ -70,7 +70,7 @@ final class ClusterMembers {
         .findFirst();
   }
 
-  /** This node's own address, the port chosen. */
+  /** This node's own address, with the port that was actually bound. */
   static NodeAddress self(ActorSystem<?> system) {
     Address address = org.apache.pekko.cluster.typed.Cluster.get(system).selfMember().address();
     return addressOf(address)

@@ -22,26 +22,26 @@ import javax.net.ssl.X509TrustManager;
  * Probes a node that does not respond, to find out whether anything is listening and what prevents
  * the connection. Actors are not told why a connection fails.
  *
- * @param tls as this node's actors have it; empty: none
+ * @param tls the TLS of this node's actors; empty if disabled
  */
 record ConnectionProbe(Optional<PeerTls> tls) {
-  /** How long a connection must last to be one. */
+  /** How long a connection must stay open to count as accepted by a node. */
   private static final Duration MIN_CONNECTION_TIME = Duration.ofMillis(500);
 
-  private static final String ALERT = "Received fatal alert: ";
+  private static final String ALERT_PREFIX = "Received fatal alert: ";
 
-  /** Blocks, for two seconds at most, and for a look at the name. */
+  /** Probes a node. Blocks for at most two seconds, plus the DNS lookup. */
   JoinResponse probe(NodeAddress node) {
     int timeout = (int) MIN_CONNECTION_TIME.toMillis();
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(node.host(), node.port()), timeout);
       socket.setSoTimeout(timeout);
-      if (!isKept(socket)) {
+      if (!staysOpen(socket)) {
         return new JoinResponse.Unreachable("it is not up");
       }
       return new JoinResponse.Unresponsive(
           tls.isPresent()
-              ? introduce(socket, node, tls.get().certificates().current())
+              ? diagnoseTls(socket, node, tls.get().certificates().current())
               : "it is still starting, or uses TLS, which this node does not (cluster.tls)");
     } catch (UnknownHostException e) {
       return new JoinResponse.Unreachable("the name has no address");
@@ -52,27 +52,31 @@ record ConnectionProbe(Optional<PeerTls> tls) {
     }
   }
 
-  /** A proxy before a node that is down takes a connection too, but closes it at once. */
-  private static boolean isKept(Socket socket) throws IOException {
+  /**
+   * Whether the connection stays open. A proxy in front of a stopped node accepts it too, but
+   * closes it at once.
+   */
+  private static boolean staysOpen(Socket socket) throws IOException {
     try {
       return socket.getInputStream().read() >= 0;
     } catch (SocketTimeoutException e) {
-      // It waits for what this side says first.
+      // The peer is waiting for this side to speak first.
       return true;
     }
   }
 
   /**
-   * Shows this node's certificate, also to one whose own is no good, so that both sides learn what
-   * is wrong. Nothing else is said.
+   * Performs a TLS handshake and describes what is wrong. It presents this node's certificate even
+   * if the peer's is invalid, so that both sides learn the cause. No data is sent.
    */
-  private static String introduce(Socket socket, NodeAddress node, PeerCertificate own) {
+  private static String diagnoseTls(
+      Socket socket, NodeAddress node, PeerCertificate localCertificate) {
     try {
-      RecordingTrustManager judgement = new RecordingTrustManager(own.trust());
-      SSLSocketFactory factory = own.context(judgement).getSocketFactory();
+      RecordingTrustManager recorder = new RecordingTrustManager(localCertificate.trust());
+      SSLSocketFactory factory = localCertificate.context(recorder).getSocketFactory();
       try (SSLSocket secured =
           (SSLSocket) factory.createSocket(socket, node.host(), node.port(), true)) {
-        return introduce(secured, own, judgement);
+        return diagnoseTls(secured, localCertificate, recorder);
       }
     } catch (IOException e) {
       return "it closed the connection";
@@ -81,65 +85,70 @@ record ConnectionProbe(Optional<PeerTls> tls) {
     }
   }
 
-  private static String introduce(
-      SSLSocket secured, PeerCertificate own, RecordingTrustManager judgement) {
+  private static String diagnoseTls(
+      SSLSocket secured, PeerCertificate localCertificate, RecordingTrustManager recorder) {
     try {
       secured.startHandshake();
-      // What becomes of a client's certificate it hears after the handshake (RFC 8446 4.4.2.4).
+      // A client learns only after the handshake whether its certificate was accepted (RFC 8446
+      // 4.4.2.4).
       secured.getInputStream().read();
-      return judgement.objection.orElse("it closed the connection");
+      return recorder.certificateProblem.orElse("it closed the connection");
     } catch (SocketTimeoutException e) {
-      return judgement.objection.orElse(
-          judgement.isMade
+      return recorder.certificateProblem.orElse(
+          recorder.hasSeenCertificate
               ? "it is still starting, or is hung"
               : "it is hung, does not use TLS, or is another program");
     } catch (IOException e) {
-      String said = String.valueOf(e.getMessage());
-      if (said.startsWith(ALERT)) {
-        return judgement.objection.orElse(refusal(own, said.substring(ALERT.length())));
+      String message = String.valueOf(e.getMessage());
+      if (message.startsWith(ALERT_PREFIX)) {
+        return recorder.certificateProblem.orElse(
+            refusal(localCertificate, message.substring(ALERT_PREFIX.length())));
       }
       // The reset of a connection may overtake the alert that was sent before it.
-      return judgement.isMade
-          ? judgement.objection.orElse(refusal(own, "it gives no reason"))
+      return recorder.hasSeenCertificate
+          ? recorder.certificateProblem.orElse(refusal(localCertificate, "it gives no reason"))
           : "it does not use TLS, like earlier versions and nodes with cluster.allow-plaintext";
     }
   }
 
-  private static String refusal(PeerCertificate own, String why) {
-    return "it refuses this node's %s: %s".formatted(own, why);
+  private static String refusal(PeerCertificate localCertificate, String reason) {
+    return "it refuses this node's %s: %s".formatted(localCertificate, reason);
   }
 
-  /** Notes what is wrong with the other's certificate and goes on. Of one thread. */
+  /**
+   * Records what is wrong with the peer's certificate, and lets the handshake continue. Used by one
+   * thread.
+   */
   private static final class RecordingTrustManager implements X509TrustManager {
-    private final X509TrustManager judge;
-    private Optional<String> objection = Optional.empty();
+    private final X509TrustManager delegate;
+    private Optional<String> certificateProblem = Optional.empty();
 
-    /** Whether the other has shown a certificate, and so speaks TLS. */
-    private boolean isMade;
+    /** Whether the peer has presented a certificate, and so speaks TLS. */
+    private boolean hasSeenCertificate;
 
-    RecordingTrustManager(X509TrustManager judge) {
-      this.judge = judge;
+    RecordingTrustManager(X509TrustManager delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {
-      isMade = true;
+      hasSeenCertificate = true;
       try {
-        judge.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
       } catch (CertificateException e) {
-        objection = Optional.of(LoggingTrustManager.reason(chain, e, Instant.now()));
+        certificateProblem = Optional.of(LoggingTrustManager.reason(chain, e, Instant.now()));
       }
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      judge.checkClientTrusted(chain, type);
+      delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-      return judge.getAcceptedIssuers();
+      return delegate.getAcceptedIssuers();
     }
   }
 }

@@ -21,26 +21,31 @@ final class DivergedHistoryCheck {
 
   private static final int MAX_TRACKED_MESSAGES = 100;
 
-  /** When each sentence was last logged, by {@link System#nanoTime}: nodes ask again and again. */
+  /**
+   * When each message was last logged, by {@link System#nanoTime}. Nodes retry often, so logging is
+   * rate-limited.
+   */
   private static final Map<String, Long> LAST_LOGGED = new ConcurrentHashMap<>();
 
   private DivergedHistoryCheck() {}
 
-  /** The answer to an applicant with such data; empty: its data is of no such history. */
-  static Optional<JoinResponse> answer(JoinCandidate self, JoinCandidate applicant) {
-    Optional<String> older = older(self, applicant);
-    older.ifPresent(DivergedHistoryCheck::say);
-    return older.map(
-        why ->
-            history(applicant).isOlderThan(history(self))
-                ? new JoinResponse.Refused(why, false)
+  /**
+   * The response to a candidate whose history has diverged from this node's; empty if it has not.
+   */
+  static Optional<JoinResponse> answer(JoinCandidate self, JoinCandidate candidate) {
+    Optional<String> divergence = describeDivergence(self, candidate);
+    divergence.ifPresent(DivergedHistoryCheck::logRateLimited);
+    return divergence.map(
+        reason ->
+            history(candidate).isOlderThan(history(self))
+                ? new JoinResponse.Refused(reason, false)
                 : new JoinResponse.RetryLater(self.node(), self.cluster()));
   }
 
-  /** Notes an answer that came from such a node. */
+  /** Logs the divergence if a response comes from a node with a diverged history. */
   static void recordResponse(JoinCandidate self, NodeAddress from, JoinResponse answer) {
     if (answer instanceof JoinResponse.RetryLater other && other.cluster().isPresent()) {
-      JoinCandidate there =
+      JoinCandidate responder =
           new JoinCandidate(
               self.protocol(),
               self.oldestProtocol(),
@@ -49,11 +54,11 @@ final class DivergedHistoryCheck {
               other.node(),
               self.partitions(),
               from);
-      older(self, there).ifPresent(DivergedHistoryCheck::say);
+      describeDivergence(self, responder).ifPresent(DivergedHistoryCheck::logRateLimited);
     }
   }
 
-  private static Optional<String> older(JoinCandidate one, JoinCandidate other) {
+  private static Optional<String> describeDivergence(JoinCandidate one, JoinCandidate other) {
     if (one.cluster().isEmpty()
         || other.cluster().isEmpty()
         || !history(one).hasDivergedFrom(history(other))) {
@@ -79,15 +84,15 @@ final class DivergedHistoryCheck {
     return ClusterLineage.of(node.cluster().orElse(""));
   }
 
-  private static void say(String sentence) {
+  private static void logRateLimited(String message) {
     long now = System.nanoTime();
-    Long last = LAST_LOGGED.get(sentence);
+    Long last = LAST_LOGGED.get(message);
     if (last == null || now - last > LOG_INTERVAL.toNanos()) {
       if (LAST_LOGGED.size() > MAX_TRACKED_MESSAGES) {
         LAST_LOGGED.clear();
       }
-      LAST_LOGGED.put(sentence, now);
-      LOG.error("{}", sentence);
+      LAST_LOGGED.put(message, now);
+      LOG.error("{}", message);
     }
   }
 }

@@ -43,28 +43,33 @@ import org.apache.pekko.cluster.typed.Subscribe;
 final class FastNodeDowner {
   private final ActorContext<Object> context;
   private final Cluster cluster;
-  private final LeadershipLossTracker lost;
-  private final BiPredicate<String, Duration> heard;
-  private final Executor blocking;
+  private final LeadershipLossTracker leadershipLosses;
+  private final BiPredicate<String, Duration> wasHeardWithin;
+  private final Executor blockingExecutor;
   private final JoinCandidate self;
-  private final JoinRequestSender enquiry;
-  private final Set<UniqueAddress> asked = new HashSet<>();
-  private final Set<UniqueAddress> gone = new HashSet<>();
+  private final JoinRequestSender joinRequests;
+  private final Set<UniqueAddress> probesInFlight = new HashSet<>();
+  private final Set<UniqueAddress> exitedMembers = new HashSet<>();
 
-  /** As the events said: the cluster's state may be behind them, and no further event come. */
-  private final Set<UniqueAddress> unreachable = new HashSet<>();
+  /**
+   * The unreachable members according to the events received. The cluster state may lag behind
+   * these, with no further event to follow.
+   */
+  private final Set<UniqueAddress> unreachableMembers = new HashSet<>();
 
-  private boolean isCallingRoll;
+  private boolean isPolling;
 
   private FastNodeDowner(
-      ActorContext<Object> context, JoinCandidate self, BiPredicate<String, Duration> heard) {
-    this.heard = heard;
+      ActorContext<Object> context,
+      JoinCandidate self,
+      BiPredicate<String, Duration> wasHeardWithin) {
+    this.wasHeardWithin = wasHeardWithin;
     this.context = context;
     this.self = self;
-    this.enquiry = new JoinRequestSender(context.getSystem());
+    this.joinRequests = new JoinRequestSender(context.getSystem());
     this.cluster = Cluster.get(context.getSystem());
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-    this.lost =
+    this.blockingExecutor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.leadershipLosses =
         LeadershipLossTracker.watch(context.getSystem(), () -> context.getSelf().tell(Recheck.NOW));
     cluster
         .subscriptions()
@@ -74,57 +79,58 @@ final class FastNodeDowner {
                 ClusterEvent.ReachabilityEvent.class));
   }
 
-  /** What makes it look. */
+  /** The message that triggers a re-evaluation. */
   private enum Recheck {
     NOW
   }
 
-  /** What a member's machine said. */
+  /** Whether a member's host reported that its process has exited. */
   private record ProbeResult(UniqueAddress member, boolean isGone) {}
 
-  /** Who answered when all were asked that may be alive. */
+  /** The members that responded to a poll of all that may be alive. */
   private record PollResult(Set<NodeAddress> present) {}
 
   /**
-   * Starts it; the {@link JoinRequestHandler} of each member answers for it.
+   * Starts the actor; each member's {@link JoinRequestHandler} answers its polls.
    *
-   * @param heard whether this node's store has heard from a node within a time
+   * @param wasHeardWithin whether this node's store has heard from a node within a duration
    */
   static void start(
-      ActorSystem<?> system, JoinCandidate self, BiPredicate<String, Duration> heard) {
+      ActorSystem<?> system, JoinCandidate self, BiPredicate<String, Duration> wasHeardWithin) {
     system.systemActorOf(
-        Behaviors.<Object>setup(context -> new FastNodeDowner(context, self, heard).watching()),
+        Behaviors.<Object>setup(
+            context -> new FastNodeDowner(context, self, wasHeardWithin).watching()),
         "quick-downing",
         Props.empty());
   }
 
   private Behavior<Object> watching() {
     return Behaviors.receive(Object.class)
-        .onMessage(ProbeResult.class, this::onAsked)
-        .onMessage(PollResult.class, this::onRoll)
+        .onMessage(ProbeResult.class, this::onProbeResult)
+        .onMessage(PollResult.class, this::onPollResult)
         .onMessage(
             ClusterEvent.UnreachableMember.class,
             event -> {
-              unreachable.add(event.member().uniqueAddress());
-              return look();
+              unreachableMembers.add(event.member().uniqueAddress());
+              return evaluate();
             })
         .onMessage(
             ClusterEvent.ReachableMember.class,
             event -> {
-              unreachable.remove(event.member().uniqueAddress());
-              return look();
+              unreachableMembers.remove(event.member().uniqueAddress());
+              return evaluate();
             })
-        .onAnyMessage(any -> look())
+        .onAnyMessage(any -> evaluate())
         .build();
   }
 
-  private Behavior<Object> onAsked(ProbeResult answer) {
-    asked.remove(answer.member());
+  private Behavior<Object> onProbeResult(ProbeResult answer) {
+    probesInFlight.remove(answer.member());
     if (answer.isGone()) {
-      gone.add(answer.member());
+      exitedMembers.add(answer.member());
       WitnessedFailureDetector.markGone(answer.member().address());
       MemberRemovalAccelerator.begin(context.getSystem(), () -> isPresent(answer.member()));
-      return look();
+      return evaluate();
     }
     return Behaviors.same();
   }
@@ -134,62 +140,64 @@ final class FastNodeDowner {
         .anyMatch(present -> present.uniqueAddress().equals(member));
   }
 
-  private Behavior<Object> look() {
-    List<Member> counted = counted();
-    gone.retainAll(counted.stream().map(Member::uniqueAddress).toList());
+  private Behavior<Object> evaluate() {
+    List<Member> counted = countedMembers();
+    exitedMembers.retainAll(counted.stream().map(Member::uniqueAddress).toList());
     List<Member> alive = counted.stream().filter(member -> !isDead(member)).toList();
-    if (counted.stream().anyMatch(this::isToGo) && isMost(alive.size(), counted)) {
-      callRoll(alive);
+    if (counted.stream().anyMatch(this::shouldMarkDown) && isMajority(alive.size(), counted)) {
+      poll(alive);
     }
-    alive.stream().filter(m -> hasLost(m) && !isSelf(m)).forEach(this::ask);
+    alive.stream().filter(m -> hasLostLeadership(m) && !isSelf(m)).forEach(this::probe);
     return Behaviors.same();
   }
 
-  private void callRoll(List<Member> alive) {
-    if (isCallingRoll) {
+  private void poll(List<Member> alive) {
+    if (isPolling) {
       return;
     }
-    isCallingRoll = true;
+    isPolling = true;
     List<NodeAddress> others =
         alive.stream()
             .filter(member -> !isSelf(member))
             .flatMap(member -> ClusterMembers.addressOf(member.address()).stream())
             .toList();
     context.pipeToSelf(
-        enquiry.ask(self, others),
+        joinRequests.ask(self, others),
         (answers, failure) -> new PollResult(failure == null ? answers.keySet() : Set.of()));
   }
 
-  private Behavior<Object> onRoll(PollResult roll) {
-    isCallingRoll = false;
-    List<Member> counted = counted();
-    long alive = counted.stream().filter(m -> !isDead(m) && isPresent(m, roll)).count();
-    if (!isMost(alive, counted)) {
-      // One that was slow to answer may do so next time.
-      return look();
+  private Behavior<Object> onPollResult(PollResult result) {
+    isPolling = false;
+    List<Member> counted = countedMembers();
+    long alive = counted.stream().filter(m -> !isDead(m) && isPresent(m, result)).count();
+    if (!isMajority(alive, counted)) {
+      // A member that was slow to respond may do so in the next poll.
+      return evaluate();
     }
-    counted.stream().filter(this::isToGo).forEach(this::giveUp);
+    counted.stream().filter(this::shouldMarkDown).forEach(this::markDown);
     return Behaviors.same();
   }
 
-  private List<Member> counted() {
+  private List<Member> countedMembers() {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-        .filter(FastNodeDowner::counts)
+        .filter(FastNodeDowner::isCounted)
         .toList();
   }
 
-  private static boolean isMost(long some, List<Member> all) {
-    return 2 * some > all.size();
+  private static boolean isMajority(long count, List<Member> all) {
+    return 2 * count > all.size();
   }
 
-  private boolean isPresent(Member member, PollResult roll) {
+  private boolean isPresent(Member member, PollResult result) {
     return isSelf(member)
-        || ClusterMembers.addressOf(member.address()).filter(roll.present()::contains).isPresent();
+        || ClusterMembers.addressOf(member.address())
+            .filter(result.present()::contains)
+            .isPresent();
   }
 
-  private boolean isToGo(Member member) {
-    return gone.contains(member.uniqueAddress())
-        ? hasLost(member)
+  private boolean shouldMarkDown(Member member) {
+    return exitedMembers.contains(member.uniqueAddress())
+        ? hasLostLeadership(member)
         : isUnreachable(member) && isSilentSinceLoss(member);
   }
 
@@ -199,11 +207,14 @@ final class FastNodeDowner {
    */
   private boolean isSilentSinceLoss(Member member) {
     String name = NodeNames.of(member);
-    return lost.sinceRecentLoss(name).filter(since -> !heard.test(name, since)).isPresent();
+    return leadershipLosses
+        .sinceRecentLoss(name)
+        .filter(since -> !wasHeardWithin.test(name, since))
+        .isPresent();
   }
 
   private boolean isDead(Member member) {
-    return isUnreachable(member) || gone.contains(member.uniqueAddress());
+    return isUnreachable(member) || exitedMembers.contains(member.uniqueAddress());
   }
 
   private boolean isSelf(Member member) {
@@ -211,36 +222,36 @@ final class FastNodeDowner {
   }
 
   private boolean isUnreachable(Member member) {
-    return unreachable.contains(member.uniqueAddress());
+    return unreachableMembers.contains(member.uniqueAddress());
   }
 
-  private void giveUp(Member member) {
+  private void markDown(Member member) {
     context
         .getLog()
         .warn(
             "{} is marked down: it is {}, and its partitions have new leaders",
             NodeNames.of(member),
-            gone.contains(member.uniqueAddress()) ? "gone" : "unreachable");
+            exitedMembers.contains(member.uniqueAddress()) ? "gone" : "unreachable");
     cluster.manager().tell(new Down(member.address()));
   }
 
-  private void ask(Member member) {
-    UniqueAddress of = member.uniqueAddress();
+  private void probe(Member member) {
+    UniqueAddress uniqueAddress = member.uniqueAddress();
     Optional<NodeAddress> address = ClusterMembers.addressOf(member.address());
-    if (address.isPresent() && asked.add(of)) {
+    if (address.isPresent() && probesInFlight.add(uniqueAddress)) {
       context.pipeToSelf(
           CompletableFuture.supplyAsync(
               () -> ProcessExitProbe.hasExited(address.get().host(), address.get().port()),
-              blocking),
-          (isGone, failure) -> new ProbeResult(of, failure == null && isGone));
+              blockingExecutor),
+          (isGone, failure) -> new ProbeResult(uniqueAddress, failure == null && isGone));
     }
   }
 
-  private boolean hasLost(Member member) {
-    return lost.sinceRecentLoss(NodeNames.of(member)).isPresent();
+  private boolean hasLostLeadership(Member member) {
+    return leadershipLosses.sinceRecentLoss(NodeNames.of(member)).isPresent();
   }
 
-  private static boolean counts(Member member) {
+  private static boolean isCounted(Member member) {
     return member.status().equals(MemberStatus.up())
         || member.status().equals(MemberStatus.leaving());
   }

@@ -25,20 +25,23 @@ public final class FoundingPolicy {
   /** The file in the data directory that allows one founding. */
   public static final String PERMIT = "found-cluster";
 
-  /** Times {@code founding-timeout}: running nodes call a missing seed every five seconds. */
-  private static final int LISTENING_FACTOR = 3;
+  /**
+   * The multiple of {@code founding-timeout} for which a node waits to be contacted; running nodes
+   * contact a missing seed every five seconds.
+   */
+  private static final int CONTACT_WAIT_FACTOR = 3;
 
-  private final ClusterSettings cluster;
-  private final Path data;
+  private final ClusterSettings clusterSettings;
+  private final Path dataDirectory;
 
   public FoundingPolicy(Settings settings) {
-    this.cluster = settings.cluster();
-    this.data = settings.node().dataDirectory();
+    this.clusterSettings = settings.cluster();
+    this.dataDirectory = settings.node().dataDirectory();
   }
 
-  /** Why the settings keep this node from founding, and what to do; empty: they do not. */
+  /** Why the settings forbid this node to found a cluster, and what to do; empty if they do not. */
   public Optional<String> prohibition() {
-    if (cluster.founding() != ClusterSettings.Founding.NEVER || hasPermit()) {
+    if (clusterSettings.founding() != ClusterSettings.Founding.NEVER || hasPermit()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -49,41 +52,48 @@ public final class FoundingPolicy {
                 + " prints there (docs/node-maintenance.md, \"Replacing a machine\"). If it was the only"
                 + " node, restore its backup; to start over with no mail, move its settings away"
                 + " and run 'staffetta setup'")
-            .formatted(data));
+            .formatted(dataDirectory));
   }
 
   /**
-   * Why the node must not found now; empty: it may.
+   * Why the node must not found a cluster now; empty if it may.
    *
-   * @param evidence nodes of a cluster that it has been in, or that have called it
-   * @param waited since its start
+   * @param existingNodes nodes of a cluster that it has been in, or that have contacted it
+   * @param waited the time since the node started
    */
-  Optional<String> objection(List<NodeAddress> evidence, Duration waited) {
-    if (cluster.founding() == ClusterSettings.Founding.ALLOWED || hasPermit()) {
+  Optional<String> objection(List<NodeAddress> existingNodes, Duration waited) {
+    if (clusterSettings.founding() == ClusterSettings.Founding.ALLOWED || hasPermit()) {
       return Optional.empty();
     }
-    if (!evidence.isEmpty()) {
-      return Optional.of("for the existing cluster of " + evidence + ", so it founds no new one");
+    if (!existingNodes.isEmpty()) {
+      return Optional.of(
+          "for the existing cluster of " + existingNodes + ", so it founds no new one");
     }
-    boolean mayHaveUnlistedPeers = cluster.tls().isPresent() && cluster.seedNodes().size() == 1;
+    boolean mayHaveUnlistedPeers =
+        clusterSettings.tls().isPresent() && clusterSettings.seedNodes().size() == 1;
     if (prohibition().isEmpty()
         && mayHaveUnlistedPeers
-        && waited.compareTo(cluster.foundingTimeout().multipliedBy(LISTENING_FACTOR)) < 0) {
+        && waited.compareTo(clusterSettings.foundingTimeout().multipliedBy(CONTACT_WAIT_FACTOR))
+            < 0) {
       return Optional.of("to be contacted by an existing cluster, before it founds a new one");
     }
     return prohibition();
   }
 
-  /** The node has a store: should that ever be missing, it is lost, not new. */
+  /**
+   * Deletes the permit once the node has a store, so that a missing store later counts as lost, not
+   * as new.
+   */
   void usePermit() {
     try {
-      Files.deleteIfExists(data.resolve(PERMIT));
+      Files.deleteIfExists(dataDirectory.resolve(PERMIT));
     } catch (IOException e) {
-      LOG.warn("cannot delete {}; delete it by hand: {}", data.resolve(PERMIT), e.toString());
+      LOG.warn(
+          "cannot delete {}; delete it by hand: {}", dataDirectory.resolve(PERMIT), e.toString());
     }
   }
 
   private boolean hasPermit() {
-    return Files.exists(data.resolve(PERMIT));
+    return Files.exists(dataDirectory.resolve(PERMIT));
   }
 }

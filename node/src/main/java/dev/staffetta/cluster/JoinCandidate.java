@@ -6,14 +6,14 @@ import java.util.Optional;
 /**
  * A node that asks to join a cluster.
  *
- * @param protocol version of what it says to other nodes
- * @param oldestProtocol that it still understands
- * @param version of the software, for people
- * @param cluster whose data it has; empty: none yet
+ * @param protocol the version of its inter-node protocol
+ * @param oldestProtocol the oldest protocol version that it understands
+ * @param version the software version, for display
+ * @param cluster the id of the cluster whose data it has; empty if it has none yet
  * @param node its name
- * @param partitions that its data was created with; without data, what its settings say, or {@link
- *     #ANY_PARTITIONS}
- * @param address of its actors
+ * @param partitions the number that its data was created with; without data, the configured number
+ *     or {@link #ANY_PARTITIONS}
+ * @param address the address of its actor system
  */
 public record JoinCandidate(
     int protocol,
@@ -24,36 +24,37 @@ public record JoinCandidate(
     int partitions,
     NodeAddress address) {
   /**
-   * Rises with each release that says, or writes into the store, what the one before cannot take.
+   * The protocol version. It rises with each release that sends or stores something that the
+   * previous one cannot read.
    */
   public static final int PROTOCOL = 5;
 
-  /** In place of a number of partitions: the node takes the cluster's. */
+  /** In place of a number of partitions: the node adopts the cluster's number. */
   static final int ANY_PARTITIONS = 0;
 
-  /** The first that can hold a store whose partitions have split. */
+  /** The first protocol version that supports a store whose partitions have split. */
   static final int SPLITTING_PROTOCOL = 5;
 
-  /** The first that renews UIDVALIDITYs and JMAP states after a recovery. */
+  /** The first protocol version that renews UIDVALIDITYs and JMAP states after a recovery. */
   static final int RENEWING_PROTOCOL = 5;
 
   /**
-   * That of the release before, so that a cluster is upgraded node by node; the same as {@link
-   * #PROTOCOL} as long as there is none that this one talks with.
+   * The oldest supported protocol version: the previous release's, which allows rolling upgrades.
+   * It equals {@link #PROTOCOL} if no earlier release is compatible.
    */
   public static final int OLDEST_PROTOCOL = 4;
 
-  /** Whether the two understand each other. */
+  /** Whether each node supports the other's protocol version. */
   boolean isCompatibleWith(JoinCandidate other) {
     return protocol >= other.oldestProtocol && other.protocol >= oldestProtocol;
   }
 
-  /** The same node once it has data. */
+  /** This candidate with data of the given cluster. */
   JoinCandidate withData(String newCluster) {
     return with(Optional.of(newCluster));
   }
 
-  /** The same node, as it must tell others that it cannot be joined yet. */
+  /** This candidate without data, which tells other nodes that it cannot be joined yet. */
   JoinCandidate withoutData() {
     return with(Optional.empty());
   }

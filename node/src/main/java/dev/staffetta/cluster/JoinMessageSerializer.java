@@ -15,10 +15,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 public final class JoinMessageSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9030;
 
-  /** Made by Pekko. */
+  /** Called by Pekko. */
   public JoinMessageSerializer(ExtendedActorSystem system) {
     super(IDENTIFIER);
-    // Not here yet: it waits for all serializers to be there.
+    // Resolved lazily, because the resolver waits for all serializers to be created.
     Supplier<ActorRefResolver> resolver = () -> ActorRefResolver.get(Adapter.toTyped(system));
     registerCodec(
         "request.1",
@@ -56,15 +56,15 @@ public final class JoinMessageSerializer extends VersionedSerializer {
 
   private static AdmissionProto.AdmissionRequest request(
       JoinRequest request, ActorRefResolver resolver) {
-    JoinCandidate applicant = request.applicant();
+    JoinCandidate candidate = request.applicant();
     return AdmissionProto.AdmissionRequest.newBuilder()
-        .setProtocol(applicant.protocol())
-        .setOldestProtocol(applicant.oldestProtocol())
-        .setVersion(applicant.version())
-        .setCluster(applicant.cluster().orElse(""))
-        .setNode(applicant.node())
-        .setPartitions(applicant.partitions())
-        .setAddress(address(applicant.address()))
+        .setProtocol(candidate.protocol())
+        .setOldestProtocol(candidate.oldestProtocol())
+        .setVersion(candidate.version())
+        .setCluster(candidate.cluster().orElse(""))
+        .setNode(candidate.node())
+        .setPartitions(candidate.partitions())
+        .setAddress(address(candidate.address()))
         .setReplyTo(resolver.toSerializationFormat(request.replyTo()))
         .build();
   }

@@ -11,10 +11,11 @@ import java.util.stream.Collectors;
  * Decides whether a node may join the cluster.
  *
  * @param self the node that is asked
- * @param partitions how many its store has now; {@code self} has the number at creation
- * @param isUp whether it is in a cluster
- * @param members of that cluster
- * @param leader of partition 0, if it is known
+ * @param partitions the store's current number of partitions; {@code self} has the number at
+ *     creation
+ * @param isUp whether the asked node is up in a cluster
+ * @param members the members of that cluster
+ * @param leader the leader of partition 0, if known
  */
 record JoinPolicy(
     JoinCandidate self,
@@ -26,14 +27,14 @@ record JoinPolicy(
       Pattern.compile("this node's store\\.partitions is \\d{1,3}; set it to ([1-9]\\d{0,2})$");
 
   /**
-   * A member.
+   * A current cluster member.
    *
    * @param isReachable as far as the failure detector knows
    */
   record ExistingMember(String node, NodeAddress address, boolean isReachable) {}
 
-  JoinResponse decide(JoinCandidate applicant) {
-    if (!self.isCompatibleWith(applicant)) {
+  JoinResponse decide(JoinCandidate candidate) {
+    if (!self.isCompatibleWith(candidate)) {
       return new JoinResponse.Refused(
           ("%s at %s runs Staffetta %s, which is incompatible with this node's %s"
                       + " (protocol %d and %d); a cluster")
@@ -41,29 +42,29 @@ record JoinPolicy(
                       self.node(),
                       self.address(),
                       self.version(),
-                      applicant.version(),
+                      candidate.version(),
                       self.protocol(),
-                      applicant.protocol())
+                      candidate.protocol())
               + " is upgraded one release at a time: install an intermediate release first,"
               + " or the same one",
           false);
     }
-    Optional<JoinResponse> apart = DivergedHistoryCheck.answer(self, applicant);
-    if (apart.isPresent()) {
-      return apart.get();
+    Optional<JoinResponse> divergence = DivergedHistoryCheck.answer(self, candidate);
+    if (divergence.isPresent()) {
+      return divergence.get();
     }
     if (self.cluster().isPresent()
-        && applicant.cluster().isPresent()
-        && !self.cluster().equals(applicant.cluster())) {
+        && candidate.cluster().isPresent()
+        && !self.cluster().equals(candidate.cluster())) {
       return new JoinResponse.Refused(
           "%s at %s is of cluster %s, this node's data is of cluster %s: these are two clusters."
                   .formatted(
-                      self.node(), self.address(), self.cluster().get(), applicant.cluster().get())
+                      self.node(), self.address(), self.cluster().get(), candidate.cluster().get())
               + " Delete no data. Check cluster.seed-nodes; if a node has founded a cluster by"
               + " mistake, after it lost its disk, stop that one (docs/troubleshooting.md, \"Two clusters\")",
           false);
     }
-    if (applicant.protocol() < JoinCandidate.RENEWING_PROTOCOL
+    if (candidate.protocol() < JoinCandidate.RENEWING_PROTOCOL
         && self.cluster().filter(id -> ClusterLineage.of(id).epoch() > 0).isPresent()) {
       return new JoinResponse.Refused(
           "the cluster of %s at %s was recovered by a later release, whose data this node cannot"
@@ -73,15 +74,19 @@ record JoinPolicy(
     }
     // A node without data does not know the cluster's number of partitions.
     if (self.cluster().isPresent()) {
-      Optional<String> mismatch = checkPartitions(applicant);
+      Optional<String> mismatch = checkPartitions(candidate);
       if (mismatch.isPresent()) {
         return new JoinResponse.Refused(mismatch.get(), false);
       }
     }
-    return isUp ? ofMember(applicant) : new JoinResponse.RetryLater(self.node(), self.cluster());
+    return isUp
+        ? decideAsMember(candidate)
+        : new JoinResponse.RetryLater(self.node(), self.cluster());
   }
 
-  /** The number of partitions that a refusal asks for. The release before words it the same way. */
+  /**
+   * The number of partitions that a refusal asks for. The previous release words it the same way.
+   */
   static Optional<Integer> requiredPartitions(JoinResponse.Refused refusal) {
     return PARTITIONS_REFUSAL
         .matcher(refusal.why())
@@ -90,17 +95,20 @@ record JoinPolicy(
         .findFirst();
   }
 
-  /** Any number that the cluster has had will do, so that a split makes no setting wrong. */
-  private Optional<String> checkPartitions(JoinCandidate applicant) {
+  /**
+   * Accepts any number of partitions that the cluster has ever had, so that a split invalidates no
+   * setting.
+   */
+  private Optional<String> checkPartitions(JoinCandidate candidate) {
     boolean isSplit = partitions > self.partitions();
-    if (isSplit && applicant.protocol() < JoinCandidate.SPLITTING_PROTOCOL) {
+    if (isSplit && candidate.protocol() < JoinCandidate.SPLITTING_PROTOCOL) {
       return Optional.of(
           "the cluster of %s at %s has split its partitions, which this node's release cannot read; upgrade it first"
               .formatted(self.node(), self.address()));
     }
-    int wanted = applicant.partitions();
-    return wanted == JoinCandidate.ANY_PARTITIONS
-            || (wanted >= self.partitions() && wanted <= partitions)
+    int requested = candidate.partitions();
+    return requested == JoinCandidate.ANY_PARTITIONS
+            || (requested >= self.partitions() && requested <= partitions)
         ? Optional.empty()
         : Optional.of(
             "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; %s"
@@ -108,17 +116,17 @@ record JoinPolicy(
                     self.node(),
                     self.address(),
                     partitions,
-                    wanted,
+                    requested,
                     isSplit ? "remove that setting" : "set it to " + partitions));
   }
 
-  private JoinResponse ofMember(JoinCandidate applicant) {
-    Optional<ExistingMember> namesake =
+  private JoinResponse decideAsMember(JoinCandidate candidate) {
+    Optional<ExistingMember> sameName =
         members.stream()
-            .filter(member -> member.node().equals(applicant.node()))
-            .filter(member -> !member.address().equals(applicant.address()))
+            .filter(member -> member.node().equals(candidate.node()))
+            .filter(member -> !member.address().equals(candidate.address()))
             .findFirst();
-    if (namesake.isEmpty()) {
+    if (sameName.isEmpty()) {
       return new JoinResponse.Accepted(
           self.cluster().orElseThrow(),
           self.partitions(),
@@ -129,11 +137,12 @@ record JoinPolicy(
                       ExistingMember::node, ExistingMember::address, (first, second) -> second)),
           leader);
     }
-    // It may be the same node, at its address before a restart: that one will be seen to be gone.
-    return namesake.get().isReachable()
+    // The duplicate may be this node at its address before a restart; that member will soon be
+    // found unreachable.
+    return sameName.get().isReachable()
         ? new JoinResponse.Refused(
             "a node named %s is already in the cluster and alive, at %s; give this one another"
-                    .formatted(applicant.node(), namesake.get().address())
+                    .formatted(candidate.node(), sameName.get().address())
                 + " node.name",
             true)
         : new JoinResponse.RetryLater(self.node(), self.cluster());

@@ -23,38 +23,38 @@ import org.slf4j.LoggerFactory;
  * crash restarts the node.
  */
 final class JoinRequestHandler {
-  /** Where it is, in the actor system of every node. */
+  /** The actor's path, the same on every node. */
   static final String PATH = "/system/admission";
 
-  private static final String NAME = "admission";
+  private static final String ACTOR_NAME = "admission";
   private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
 
-  /** Of all nodes in the process, as its log is. */
+  /** Shared by all nodes in the process, as the logger is. */
   private static final LogRateLimiter LOG_LIMITER = new LogRateLimiter();
 
   private JoinRequestHandler() {}
 
-  /** What it is told. */
+  /** The actor's messages. */
   interface Command {}
 
   /**
-   * The node has data of a cluster from now on.
+   * The node now has data of a cluster.
    *
-   * @param partitions how many its store has at the time of the call
+   * @param partitions returns the store's current number of partitions
    */
   record DataAcquired(JoinCandidate self, IntSupplier partitions) implements Command {}
 
   /**
-   * Starts it.
+   * Starts the actor.
    *
-   * @param leader who leads partition 0, as far as this node knows
+   * @param leader the leader of partition 0, as far as this node knows
    */
   static ActorRef<Command> start(
       ActorSystem<?> system, JoinCandidate self, Supplier<Optional<String>> leader) {
     return start(system, self, leader, new Callers());
   }
 
-  /** The same, noting who asks. */
+  /** Starts the actor, and records the requesting nodes in {@code callers}. */
   static ActorRef<Command> start(
       ActorSystem<?> system,
       JoinCandidate self,
@@ -65,7 +65,7 @@ final class JoinRequestHandler {
             context ->
                 answering(
                     Cluster.get(context.getSystem()), self, self::partitions, leader, callers)),
-        NAME,
+        ACTOR_NAME,
         Props.empty());
   }
 
@@ -78,15 +78,15 @@ final class JoinRequestHandler {
     return Behaviors.receive(Command.class)
         .onMessage(
             DataAcquired.class,
-            told -> answering(cluster, told.self(), told.partitions(), leader, callers))
+            acquired -> answering(cluster, acquired.self(), acquired.partitions(), leader, callers))
         .onMessage(
             JoinRequest.class,
             request -> {
               callers.add(request.applicant());
               JoinResponse answer =
-                  rules(cluster, self, partitions.getAsInt(), leader).decide(request.applicant());
+                  policy(cluster, self, partitions.getAsInt(), leader).decide(request.applicant());
               if (answer instanceof JoinResponse.Refused refused) {
-                tell(request.applicant(), refused);
+                logRefusal(request.applicant(), refused);
               }
               request.replyTo().tell(answer);
               return Behaviors.same();
@@ -94,14 +94,14 @@ final class JoinRequestHandler {
         .build();
   }
 
-  private static void tell(JoinCandidate applicant, JoinResponse.Refused refused) {
-    String who = applicant.node() + " at " + applicant.address();
-    if (LOG_LIMITER.tryAcquire(who, System.nanoTime())) {
-      LOG.warn("join request of {} refused: {}", who, refused.why());
+  private static void logRefusal(JoinCandidate candidate, JoinResponse.Refused refused) {
+    String description = candidate.node() + " at " + candidate.address();
+    if (LOG_LIMITER.tryAcquire(description, System.nanoTime())) {
+      LOG.warn("join request of {} refused: {}", description, refused.why());
     }
   }
 
-  private static JoinPolicy rules(
+  private static JoinPolicy policy(
       Cluster cluster, JoinCandidate self, int partitions, Supplier<Optional<String>> leader) {
     ClusterEvent.CurrentClusterState state = cluster.state();
     return new JoinPolicy(

@@ -18,67 +18,68 @@ import org.apache.pekko.pattern.Patterns;
 
 /** Sends a request to the {@link JoinRequestHandler} of several other nodes in parallel. */
 final class JoinRequestSender {
-  /** A node that is there answers in milliseconds; one that is just starting may take its time. */
+  /** A running node responds in milliseconds; one that is just starting may take longer. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final ActorSystem system;
-  private final Executor blocking;
+  private final Executor blockingExecutor;
 
   JoinRequestSender(org.apache.pekko.actor.typed.ActorSystem<?> system) {
     this.system = Adapter.toClassic(system);
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.blockingExecutor = system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /** The answers that came in time, by whom. Never fails. */
+  /** Returns the responses that arrived in time, by node. Never fails. */
   CompletionStage<Map<NodeAddress, JoinResponse>> ask(
-      JoinCandidate applicant, Collection<NodeAddress> nodes) {
+      JoinCandidate candidate, Collection<NodeAddress> nodes) {
     Map<NodeAddress, JoinResponse> answers = new ConcurrentHashMap<>();
-    CompletableFuture<?>[] asked =
+    CompletableFuture<?>[] requests =
         nodes.stream()
-            .map(node -> ask(applicant, node, answers).toCompletableFuture())
+            .map(node -> ask(candidate, node, answers).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(asked).thenApply(all -> Map.copyOf(answers));
+    return CompletableFuture.allOf(requests).thenApply(all -> Map.copyOf(answers));
   }
 
   private CompletionStage<Void> ask(
-      JoinCandidate applicant, NodeAddress node, Map<NodeAddress, JoinResponse> answers) {
+      JoinCandidate candidate, NodeAddress node, Map<NodeAddress, JoinResponse> answers) {
     return Patterns.askWithReplyTo(
-            admission(node),
-            replyTo -> new JoinRequest(applicant, Adapter.toTyped(replyTo)),
+            handlerAt(node),
+            replyTo -> new JoinRequest(candidate, Adapter.toTyped(replyTo)),
             TIMEOUT)
         .handle(
             (answer, failure) -> {
-              if (answer instanceof JoinResponse given) {
-                answers.put(node, given);
-                DivergedHistoryCheck.recordResponse(applicant, node, given);
+              if (answer instanceof JoinResponse response) {
+                answers.put(node, response);
+                DivergedHistoryCheck.recordResponse(candidate, node, response);
               }
               return null;
             });
   }
 
   /**
-   * The same, with {@link JoinResponse.Unresponsive} and {@link JoinResponse.Unreachable} for all
-   * others.
+   * Like {@code ask}, but probes each silent node and reports it as {@link
+   * JoinResponse.Unresponsive} or {@link JoinResponse.Unreachable}.
    */
   CompletionStage<Map<NodeAddress, JoinResponse>> askOrProbe(
-      JoinCandidate applicant, Collection<NodeAddress> nodes, ConnectionProbe knock) {
-    return ask(applicant, nodes)
+      JoinCandidate candidate, Collection<NodeAddress> nodes, ConnectionProbe connectionProbe) {
+    return ask(candidate, nodes)
         .thenCompose(
             answers -> {
               Map<NodeAddress, JoinResponse> all = new ConcurrentHashMap<>(answers);
-              CompletableFuture<?>[] knocking =
+              CompletableFuture<?>[] probes =
                   nodes.stream()
                       .filter(node -> !answers.containsKey(node))
                       .map(
                           node ->
                               CompletableFuture.runAsync(
-                                  () -> all.put(node, knock.probe(node)), blocking))
+                                  () -> all.put(node, connectionProbe.probe(node)),
+                                  blockingExecutor))
                       .toArray(CompletableFuture<?>[]::new);
-              return CompletableFuture.allOf(knocking).thenApply(done -> Map.copyOf(all));
+              return CompletableFuture.allOf(probes).thenApply(done -> Map.copyOf(all));
             });
   }
 
-  private ActorSelection admission(NodeAddress node) {
+  private ActorSelection handlerAt(NodeAddress node) {
     Address address = ClusterMembers.addressOf(system.name(), node);
     return system.actorSelection(
         new RootActorPath(address, "/") + JoinRequestHandler.PATH.substring(1));

@@ -7,12 +7,12 @@ import java.util.Optional;
 /** A node's response to a join request. */
 sealed interface JoinResponse extends JoinMessage {
   /**
-   * Join, here.
+   * The node may join.
    *
-   * @param cluster its id
-   * @param join whom to join: the node that answers
-   * @param members of the cluster, by name, with the one that answers
-   * @param leader of partition 0, if it is known
+   * @param cluster the cluster's id
+   * @param join the address to join, which is the responding node's
+   * @param members the cluster's members by name, including the responding node
+   * @param leader the leader of partition 0, if known
    */
   record Accepted(
       String cluster,
@@ -27,31 +27,32 @@ sealed interface JoinResponse extends JoinMessage {
   }
 
   /**
-   * The node that answers is in no cluster itself, or cannot let this one in at the moment.
+   * The responding node is in no cluster itself, or cannot admit the candidate at the moment.
    *
-   * @param cluster whose data the node that answers has; empty: none
+   * @param cluster the id of the cluster whose data the responding node has; empty if it has none
    */
   record RetryLater(String node, Optional<String> cluster) implements JoinResponse {}
 
   /**
-   * No.
+   * The node may not join.
    *
-   * @param why one line for the operator of the node that asks
-   * @param mayPass whether the reason may go by itself in some seconds
+   * @param why one line for the operator of the requesting node
+   * @param mayPass whether the cause may disappear within seconds
    */
   record Refused(String why, boolean mayPass) implements JoinResponse {}
 
   /**
-   * Nothing, though somebody holds the line there. Never sent: it is what the asking node notes.
+   * The node accepts connections but does not respond. Never sent; the requesting node records it
+   * locally.
    *
-   * @param why as far as can be seen from outside
+   * @param why the likely cause, as far as a probe can tell
    */
   record Unresponsive(String why) implements JoinResponse {}
 
   /**
-   * Nothing, and nobody is there. Never sent either.
+   * The node accepts no connections. Never sent; the requesting node records it locally.
    *
-   * @param why as its machine says
+   * @param why the connection error
    */
   record Unreachable(String why) implements JoinResponse {}
 }

@@ -53,23 +53,25 @@ final class KeepConnectedMajority extends DowningStrategy {
   }
 
   /**
-   * Few nodes without which no link is broken. The node with the most broken links goes first, and
-   * of equals the youngest, because the oldest runs the shard coordinators.
+   * Picks a small set of nodes whose removal leaves no broken link. The node with the most broken
+   * links goes first, and among equals the youngest, because the oldest runs the shard
+   * coordinators.
    */
   static <N> Set<N> ends(Set<Set<N>> brokenLinks, List<N> youngestFirst) {
-    List<Set<N>> left = new ArrayList<>(brokenLinks);
-    left.removeIf(link -> !youngestFirst.containsAll(link));
+    List<Set<N>> remainingLinks = new ArrayList<>(brokenLinks);
+    remainingLinks.removeIf(link -> !youngestFirst.containsAll(link));
     Set<N> chosen = new HashSet<>();
-    while (!left.isEmpty()) {
+    while (!remainingLinks.isEmpty()) {
       N worst =
           youngestFirst.stream()
               .max(
                   Comparator.comparingLong(
-                          (N node) -> left.stream().filter(link -> link.contains(node)).count())
+                          (N node) ->
+                              remainingLinks.stream().filter(link -> link.contains(node)).count())
                       .thenComparingInt(node -> -youngestFirst.indexOf(node)))
               .orElseThrow();
       chosen.add(worst);
-      left.removeIf(link -> link.contains(worst));
+      remainingLinks.removeIf(link -> link.contains(worst));
     }
     return chosen;
   }

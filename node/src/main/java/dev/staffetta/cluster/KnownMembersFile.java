@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's {@code members} file: the other nodes it has seen in its cluster and their addresses,
- * most recent first. It lets the node find its cluster again when all seeds are down.
+ * A node's {@code addressesByName} file: the other nodes it has seen in its cluster and their
+ * addresses, most recent first. It lets the node find its cluster again when all seeds are down.
  *
  * <p>Not thread-safe.
  */
@@ -24,74 +24,76 @@ public final class KnownMembersFile {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMembersFile.class);
   private static final String FILE = "members";
 
-  /** More than a cluster has, so that those long gone drop out. */
+  /** More than any cluster has, so that only long-gone members drop out. */
   private static final int MAX_MEMBERS = 32;
 
   private final Path file;
-  private Map<String, NodeAddress> members;
+  private Map<String, NodeAddress> addressesByName;
 
-  private KnownMembersFile(Path file, Map<String, NodeAddress> members) {
+  private KnownMembersFile(Path file, Map<String, NodeAddress> addressesByName) {
     this.file = file;
-    this.members = members;
+    this.addressesByName = addressesByName;
   }
 
   /**
-   * Reads the file; a missing one is empty, and so is a line that cannot be read.
+   * Reads the file. A missing file counts as empty, and malformed lines are ignored.
    *
-   * @param directory of the node
+   * @param directory the node's data directory
    */
   public static KnownMembersFile load(Path directory) {
     Path file = directory.resolve(FILE);
-    Map<String, NodeAddress> members = new LinkedHashMap<>();
+    Map<String, NodeAddress> addressesByName = new LinkedHashMap<>();
     if (Files.exists(file)) {
       try {
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
-          read(line, file, members);
+          read(line, file, addressesByName);
         }
       } catch (IOException e) {
         LOG.warn("cannot read {}: {}; only the seeds are asked", file, e.toString());
       }
     }
-    return new KnownMembersFile(file, members);
+    return new KnownMembersFile(file, addressesByName);
   }
 
-  private static void read(String line, Path file, Map<String, NodeAddress> members) {
+  private static void read(String line, Path file, Map<String, NodeAddress> addressesByName) {
     int space = line.indexOf(' ');
     if (space < 0) {
       return;
     }
     try {
-      members.put(line.substring(0, space), NodeAddress.parse(line.substring(space + 1).strip()));
+      addressesByName.put(
+          line.substring(0, space), NodeAddress.parse(line.substring(space + 1).strip()));
     } catch (IllegalArgumentException e) {
       LOG.warn("{}: ignoring '{}': {}", file, line, e.getMessage());
     }
   }
 
-  /** Where they were last. */
+  /** The members' last known addresses. */
   public List<NodeAddress> addresses() {
-    return List.copyOf(members.values());
+    return List.copyOf(addressesByName.values());
   }
 
-  /** Adds those who are there now, and writes if that is news. */
+  /** Adds the current members, and writes the file if anything changed. */
   void recordPresent(Map<String, NodeAddress> present) {
     Map<String, NodeAddress> merged = new LinkedHashMap<>(present);
-    members.forEach(merged::putIfAbsent);
+    addressesByName.forEach(merged::putIfAbsent);
     List<String> names = new ArrayList<>(merged.keySet());
     names.stream().skip(MAX_MEMBERS).forEach(merged::remove);
-    if (merged.equals(members)) {
+    if (merged.equals(addressesByName)) {
       return;
     }
-    members = merged;
+    addressesByName = merged;
     write();
   }
 
   private void write() {
     StringBuilder text = new StringBuilder();
-    members.forEach((node, address) -> text.append(node).append(' ').append(address).append('\n'));
+    addressesByName.forEach(
+        (node, address) -> text.append(node).append(' ').append(address).append('\n'));
     try {
-      Path written = Files.writeString(file.resolveSibling(FILE + ".new"), text);
+      Path temporary = Files.writeString(file.resolveSibling(FILE + ".new"), text);
       Files.move(
-          written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file, e);
     }

@@ -12,35 +12,38 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * means that a quorum of that partition's replicas found the node gone. Thread-safe.
  */
 final class LeadershipLossTracker {
-  /** Long enough that it does not matter whether Raft or the failure detector is the quicker. */
+  /**
+   * Long enough that it does not matter whether Raft or the failure detector notices a failure
+   * first.
+   */
   private static final Duration RETENTION = Duration.ofSeconds(10);
 
-  /** When a node last lost one, by {@link System#nanoTime}. */
-  private final Map<String, Long> losses = new ConcurrentHashMap<>();
+  /** When each node last lost a leadership, by {@link System#nanoTime}. */
+  private final Map<String, Long> lastLossNanosByNode = new ConcurrentHashMap<>();
 
   private LeadershipLossTracker() {}
 
   /**
-   * Watches until the member system terminates.
+   * Tracks losses until the member system terminates.
    *
-   * @param heard runs after each loss; must be quick
+   * @param onLoss runs after each loss; must be quick
    */
-  static LeadershipLossTracker watch(ActorSystem<?> member, Runnable heard) {
-    LeadershipLossTracker watching = new LeadershipLossTracker();
+  static LeadershipLossTracker watch(ActorSystem<?> member, Runnable onLoss) {
+    LeadershipLossTracker tracker = new LeadershipLossTracker();
     Runnable stop =
         PartitionLeaderRegistry.of(member)
             .onLeaderChange(
                 (partition, from) -> {
-                  watching.losses.put(from, System.nanoTime());
-                  heard.run();
+                  tracker.lastLossNanosByNode.put(from, System.nanoTime());
+                  onLoss.run();
                 });
     member.getWhenTerminated().thenRun(stop);
-    return watching;
+    return tracker;
   }
 
-  /** How long ago a node last lost one, if that is a short while. */
+  /** How long ago a node last lost a leadership; empty unless that was recent. */
   Optional<Duration> sinceRecentLoss(String node) {
-    return Optional.ofNullable(losses.get(node))
+    return Optional.ofNullable(lastLossNanosByNode.get(node))
         .map(at -> Duration.ofNanos(System.nanoTime() - at))
         .filter(since -> since.compareTo(RETENTION) < 0);
   }

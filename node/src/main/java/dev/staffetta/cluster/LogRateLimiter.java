@@ -13,15 +13,16 @@ import java.util.Map;
 final class LogRateLimiter {
   private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Different matters in a minute; more are left out. */
+  /** The maximum number of distinct keys logged per minute; further ones are dropped. */
   private static final int MAX_KEYS_PER_INTERVAL = 10;
 
-  /** When each was last told, the longest ago first. Guarded by this. */
-  private final Map<String, Long> told = new LinkedHashMap<>();
+  /** When each key was last logged, oldest first. Guarded by this object's lock. */
+  private final Map<String, Long> lastLoggedNanos = new LinkedHashMap<>();
 
-  /** Whether it is time to tell of a matter, which then counts as told. */
-  synchronized boolean tryAcquire(String matter, long nowNanos) {
-    told.values().removeIf(at -> nowNanos - at >= INTERVAL_NANOS);
-    return told.size() < MAX_KEYS_PER_INTERVAL && told.putIfAbsent(matter, nowNanos) == null;
+  /** Whether a line with this key may be logged now; if so, it counts as logged. */
+  synchronized boolean tryAcquire(String key, long nowNanos) {
+    lastLoggedNanos.values().removeIf(at -> nowNanos - at >= INTERVAL_NANOS);
+    return lastLoggedNanos.size() < MAX_KEYS_PER_INTERVAL
+        && lastLoggedNanos.putIfAbsent(key, nowNanos) == null;
   }
 }

@@ -16,28 +16,28 @@ import org.slf4j.LoggerFactory;
 final class LoggingTrustManager extends X509ExtendedTrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(LoggingTrustManager.class);
 
-  private final X509ExtendedTrustManager judge;
-  private final LogRateLimiter told = new LogRateLimiter();
+  private final X509ExtendedTrustManager delegate;
+  private final LogRateLimiter logLimiter = new LogRateLimiter();
 
-  LoggingTrustManager(X509ExtendedTrustManager judge) {
-    this.judge = judge;
+  LoggingTrustManager(X509ExtendedTrustManager delegate) {
+    this.delegate = delegate;
   }
 
-  /** What one of the judge's verdicts is. */
+  /** One call to the delegate trust manager. */
   private interface TrustCheck {
     void check() throws CertificateException;
   }
 
-  private void judge(X509Certificate[] chain, TrustCheck verdict) throws CertificateException {
+  private void checkAndLog(X509Certificate[] chain, TrustCheck check) throws CertificateException {
     try {
-      verdict.check();
+      check.check();
     } catch (CertificateException e) {
-      String why = reason(chain, e, Instant.now());
-      if (told.tryAcquire(why, System.nanoTime())) {
-        LOG.warn("refused a connection to a cluster port: {}", why);
+      String rejectionReason = reason(chain, e, Instant.now());
+      if (logLimiter.tryAcquire(rejectionReason, System.nanoTime())) {
+        LOG.warn("refused a connection to a cluster port: {}", rejectionReason);
       }
-      // The cause decides what TLS tells the other side.
-      throw new CertificateException(why, e.getCause() == null ? e : e.getCause());
+      // The cause determines the TLS alert that the peer receives.
+      throw new CertificateException(rejectionReason, e.getCause() == null ? e : e.getCause());
     }
   }
 
@@ -56,7 +56,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
             .formatted(each.getSubjectX500Principal(), each.getNotBefore().toInstant());
       }
     }
-    // Without a cause it is not the way to an authority that fails, but the name, say.
+    // Without a cause, the failure is not in the path to the CA but elsewhere, such as in the name.
     return refusal.getCause() == null
         ? "the certificate of %s: %s"
             .formatted(chain[0].getSubjectX500Principal(), refusal.getMessage())
@@ -69,41 +69,41 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge(chain, () -> judge.checkClientTrusted(chain, type));
+    checkAndLog(chain, () -> delegate.checkClientTrusted(chain, type));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    judge(chain, () -> judge.checkClientTrusted(chain, type, socket));
+    checkAndLog(chain, () -> delegate.checkClientTrusted(chain, type, socket));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    judge(chain, () -> judge.checkClientTrusted(chain, type, engine));
+    checkAndLog(chain, () -> delegate.checkClientTrusted(chain, type, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge(chain, () -> judge.checkServerTrusted(chain, type));
+    checkAndLog(chain, () -> delegate.checkServerTrusted(chain, type));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    judge(chain, () -> judge.checkServerTrusted(chain, type, socket));
+    checkAndLog(chain, () -> delegate.checkServerTrusted(chain, type, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    judge(chain, () -> judge.checkServerTrusted(chain, type, engine));
+    checkAndLog(chain, () -> delegate.checkServerTrusted(chain, type, engine));
   }
 
   /**
-   * Who connects is not told whom this node believes: he would show no certificate of others, and
-   * the log could not name it.
+   * Names no CAs: a client would otherwise withhold a certificate from another CA, and the log
+   * could not describe it.
    */
   @Override
   public X509Certificate[] getAcceptedIssuers() {

@@ -21,27 +21,27 @@ import org.apache.pekko.cluster.typed.Subscribe;
 final class MemberRecorder {
   private MemberRecorder() {}
 
-  /** Starts it, where it may block. */
-  static void start(ActorSystem<?> system, KnownMembersFile known) {
+  /** Starts the actor on the blocking dispatcher, since it writes a file. */
+  static void start(ActorSystem<?> system, KnownMembersFile knownMembers) {
     system.systemActorOf(
-        Behaviors.supervise(create(known)).onFailure(SupervisorStrategy.restart()),
+        Behaviors.supervise(create(knownMembers)).onFailure(SupervisorStrategy.restart()),
         "member-recorder",
         DispatcherSelector.blocking());
   }
 
-  private static Behavior<ClusterEvent.ClusterDomainEvent> create(KnownMembersFile known) {
+  private static Behavior<ClusterEvent.ClusterDomainEvent> create(KnownMembersFile knownMembers) {
     return Behaviors.setup(
         context -> {
           Cluster cluster = Cluster.get(context.getSystem());
           cluster
               .subscriptions()
               .tell(Subscribe.create(context.getSelf(), ClusterEvent.ClusterDomainEvent.class));
-          record(cluster, known);
+          record(cluster, knownMembers);
           return Behaviors.receive(ClusterEvent.ClusterDomainEvent.class)
               .onMessage(
                   ClusterEvent.MemberEvent.class,
                   event -> {
-                    record(cluster, known);
+                    record(cluster, knownMembers);
                     return Behaviors.same();
                   })
               .onMessage(
@@ -60,7 +60,7 @@ final class MemberRecorder {
         });
   }
 
-  private static void record(Cluster cluster, KnownMembersFile known) {
+  private static void record(Cluster cluster, KnownMembersFile knownMembers) {
     Map<String, NodeAddress> present = new LinkedHashMap<>();
     String self = NodeNames.of(cluster.selfMember());
     for (JoinPolicy.ExistingMember member : ClusterMembers.present(cluster.state())) {
@@ -68,6 +68,6 @@ final class MemberRecorder {
         present.put(member.node(), member.address());
       }
     }
-    known.recordPresent(present);
+    knownMembers.recordPresent(present);
   }
 }

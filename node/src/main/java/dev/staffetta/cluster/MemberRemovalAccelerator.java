@@ -25,10 +25,10 @@ final class MemberRemovalAccelerator {
           InternalClusterAction.GossipTick$.MODULE$,
           InternalClusterAction.LeaderActionsTick$.MODULE$);
 
-  /** About what it takes to hear from another node. */
+  /** Roughly the round-trip time to another node. */
   private static final long TICK_INTERVAL_MILLIS = 10;
 
-  /** Then it takes the time that it takes. */
+  /** After this time, Pekko's normal intervals apply again. */
   private static final long MAX_DURATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final Executor DELAYED_EXECUTOR =
@@ -36,15 +36,15 @@ final class MemberRemovalAccelerator {
 
   private MemberRemovalAccelerator() {}
 
-  /** Hurries the cluster as long as there is somebody to remove, for a short while at most. */
+  /** Triggers the cluster's tasks while a member remains to be removed, for at most two seconds. */
   static void begin(ActorSystem<?> system, BooleanSupplier isNeeded) {
-    hurry(Cluster.get(system).clusterCore(), isNeeded, System.nanoTime());
+    sendTicks(Cluster.get(system).clusterCore(), isNeeded, System.nanoTime());
   }
 
-  private static void hurry(ActorRef cluster, BooleanSupplier isNeeded, long began) {
-    if (isNeeded.getAsBoolean() && System.nanoTime() - began < MAX_DURATION_NANOS) {
-      TICK_MESSAGES.forEach(work -> cluster.tell(work, ActorRef.noSender()));
-      DELAYED_EXECUTOR.execute(() -> hurry(cluster, isNeeded, began));
+  private static void sendTicks(ActorRef cluster, BooleanSupplier isNeeded, long startNanos) {
+    if (isNeeded.getAsBoolean() && System.nanoTime() - startNanos < MAX_DURATION_NANOS) {
+      TICK_MESSAGES.forEach(tick -> cluster.tell(tick, ActorRef.noSender()));
+      DELAYED_EXECUTOR.execute(() -> sendTicks(cluster, isNeeded, startNanos));
     }
   }
 }

@@ -14,14 +14,15 @@ import org.apache.pekko.remote.serialization.ActorRefResolveThreadLocalCache;
  * plain thread-local variable, its caches would keep it in the heap for ever. Thread-safe.
  */
 final class MemberResolveCaches extends ThreadLocal<ActorRefResolveCache> {
-  private final Map<Thread, ActorRefResolveCache> byThread = new MapMaker().weakKeys().makeMap();
+  private final Map<Thread, ActorRefResolveCache> cachesByThread =
+      new MapMaker().weakKeys().makeMap();
   private final RemoteActorRefProvider provider;
 
   private MemberResolveCaches(RemoteActorRefProvider provider) {
     this.provider = provider;
   }
 
-  /** Pekko has no setting for this. */
+  /** Replaces Pekko's thread-local cache by reflection, since there is no setting for it. */
   static void install(ActorSystem<?> member) {
     ActorRefResolveThreadLocalCache extension = ActorRefResolveThreadLocalCache.get(member);
     try {
@@ -37,7 +38,7 @@ final class MemberResolveCaches extends ThreadLocal<ActorRefResolveCache> {
 
   @Override
   public ActorRefResolveCache get() {
-    return byThread.computeIfAbsent(
+    return cachesByThread.computeIfAbsent(
         Thread.currentThread(), thread -> new ActorRefResolveCache(provider));
   }
 }

@@ -40,33 +40,36 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
   }
 
   /**
-   * As the settings say; of nobody, if they say nothing.
+   * Creates the configured discovery; without one, it finds no nodes.
    *
-   * @throws CannotJoinException when this machine has not what it takes
+   * @throws CannotJoinException when the configured method is not available on this machine
    */
   static Supplier<Collection<NodeAddress>> of(ActorSystem<?> system, ClusterSettings settings)
       throws CannotJoinException {
-    ClusterSettings.Discovery by = settings.discovery();
-    if (by.method() == ClusterSettings.Discovery.Method.NONE) {
+    ClusterSettings.Discovery discoverySettings = settings.discovery();
+    if (discoverySettings.method() == ClusterSettings.Discovery.Method.NONE) {
       return List::of;
     }
-    Lookup lookup = Lookup.create(by.serviceName());
-    if (by.portName().isPresent()) {
-      // With both of them DNS is asked for SRV records (RFC 2782), without for addresses.
-      lookup = lookup.withPortName(by.portName().get()).withProtocol("tcp");
+    Lookup lookup = Lookup.create(discoverySettings.serviceName());
+    if (discoverySettings.portName().isPresent()) {
+      // With a port name and protocol, DNS is asked for SRV records (RFC 2782); without, for
+      // addresses.
+      lookup = lookup.withPortName(discoverySettings.portName().get()).withProtocol("tcp");
     }
     try {
       return new NodeDiscovery(
-          Discovery.get(Adapter.toClassic(system)).loadServiceDiscovery(plugin(by.method())),
+          Discovery.get(Adapter.toClassic(system))
+              .loadServiceDiscovery(plugin(discoverySettings.method())),
           lookup,
           settings.actors().port());
     } catch (Exception e) {
-      // Scala does not declare what it throws, such as that there is no file with the pod's token.
-      throw cannot(by.method(), e);
+      // Scala code throws undeclared exceptions, such as when the pod's token file is missing.
+      throw unavailable(discoverySettings.method(), e);
     }
   }
 
-  private static CannotJoinException cannot(ClusterSettings.Discovery.Method method, Exception e) {
+  private static CannotJoinException unavailable(
+      ClusterSettings.Discovery.Method method, Exception e) {
     return new CannotJoinException(
         "cannot find nodes by cluster.discovery.method = %s here: %s".formatted(method, e));
   }
@@ -79,10 +82,10 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     };
   }
 
-  /** What the actor system needs for it. */
+  /** The actor system configuration that discovery needs. */
   static Config config() {
     return ConfigFactory.parseMap(
-        // Names of pods are known in their own cluster only when its DNS is set up for them.
+        // Use pod IPs: pod names resolve only if the Kubernetes cluster's DNS is set up for them.
         Map.of("pekko.discovery.kubernetes-api.use-raw-ip", true), "settings of the discovery");
   }
 
@@ -101,9 +104,9 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
       lastFailure = "";
       return found;
     } catch (ExecutionException e) {
-      return nobody(e.getCause());
+      return lookupFailed(e.getCause());
     } catch (TimeoutException e) {
-      return nobody(e);
+      return lookupFailed(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return List.of();
@@ -115,11 +118,11 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     return new NodeAddress(target.host(), port);
   }
 
-  private Collection<NodeAddress> nobody(Throwable failure) {
-    String why = failure.toString();
-    if (!why.equals(lastFailure)) {
-      lastFailure = why;
-      LOG.warn("discovery found no nodes under {}: {}", lookup.serviceName(), why);
+  private Collection<NodeAddress> lookupFailed(Throwable failure) {
+    String reason = failure.toString();
+    if (!reason.equals(lastFailure)) {
+      lastFailure = reason;
+      LOG.warn("discovery found no nodes under {}: {}", lookup.serviceName(), reason);
     }
     return List.of();
   }

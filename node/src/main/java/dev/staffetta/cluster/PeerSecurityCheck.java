@@ -16,41 +16,41 @@ public final class PeerSecurityCheck {
 
   private PeerSecurityCheck() {}
 
-  /** Why they may not, and what to set; empty: they may. */
+  /** Why the settings are insecure, and what to set; empty if they are acceptable. */
   public static Optional<String> findProblem(Settings settings) {
     ClusterSettings cluster = settings.cluster();
     if (cluster.tls().isPresent() || cluster.hasSharedKey() || cluster.allowPlaintext()) {
       return Optional.empty();
     }
-    return named(settings).stream()
-        .filter(place -> !LOOPBACK.matcher(place.host()).matches())
+    return configuredHosts(settings).stream()
+        .filter(configured -> !LOOPBACK.matcher(configured.host()).matches())
         .findFirst()
         .map(
-            place ->
+            configured ->
                 "%s is %s, which is not loopback, and nodes would talk without TLS; set"
-                        .formatted(place.key(), place.host())
+                        .formatted(configured.key(), configured.host())
                     + " cluster.tls.certificate, key and ca, or say cluster.allow-plaintext ="
                     + " true");
   }
 
   private record ConfiguredHost(String key, String host) {}
 
-  private static List<ConfiguredHost> named(Settings settings) {
+  private static List<ConfiguredHost> configuredHosts(Settings settings) {
     ClusterSettings cluster = settings.cluster();
-    List<ConfiguredHost> places = new ArrayList<>();
-    places.add(new ConfiguredHost("cluster.actors.host", cluster.actors().host()));
+    List<ConfiguredHost> hosts = new ArrayList<>();
+    hosts.add(new ConfiguredHost("cluster.actors.host", cluster.actors().host()));
     cluster
         .actors()
         .bindAddress()
-        .ifPresent(host -> places.add(new ConfiguredHost("cluster.actors.bind-address", host)));
+        .ifPresent(host -> hosts.add(new ConfiguredHost("cluster.actors.bind-address", host)));
     for (NodeAddress seed : cluster.seedNodes()) {
-      places.add(new ConfiguredHost("cluster.seed-nodes", seed.host()));
+      hosts.add(new ConfiguredHost("cluster.seed-nodes", seed.host()));
     }
-    places.add(new ConfiguredHost("store.raft.host", settings.store().raft().host()));
+    hosts.add(new ConfiguredHost("store.raft.host", settings.store().raft().host()));
     if (!settings.store().raft().bindAddress().isEmpty()) {
-      places.add(
+      hosts.add(
           new ConfiguredHost("store.raft.bind-address", settings.store().raft().bindAddress()));
     }
-    return places;
+    return hosts;
   }
 }

@@ -27,7 +27,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-  /** What follows from one certificate. */
+  /** A certificate and the TLS identity derived from it. */
   private record Current(PeerCertificate certificate, LinkTls.Identity identity) {
     static Current of(PeerCertificate certificate) throws InvalidCertificateException {
       LoggingTrustManager trust = new LoggingTrustManager(certificate.trust());
@@ -37,20 +37,20 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   }
 
   private final PeerCertificateProvider certificates;
-  private final LinkTls engines;
+  private final LinkTls linkTls;
 
-  /** Changes with the certificate. */
-  private volatile Current last;
+  /** The certificate in use; replaced when it is renewed. */
+  private volatile Current inUse;
 
   private PeerTls(PeerCertificateProvider certificates) throws InvalidCertificateException {
     this.certificates = certificates;
-    this.last = Current.of(certificates.current());
-    this.engines = LinkTls.of(Optional.of(this)).orElseThrow();
+    this.inUse = Current.of(certificates.current());
+    this.linkTls = LinkTls.of(Optional.of(this)).orElseThrow();
   }
 
   /**
-   * By the certificates of the settings, or else by what the nodes of the data directory have in
-   * common; empty where the settings want neither.
+   * Uses the configured certificates, or else ones derived from the shared key in the data
+   * directory; empty if the settings allow plaintext instead.
    */
   public static Optional<PeerTls> of(Settings settings) throws InvalidCertificateException {
     ClusterSettings cluster = settings.cluster();
@@ -67,7 +67,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
                 List.of(cluster.actors().host(), settings.store().raft().host()))));
   }
 
-  /** The certificates, to be looked at now and then. */
+  /** The certificate provider, which should be reloaded periodically. */
   public PeerCertificateProvider certificates() {
     return certificates;
   }
@@ -88,18 +88,18 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   }
 
   private SSLEngine engine(boolean isClient) {
-    SSLEngine engine = engines.newEngine(isClient);
+    SSLEngine engine = linkTls.newEngine(isClient);
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;
   }
 
   private Current current() {
     PeerCertificate now = certificates.current();
-    Current current = last;
+    Current current = inUse;
     if (!current.certificate().equals(now)) {
       try {
         current = Current.of(now);
-        last = current;
+        inUse = current;
       } catch (InvalidCertificateException e) {
         LOG.warn("TLS between nodes keeps using the old certificate: {}", e.getMessage());
       }

@@ -20,7 +20,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class PromptDowning extends DowningProvider {
   private final ActorSystem system;
 
-  /** As Pekko wants it. */
+  /** Called by Pekko. */
   public PromptDowning(ActorSystem system) {
     this.system = system;
   }

@@ -26,7 +26,7 @@ import scala.jdk.javaapi.CollectionConverters;
 public final class SocketlessProvider extends ClusterActorRefProvider {
   private final Address address;
 
-  /** Set once, before any actor runs. */
+  /** Set once by {@code init}, before any actor runs. */
   private volatile RemoteTransport transport;
 
   /** Called by Pekko. */

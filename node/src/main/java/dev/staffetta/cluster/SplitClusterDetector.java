@@ -27,34 +27,34 @@ import org.apache.pekko.cluster.typed.Cluster;
 final class SplitClusterDetector {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** Of the looks, so many go by between two questions to others. */
+  /** Non-members are queried once in this many checks. */
   private static final int CHECKS_PER_QUERY = 5;
 
   private final Cluster cluster;
   private final JoinCandidate self;
-  private final JoinRequestSender enquiry;
-  private final Collection<NodeAddress> known;
-  private final Supplier<Optional<String>> ownView;
+  private final JoinRequestSender joinRequests;
+  private final Collection<NodeAddress> knownNodes;
+  private final Supplier<Optional<String>> localLeaderView;
   private final Duration rejoinAfter;
-  private final Consumer<String> lonely;
-  private Optional<String> heardOf = Optional.empty();
-  private long lastTogether = System.nanoTime();
-  private int looks;
+  private final Consumer<String> onIsolated;
+  private Optional<String> reportedLeader = Optional.empty();
+  private long leaderLastPresentNanos = System.nanoTime();
+  private int checkCount;
 
   private SplitClusterDetector(
       ActorContext<Command> context,
       JoinCandidate self,
       Duration rejoinAfter,
-      Collection<NodeAddress> known,
-      Supplier<Optional<String>> ownView,
-      Consumer<String> lonely) {
+      Collection<NodeAddress> knownNodes,
+      Supplier<Optional<String>> localLeaderView,
+      Consumer<String> onIsolated) {
     this.cluster = Cluster.get(context.getSystem());
-    this.enquiry = new JoinRequestSender(context.getSystem());
+    this.joinRequests = new JoinRequestSender(context.getSystem());
     this.self = self;
-    this.known = known;
-    this.ownView = ownView;
+    this.knownNodes = knownNodes;
+    this.localLeaderView = localLeaderView;
     this.rejoinAfter = rejoinAfter;
-    this.lonely = lonely;
+    this.onIsolated = onIsolated;
   }
 
   private sealed interface Command {}
@@ -66,20 +66,21 @@ final class SplitClusterDetector {
   private record ResponsesReceived(Map<NodeAddress, JoinResponse> answers) implements Command {}
 
   /**
-   * Starts it, in a node that is up.
+   * Starts the actor, on a node that is up.
    *
-   * @param rejoinAfter without the leader in its cluster it had better join anew
-   * @param known other nodes that there are or were
-   * @param ownView who leads partition 0, as far as this node's own replica knows
-   * @param lonely hears once why the node had better join anew
+   * @param rejoinAfter how long the leader may be outside this node's cluster before the node
+   *     should rejoin
+   * @param knownNodes other current or former nodes
+   * @param localLeaderView the leader of partition 0, as far as this node's own replica knows
+   * @param onIsolated is called once, with the reason, when the node should rejoin
    */
   static void start(
       ActorSystem<?> system,
       JoinCandidate self,
       Duration rejoinAfter,
-      Collection<NodeAddress> known,
-      Supplier<Optional<String>> ownView,
-      Consumer<String> lonely) {
+      Collection<NodeAddress> knownNodes,
+      Supplier<Optional<String>> localLeaderView,
+      Consumer<String> onIsolated) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
@@ -87,7 +88,7 @@ final class SplitClusterDetector {
                     timers -> {
                       timers.startTimerWithFixedDelay(Tick.NOW, CHECK_INTERVAL);
                       return new SplitClusterDetector(
-                              context, self, rejoinAfter, known, ownView, lonely)
+                              context, self, rejoinAfter, knownNodes, localLeaderView, onIsolated)
                           .watching(context, timers);
                     }));
     system.systemActorOf(behavior, "cluster-watch", Props.empty());
@@ -98,14 +99,14 @@ final class SplitClusterDetector {
     return Behaviors.receive(Command.class)
         .onMessage(
             ResponsesReceived.class,
-            heard -> {
-              heardOf = leader(heard.answers());
+            received -> {
+              reportedLeader = leader(received.answers());
               return Behaviors.same();
             })
         .onMessage(
             Tick.class,
-            look -> {
-              if (isLonely(context)) {
+            tick -> {
+              if (checkIsolated(context)) {
                 timers.cancelAll();
               }
               return Behaviors.same();
@@ -113,30 +114,30 @@ final class SplitClusterDetector {
         .build();
   }
 
-  /** What a cluster says that this node is not in. */
+  /** The leader of partition 0 as reported by a cluster that this node is not in. */
   private static Optional<String> leader(Map<NodeAddress, JoinResponse> answers) {
     return answers.values().stream()
         .filter(JoinResponse.Accepted.class::isInstance)
         .map(JoinResponse.Accepted.class::cast)
-        .flatMap(welcome -> welcome.leader().stream())
+        .flatMap(accepted -> accepted.leader().stream())
         .findFirst();
   }
 
-  private boolean isLonely(ActorContext<Command> context) {
-    Optional<String> leader = ownView.get().or(() -> heardOf);
+  private boolean checkIsolated(ActorContext<Command> context) {
+    Optional<String> leader = localLeaderView.get().or(() -> reportedLeader);
     if (leader.isEmpty() || isPresent(leader.get())) {
-      lastTogether = System.nanoTime();
+      leaderLastPresentNanos = System.nanoTime();
     }
-    if (looks++ % CHECKS_PER_QUERY == 0) {
+    if (checkCount++ % CHECKS_PER_QUERY == 0) {
       askNonMembers(context);
     }
-    Duration apart = Duration.ofNanos(System.nanoTime() - lastTogether);
-    if (apart.compareTo(rejoinAfter) < 0) {
+    Duration timeApart = Duration.ofNanos(System.nanoTime() - leaderLastPresentNanos);
+    if (timeApart.compareTo(rejoinAfter) < 0) {
       return false;
     }
-    lonely.accept(
+    onIsolated.accept(
         "%s leads partition 0 and has not been in this node's cluster for %d s"
-            .formatted(leader.orElse("another node"), apart.toSeconds()));
+            .formatted(leader.orElse("another node"), timeApart.toSeconds()));
     return true;
   }
 
@@ -146,15 +147,15 @@ final class SplitClusterDetector {
   }
 
   private void askNonMembers(ActorContext<Command> context) {
-    Set<NodeAddress> nonMembers = new LinkedHashSet<>(known);
+    Set<NodeAddress> nonMembers = new LinkedHashSet<>(knownNodes);
     ClusterMembers.present(cluster.state()).forEach(member -> nonMembers.remove(member.address()));
     nonMembers.remove(self.address());
     if (nonMembers.isEmpty()) {
-      heardOf = Optional.empty();
+      reportedLeader = Optional.empty();
       return;
     }
     context.pipeToSelf(
-        enquiry.ask(self, nonMembers),
+        joinRequests.ask(self, nonMembers),
         (answers, failure) -> new ResponsesReceived(failure == null ? answers : Map.of()));
   }
 }

@@ -27,28 +27,40 @@ import scala.concurrent.duration.FiniteDuration;
  * <p>Pekko creates one instance per monitored node, by the name of this class in the configuration.
  */
 public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
-  /** For so many acceptable pauses a sign of life stands for heartbeats: its actors may hang. */
+  /**
+   * Other signs of life replace heartbeats for at most this many acceptable pauses, since the
+   * node's actors may be hung.
+   */
   private static final int MAX_TOLERATED_PAUSES = 5;
 
-  /** By address, as Pekko writes them; what one of this process's nodes saw is true for all. */
+  /**
+   * The Pekko addresses whose process has exited. Shared by all nodes in this process, since it is
+   * true for all.
+   */
   private static final Set<String> GONE_ADDRESSES = ConcurrentHashMap.newKeySet();
 
-  /** What says whether the node at an address lives, by the events of the system that watches. */
+  /**
+   * Each actor system's check of whether the node at an address is alive, keyed by the system's
+   * event stream.
+   */
   private static final Map<EventStream, Predicate<String>> LIVENESS_CHECKS =
       new ConcurrentHashMap<>();
 
   private final EventStream events;
-  private final long believedNanos;
-  private volatile String address = "";
+  private final long toleranceNanos;
+  private volatile String monitoredAddress = "";
 
-  /** When the heartbeats were found missing, by {@link System#nanoTime}; counts while they are. */
+  /**
+   * When heartbeats were first found missing, by {@link System#nanoTime}; valid while {@code
+   * isMissing} is set.
+   */
   private volatile long missingSinceNanos;
 
   private volatile boolean isMissing;
 
   /**
-   * As Pekko wants it. Pekko's own part does not get the events: it would warn of each heartbeat
-   * that is late, which is nobody's business until a node is unreachable.
+   * Called by Pekko. The superclass does not get the event stream: it would warn of every late
+   * heartbeat, which does not matter until a node is unreachable.
    */
   public WitnessedFailureDetector(Config config, EventStream events) {
     super(
@@ -60,7 +72,7 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
         Option.empty(),
         FailureDetector.defaultClock());
     this.events = events;
-    this.believedNanos =
+    this.toleranceNanos =
         MAX_TOLERATED_PAUSES * config.getDuration("acceptable-heartbeat-pause").toNanos();
   }
 
@@ -68,33 +80,33 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
     return FiniteDuration.fromNanos(config.getDuration(key).toNanos());
   }
 
-  /** The process at an address is gone. */
-  static void markGone(Address address) {
-    GONE_ADDRESSES.add(address.toString());
+  /** Records that the process at an address has exited. */
+  static void markGone(Address monitoredAddress) {
+    GONE_ADDRESSES.add(monitoredAddress.toString());
   }
 
   /**
-   * Gives a system's detectors their witness of life, until the system ends.
+   * Registers a liveness check for a system's detectors, until the system terminates.
    *
-   * @param lives whether anything was lately heard of the node at an address, as Pekko writes it
+   * @param isAlive whether the node at a Pekko address was heard from recently
    */
-  static void registerLivenessCheck(ActorSystem<?> system, Predicate<String> lives) {
+  static void registerLivenessCheck(ActorSystem<?> system, Predicate<String> isAlive) {
     EventStream events = Adapter.toClassic(system).eventStream();
-    LIVENESS_CHECKS.put(events, lives);
+    LIVENESS_CHECKS.put(events, isAlive);
     system.getWhenTerminated().thenRun(() -> LIVENESS_CHECKS.remove(events));
   }
 
-  /** It begins to watch a node: whatever was there before, this is another. */
+  /** Starts monitoring a node. Any earlier exit at this address concerned a previous process. */
   @Override
   public void setAddress(String watched) {
     super.setAddress(watched);
     GONE_ADDRESSES.remove(watched);
-    address = watched;
+    monitoredAddress = watched;
   }
 
   @Override
   public boolean isAvailable() {
-    if (GONE_ADDRESSES.contains(address)) {
+    if (GONE_ADDRESSES.contains(monitoredAddress)) {
       return false;
     }
     if (super.isAvailable()) {
@@ -105,7 +117,7 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
       missingSinceNanos = System.nanoTime();
       isMissing = true;
     }
-    return System.nanoTime() - missingSinceNanos < believedNanos
-        && LIVENESS_CHECKS.getOrDefault(events, none -> false).test(address);
+    return System.nanoTime() - missingSinceNanos < toleranceNanos
+        && LIVENESS_CHECKS.getOrDefault(events, none -> false).test(monitoredAddress);
   }
 }
