@@ -21,33 +21,34 @@ final class DnsRecordComparison {
   private DnsRecordComparison() {}
 
   /**
-   * Judges what DNS has.
+   * Compares the published records with the expected ones.
    *
-   * @param found as a zone file has it; of TXT records the text
-   * @param isWhole whether all nodes are known, so that other hosts are not ours
+   * @param found the published data in zone file syntax; for TXT records, only the text
+   * @param hasAllNodes whether all nodes are known, so that any other host is outside the cluster
    */
-  static DnsRecordVerdict compare(ExpectedRecordSet wanted, List<String> found, boolean isWhole) {
-    return switch (wanted.purpose()) {
-      case MAIL_HOSTS -> mailHosts(wanted.data(), found, isWhole);
-      case ADDRESSES -> addresses(wanted.data(), found, isWhole);
-      case REVERSE -> reverse(wanted.data(), found);
-      case SIGNING_KEY -> signingKey(wanted.data(), found);
+  static DnsRecordVerdict compare(
+      ExpectedRecordSet expected, List<String> found, boolean hasAllNodes) {
+    return switch (expected.purpose()) {
+      case MAIL_HOSTS -> mailHosts(expected.data(), found, hasAllNodes);
+      case ADDRESSES -> addresses(expected.data(), found, hasAllNodes);
+      case REVERSE -> reverse(expected.data(), found);
+      case SIGNING_KEY -> signingKey(expected.data(), found);
       case DMARC -> dmarc(found);
       case REPORTS_WANTED ->
           ofVersion(found, "v=DMARC1").isEmpty()
               ? DnsRecordVerdict.missing()
               : DnsRecordVerdict.RIGHT;
       case TLS_REPORTS -> versioned(found, "v=TLSRPTv1", "rua");
-      case TLS_POLICY -> tlsPolicy(wanted.data(), found);
-      case CERTIFICATE_KEY -> certificateKey(wanted.data(), found);
-      case SERVICE -> service(wanted.data(), found);
-      case AUTHORITIES -> authorities(wanted.data(), found);
+      case TLS_POLICY -> tlsPolicy(expected.data(), found);
+      case CERTIFICATE_KEY -> certificateKey(expected.data(), found);
+      case SERVICE -> service(expected.data(), found);
+      case AUTHORITIES -> authorities(expected.data(), found);
       case SENDERS, WEB_HOST ->
-          throw new IllegalArgumentException(wanted.purpose() + " takes more than a comparison");
+          throw new IllegalArgumentException(expected.purpose() + " takes more than a comparison");
     };
   }
 
-  /** RFC 5321 5.1: a lower number is preferred. */
+  /** An MX record; a lower preference value is preferred (RFC 5321 5.1). */
   private record Mx(int preference, String host) {
     static Mx of(String data) {
       String[] parts = data.split(" ", -1);
@@ -56,49 +57,51 @@ final class DnsRecordComparison {
   }
 
   private static DnsRecordVerdict mailHosts(
-      List<String> wanted, List<String> found, boolean isWhole) {
+      List<String> expected, List<String> found, boolean hasAllNodes) {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    Set<String> own = wanted.stream().map(data -> Mx.of(data).host()).collect(Collectors.toSet());
-    List<Mx> there = found.stream().map(Mx::of).toList();
-    Set<String> missing = new HashSet<>(own);
-    there.forEach(mx -> missing.remove(mx.host()));
+    Set<String> clusterHosts =
+        expected.stream().map(data -> Mx.of(data).host()).collect(Collectors.toSet());
+    List<Mx> published = found.stream().map(Mx::of).toList();
+    Set<String> missing = new HashSet<>(clusterHosts);
+    published.forEach(mx -> missing.remove(mx.host()));
     int best =
-        there.stream()
-            .filter(mx -> own.contains(mx.host()))
+        published.stream()
+            .filter(mx -> clusterHosts.contains(mx.host()))
             .mapToInt(Mx::preference)
             .min()
             .orElse(Integer.MAX_VALUE);
-    List<String> rivals =
-        there.stream()
-            .filter(mx -> isWhole && !own.contains(mx.host()) && mx.preference() <= best)
+    List<String> foreignHosts =
+        published.stream()
+            .filter(
+                mx -> hasAllNodes && !clusterHosts.contains(mx.host()) && mx.preference() <= best)
             .map(Mx::host)
             .toList();
-    if (!rivals.isEmpty()) {
+    if (!foreignHosts.isEmpty()) {
       return DnsRecordVerdict.wrong(
-          "its mail goes to " + names(rivals) + ", which is not part of this cluster");
+          "its mail goes to " + formatNames(foreignHosts) + ", which is not part of this cluster");
     }
     return missing.isEmpty()
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong(names(missing) + " gets none of its mail");
+        : DnsRecordVerdict.wrong(formatNames(missing) + " gets none of its mail");
   }
 
   private static DnsRecordVerdict addresses(
-      List<String> wanted, List<String> found, boolean isWhole) {
+      List<String> expected, List<String> found, boolean hasAllNodes) {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    if (wanted.isEmpty()) {
+    if (expected.isEmpty()) {
       return DnsRecordVerdict.right(
           "cannot be compared: domains.addresses does not say what it should be");
     }
-    Set<String> own = canonical(wanted);
-    Set<String> strange = canonical(found);
-    boolean isAnyOwn = strange.stream().anyMatch(own::contains);
-    strange.removeAll(own);
-    if (!isAnyOwn || (isWhole && !strange.isEmpty())) {
-      return DnsRecordVerdict.wrong("points to " + names(strange));
+    Set<String> clusterAddresses = canonical(expected);
+    Set<String> foreignAddresses = canonical(found);
+    boolean hasClusterAddress = foreignAddresses.stream().anyMatch(clusterAddresses::contains);
+    foreignAddresses.removeAll(clusterAddresses);
+    if (!hasClusterAddress || (hasAllNodes && !foreignAddresses.isEmpty())) {
+      return DnsRecordVerdict.wrong("points to " + formatNames(foreignAddresses));
     }
     return DnsRecordVerdict.RIGHT;
   }
@@ -109,43 +112,43 @@ final class DnsRecordComparison {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private static DnsRecordVerdict reverse(List<String> wanted, List<String> found) {
+  private static DnsRecordVerdict reverse(List<String> expected, List<String> found) {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    return found.stream().anyMatch(wanted.get(0)::equalsIgnoreCase)
+    return found.stream().anyMatch(expected.get(0)::equalsIgnoreCase)
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong("points to " + names(found));
+        : DnsRecordVerdict.wrong("points to " + formatNames(found));
   }
 
-  /** RFC 6376 3.6.1: it is the key that counts, whatever else its record says. */
-  private static DnsRecordVerdict signingKey(List<String> wanted, List<String> found) {
+  /** Compares only the DKIM public key and ignores the record's other tags (RFC 6376 3.6.1). */
+  private static DnsRecordVerdict signingKey(List<String> expected, List<String> found) {
     List<String> keys = found.stream().flatMap(text -> tag(text, "p").stream()).toList();
-    if (wanted.isEmpty() || keys.isEmpty()) {
+    if (expected.isEmpty() || keys.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    return keys.get(0).equals(tag(wanted.get(0), "p").orElseThrow())
+    return keys.get(0).equals(tag(expected.get(0), "p").orElseThrow())
         ? DnsRecordVerdict.RIGHT
         : DnsRecordVerdict.wrong("it has a different key, so DKIM signatures fail");
   }
 
-  /** RFC 9989 4.7: of two records none counts. */
+  /** RFC 9989 4.7: if there are two DMARC records, both are ignored. */
   private static DnsRecordVerdict dmarc(List<String> found) {
-    DnsRecordVerdict form = versioned(found, "v=DMARC1", "p");
-    return form.equals(DnsRecordVerdict.RIGHT)
+    DnsRecordVerdict syntaxVerdict = versioned(found, "v=DMARC1", "p");
+    return syntaxVerdict.equals(DnsRecordVerdict.RIGHT)
             && ofVersion(found, "v=DMARC1").stream()
                 .allMatch(text -> tag(text, "p").flatMap(DmarcPolicy::of).isEmpty())
         ? DnsRecordVerdict.wrong("its policy (p=) must be none, quarantine or reject")
-        : form;
+        : syntaxVerdict;
   }
 
-  /** RFC 8461 3.1: another id makes senders fetch the policy anew. */
-  private static DnsRecordVerdict tlsPolicy(List<String> wanted, List<String> found) {
-    DnsRecordVerdict form = versioned(found, "v=STSv1", "id");
-    if (!form.equals(DnsRecordVerdict.RIGHT)) {
-      return form;
+  /** RFC 8461 3.1: senders fetch the MTA-STS policy again when its id changes. */
+  private static DnsRecordVerdict tlsPolicy(List<String> expected, List<String> found) {
+    DnsRecordVerdict syntaxVerdict = versioned(found, "v=STSv1", "id");
+    if (!syntaxVerdict.equals(DnsRecordVerdict.RIGHT)) {
+      return syntaxVerdict;
     }
-    return tag(ofVersion(found, "v=STSv1").get(0), "id").equals(tag(wanted.get(0), "id"))
+    return tag(ofVersion(found, "v=STSv1").get(0), "id").equals(tag(expected.get(0), "id"))
         ? DnsRecordVerdict.RIGHT
         : DnsRecordVerdict.wrong("the policy has changed; senders notice only when the id changes");
   }
@@ -169,9 +172,12 @@ final class DnsRecordComparison {
         .toList();
   }
 
-  /** RFC 7672 3.1: usage 3 is the server's own key; one of 2 is an authority's, not looked at. */
-  private static DnsRecordVerdict certificateKey(List<String> wanted, List<String> found) {
-    if (wanted.isEmpty()) {
+  /**
+   * RFC 7672 3.1: TLSA usage 3 names the server's own key. Usage 2 names a CA and is not verified
+   * here.
+   */
+  private static DnsRecordVerdict certificateKey(List<String> expected, List<String> found) {
+    if (expected.isEmpty()) {
       return found.isEmpty()
           ? DnsRecordVerdict.right("not needed yet: the certificate is still being issued")
           : DnsRecordVerdict.wrong("its key differs from that of the certificate being issued");
@@ -179,15 +185,15 @@ final class DnsRecordComparison {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    if (found.stream().anyMatch(wanted.get(0)::equalsIgnoreCase)) {
+    if (found.stream().anyMatch(expected.get(0)::equalsIgnoreCase)) {
       return DnsRecordVerdict.RIGHT;
     }
     if (found.stream().anyMatch(data -> data.startsWith("2 "))) {
       return DnsRecordVerdict.right(
           "it names a CA; whether that CA issued the certificate is not checked");
     }
-    // RFC 7672 3.1: the whole certificate, or another digest, may fit too; nodes tell of one digest
-    // only.
+    // RFC 7672 3.1: a record for the whole certificate, or with another digest, may match too, but
+    // nodes report only one digest.
     return found.stream()
             .anyMatch(data -> data.matches("3 [01] [012] .*") && !data.startsWith("3 1 1 "))
         ? DnsRecordVerdict.unknown("only records that begin with 3 1 1 can be checked")
@@ -195,45 +201,47 @@ final class DnsRecordComparison {
             "it has a different key: senders that check DANE will not deliver");
   }
 
-  /** Priorities and weights are the domain's own affair. */
-  private static DnsRecordVerdict service(List<String> wanted, List<String> found) {
+  /** Compares the target and port of SRV records; priority and weight are ignored. */
+  private static DnsRecordVerdict service(List<String> expected, List<String> found) {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    return found.stream().anyMatch(data -> place(data).equals(place(wanted.get(0))))
+    return found.stream()
+            .anyMatch(data -> targetAndPort(data).equals(targetAndPort(expected.get(0))))
         ? DnsRecordVerdict.RIGHT
         : DnsRecordVerdict.wrong(
-            "points to " + names(found.stream().map(DnsRecordComparison::place).toList()));
+            "points to "
+                + formatNames(found.stream().map(DnsRecordComparison::targetAndPort).toList()));
   }
 
-  private static String place(String service) {
+  private static String targetAndPort(String service) {
     String[] parts = service.toLowerCase(Locale.ROOT).split(" ", -1);
     return parts[3] + " port " + parts[2];
   }
 
-  private static DnsRecordVerdict authorities(List<String> wanted, List<String> found) {
+  private static DnsRecordVerdict authorities(List<String> expected, List<String> found) {
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
     List<String> allowed = found.stream().map(DnsRecordComparison::authority).toList();
     List<String> missing =
-        wanted.stream()
+        expected.stream()
             .map(DnsRecordComparison::authority)
             .filter(one -> !allowed.contains(one))
             .toList();
     return missing.isEmpty()
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong(names(missing) + " may issue no certificate for it");
+        : DnsRecordVerdict.wrong(formatNames(missing) + " may issue no certificate for it");
   }
 
-  /** RFC 8659 4.2: parameters may stand behind the domain. */
+  /** Extracts the CA's domain from a CAA record, without any parameters after it (RFC 8659 4.2). */
   private static String authority(String data) {
     return data.contains(" issue \"")
         ? data.replaceFirst(".* issue \"([^;\" ]*).*", "$1").toLowerCase(Locale.ROOT)
         : "";
   }
 
-  /** Of a list of tags, without the white space in it. */
+  /** Returns the value of a tag in a semicolon-separated tag list, with white space removed. */
   private static Optional<String> tag(String text, String name) {
     return Arrays.stream(text.split(";", -1))
         .map(tag -> tag.replaceAll("\\s", ""))
@@ -243,8 +251,8 @@ final class DnsRecordComparison {
   }
 
   /**
-   * An SPF record that allows the hosts too, made of what is there (RFC 7208 5.4): what others were
-   * allowed stays.
+   * Adds the {@code mx} mechanism to an existing SPF record and keeps its other terms (RFC 7208
+   * 5.4).
    */
   static String allowingMailHosts(String record) {
     List<String> terms = new ArrayList<>(List.of(record.strip().split(" +", -1)));
@@ -252,7 +260,7 @@ final class DnsRecordComparison {
     return String.join(" ", terms);
   }
 
-  private static String names(Iterable<String> names) {
+  private static String formatNames(Iterable<String> names) {
     return Stream.of(String.join(", ", names).split(", ", -1))
         .map(name -> name.endsWith(".") ? name.substring(0, name.length() - 1) : name)
         .sorted()

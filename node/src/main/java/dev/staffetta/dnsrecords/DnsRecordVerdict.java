@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of comparing published DNS records with the expected ones.
  *
- * @param instead data of the record to write, where it is not the wanted one
+ * @param instead record data to suggest in place of the expected data; usually empty
  */
 record DnsRecordVerdict(State state, String remark, List<String> instead) {
   static final DnsRecordVerdict RIGHT = new DnsRecordVerdict(State.RIGHT, "", List.of());
@@ -27,8 +27,8 @@ record DnsRecordVerdict(State state, String remark, List<String> instead) {
     return new DnsRecordVerdict(State.WRONG, remark, List.of());
   }
 
-  static DnsRecordVerdict unknown(String why) {
-    return new DnsRecordVerdict(State.UNKNOWN, why, List.of());
+  static DnsRecordVerdict unknown(String reason) {
+    return new DnsRecordVerdict(State.UNKNOWN, reason, List.of());
   }
 
   DnsRecordVerdict withReplacement(String data) {

@@ -5,13 +5,12 @@ import java.util.List;
 /**
  * The result of one check of a domain, as seen from outside.
  *
- * @param name whose records, or which host
- * @param what type of the records, or what was tried
- * @param needed whether mail suffers where it is not right
- * @param found in DNS, as a zone file has it
- * @param write lines for a zone file that would make it right; none where that is not for a zone
- *     file
- * @param remark what is wrong, or worth to know; may be empty
+ * @param name the DNS name or host that was checked
+ * @param what the record type, or the kind of check
+ * @param needed whether mail delivery depends on this check passing
+ * @param found the published data, in zone file syntax
+ * @param write zone file lines that would fix the problem; empty if a zone file cannot fix it
+ * @param remark an explanation; may be empty
  */
 public record DomainCheckFinding(
     String name,
@@ -21,12 +20,12 @@ public record DomainCheckFinding(
     List<String> found,
     List<String> write,
     String remark) {
-  /** How it stands. */
+  /** The outcome of the check. */
   public enum State {
     RIGHT,
     MISSING,
     WRONG,
-    /** Nobody can say now. */
+    /** The check could not be completed. */
     UNKNOWN
   }
 
@@ -35,7 +34,7 @@ public record DomainCheckFinding(
     write = List.copyOf(write);
   }
 
-  /** Whether mail suffers. */
+  /** Whether a required check failed. */
   public boolean affectsMail() {
     return needed && (state == State.MISSING || state == State.WRONG);
   }

@@ -5,8 +5,9 @@ import java.util.List;
 /**
  * The result of checking a domain's DNS records and its reachability from outside.
  *
- * @param right whether its mail comes and goes: nothing that is needed is missing or wrong
- * @param silent nodes that did not say how they are seen, so that what concerns them is not checked
+ * @param right whether nothing that mail delivery requires is missing or wrong
+ * @param silent nodes that did not report their public name and addresses, and were therefore not
+ *     checked
  */
 public record DomainCheckReport(
     String domain, boolean right, List<String> silent, List<DomainCheckFinding> findings) {
@@ -15,11 +16,11 @@ public record DomainCheckReport(
     findings = List.copyOf(findings);
   }
 
-  static DomainCheckReport of(ZoneInputs facts, List<DomainCheckFinding> findings) {
+  static DomainCheckReport of(ZoneInputs inputs, List<DomainCheckFinding> findings) {
     return new DomainCheckReport(
-        facts.domain(),
+        inputs.domain(),
         findings.stream().noneMatch(DomainCheckFinding::affectsMail),
-        facts.silent(),
+        inputs.silent(),
         findings);
   }
 }

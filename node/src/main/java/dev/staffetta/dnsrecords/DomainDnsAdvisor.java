@@ -7,19 +7,20 @@ import java.util.concurrent.CompletionStage;
  * exist.
  */
 public interface DomainDnsAdvisor {
-  /** The records that it should have. */
+  /** The DNS records that the domain should have. */
   CompletionStage<DomainZone> records(String domain);
 
-  /** Whether it has them, and whether other servers reach the nodes. */
+  /** Checks that the domain's records are published and that other servers can reach the nodes. */
   CompletionStage<DomainCheckReport> check(String domain);
 
   /**
-   * The same for a job that visits all domains: it generates no DKIM key that is yet to be used.
+   * Like {@link #check}, for a job that visits all domains: it does not generate DKIM keys that are
+   * not in use yet.
    */
   default CompletionStage<DomainCheckReport> checkInBackground(String domain) {
     return check(domain);
   }
 
-  /** The policy by which others send mail here over TLS; refused where there is none now. */
+  /** The text of the MTA-STS policy; refused if there is currently none. */
   CompletionStage<String> tlsPolicy();
 }

@@ -30,38 +30,43 @@ public final class DomainDnsMonitor {
   private static final Logger log = LoggerFactory.getLogger(DomainDnsMonitor.class);
   private static final Duration INITIAL_DELAY = Duration.ofMinutes(1);
 
-  /** Domains that are told of by name, of those in trouble. */
+  /** The maximum number of domains with problems that are reported by name. */
   private static final int MAX_REPORTED_DOMAINS = 100;
 
   /** Bounds the DNS queries of a round, however many domains there are. */
   static final int DOMAINS_PER_ROUND = 200;
 
-  private final DomainDnsAdvisor advice;
-  private final Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains;
-  private final BooleanSupplier isMine;
-  private final MultiGauge gauge;
+  private final DomainDnsAdvisor advisor;
+  private final Function<DirectoryListing.Query, CompletionStage<Page<String>>> listDomains;
+  private final BooleanSupplier isResponsibleNode;
+  private final MultiGauge problemsGauge;
   private final MultiGauge deprecatedGauge;
-  private final AtomicBoolean isLooking = new AtomicBoolean();
+  private final AtomicBoolean isChecking = new AtomicBoolean();
 
-  /** What was wrong with each domain, as one text; none: nothing was. */
-  private volatile Map<String, String> before = Map.of();
+  /**
+   * The problems of each domain in the previous round, as text. Domains without problems are
+   * absent.
+   */
+  private volatile Map<String, String> previousProblems = Map.of();
 
   /** The next round begins after this domain. */
   private volatile String cursor = "";
 
   /**
-   * @param domains lists them
-   * @param isMine whether this node is the one that looks
+   * Creates the monitor.
+   *
+   * @param listDomains lists a page of domains
+   * @param isResponsibleNode whether this node is the one that runs the checks
    */
   DomainDnsMonitor(
-      DomainDnsAdvisor advice,
-      Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains,
-      BooleanSupplier isMine,
+      DomainDnsAdvisor advisor,
+      Function<DirectoryListing.Query, CompletionStage<Page<String>>> listDomains,
+      BooleanSupplier isResponsibleNode,
       MeterRegistry meters) {
-    this.advice = advice;
-    this.domains = domains;
-    this.isMine = isMine;
-    this.gauge =
+    this.advisor = advisor;
+    this.listDomains = listDomains;
+    this.isResponsibleNode = isResponsibleNode;
+    this.problemsGauge =
         MultiGauge.builder("staffetta.domain.dns.problems")
             .description("Missing or incorrect required DNS records, per affected domain")
             .register(meters);
@@ -71,20 +76,21 @@ public final class DomainDnsMonitor {
             .register(meters);
   }
 
-  /** Begins, and ends with the actor system. */
+  /** Schedules the checks until the actor system terminates. A zero interval disables them. */
   public static void start(
       ActorSystem<?> system,
       Duration interval,
-      DomainDnsAdvisor advice,
-      Function<DirectoryListing.Query, CompletionStage<Page<String>>> domains,
-      BooleanSupplier isMine,
+      DomainDnsAdvisor advisor,
+      Function<DirectoryListing.Query, CompletionStage<Page<String>>> listDomains,
+      BooleanSupplier isResponsibleNode,
       MeterRegistry meters) {
     if (!interval.isZero()) {
-      DomainDnsMonitor watch = new DomainDnsMonitor(advice, domains, isMine, meters);
+      DomainDnsMonitor monitor =
+          new DomainDnsMonitor(advisor, listDomains, isResponsibleNode, meters);
       system
           .scheduler()
           .scheduleWithFixedDelay(
-              INITIAL_DELAY, interval, watch::checkAll, system.executionContext());
+              INITIAL_DELAY, interval, monitor::checkAll, system.executionContext());
     }
   }
 
@@ -93,42 +99,42 @@ public final class DomainDnsMonitor {
    * running.
    */
   CompletionStage<Void> checkAll() {
-    if (!isMine.getAsBoolean()) {
-      tell(Map.of());
+    if (!isResponsibleNode.getAsBoolean()) {
+      publishResults(Map.of());
       return CompletableFuture.completedStage(null);
     }
-    if (!isLooking.compareAndSet(false, true)) {
+    if (!isChecking.compareAndSet(false, true)) {
       return CompletableFuture.completedStage(null);
     }
     Map<String, DomainCheckReport> reports = new HashMap<>();
-    CompletionStage<Void> inTurn =
-        domains
+    CompletionStage<Void> round =
+        listDomains
             .apply(DirectoryListing.Query.ALL.withAfter(cursor).withLimit(DOMAINS_PER_ROUND))
             .thenCompose(
                 page -> {
                   cursor = page.next().orElse("");
                   return Stream.concat(
                           page.items().stream(),
-                          before.keySet().stream().sorted().limit(MAX_REPORTED_DOMAINS))
+                          previousProblems.keySet().stream().sorted().limit(MAX_REPORTED_DOMAINS))
                       .distinct()
                       .reduce(
                           CompletableFuture.<Void>completedStage(null),
                           (last, domain) -> last.thenCompose(done -> checkAll(domain, reports)),
                           (one, other) -> other);
                 });
-    return inTurn.handle(
+    return round.handle(
         (done, failure) -> {
           if (failure == null) {
-            tell(reports);
+            publishResults(reports);
           }
-          isLooking.set(false);
+          isChecking.set(false);
           return null;
         });
   }
 
-  /** One that cannot be looked at now has no trouble that anybody knows of. */
+  /** Checks one domain. If the check itself fails, no problem is reported for the domain. */
   private CompletionStage<Void> checkAll(String domain, Map<String, DomainCheckReport> reports) {
-    return advice
+    return advisor
         .checkInBackground(domain)
         .handle(
             (report, failure) -> {
@@ -139,23 +145,23 @@ public final class DomainDnsMonitor {
             });
   }
 
-  private void tell(Map<String, DomainCheckReport> reports) {
-    Map<String, String> now = new HashMap<>();
+  private void publishResults(Map<String, DomainCheckReport> reports) {
+    Map<String, String> currentProblems = new HashMap<>();
     reports.forEach(
         (domain, report) -> {
           if (!report.right()) {
-            now.put(domain, troubles(report));
+            currentProblems.put(domain, describeProblems(report));
           }
         });
-    now.forEach(
-        (domain, troubles) -> {
-          if (!troubles.equals(before.get(domain))) {
-            log.warn("{}: {}; 'staffetta domain check {}' has more", domain, troubles, domain);
+    currentProblems.forEach(
+        (domain, problems) -> {
+          if (!problems.equals(previousProblems.get(domain))) {
+            log.warn("{}: {}; 'staffetta domain check {}' has more", domain, problems, domain);
           }
         });
-    before = Map.copyOf(now);
+    previousProblems = Map.copyOf(currentProblems);
     List<MultiGauge.Row<?>> rows =
-        now.keySet().stream()
+        currentProblems.keySet().stream()
             .sorted()
             .limit(MAX_REPORTED_DOMAINS)
             .map(
@@ -166,20 +172,20 @@ public final class DomainDnsMonitor {
                             .filter(DomainCheckFinding::affectsMail)
                             .count()))
             .collect(Collectors.toList());
-    gauge.register(rows, true);
+    problemsGauge.register(rows, true);
     deprecatedGauge.register(rows, true);
   }
 
-  private static String troubles(DomainCheckReport report) {
+  private static String describeProblems(DomainCheckReport report) {
     return report.findings().stream()
         .filter(DomainCheckFinding::affectsMail)
         .map(
-            one ->
+            finding ->
                 "%s %s is %s"
                     .formatted(
-                        one.what(),
-                        one.name(),
-                        one.state() == DomainCheckFinding.State.MISSING ? "missing" : "wrong"))
+                        finding.what(),
+                        finding.name(),
+                        finding.state() == DomainCheckFinding.State.MISSING ? "missing" : "wrong"))
         .distinct()
         .collect(Collectors.joining(", "));
   }

@@ -14,7 +14,7 @@ public final class DomainHostNames {
     return LABELS.stream().map(label -> label + domain).toList();
   }
 
-  /** The domain that would have this host name; empty if it is no such name. */
+  /** The domain that a host name belongs to; empty if the name has none of the known labels. */
   public static Optional<String> domainOf(String hostName) {
     return LABELS.stream()
         .filter(hostName::startsWith)

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The DNS records that a domain should have.
  *
- * @param silent nodes that did not say how they are seen, and so are missing in the records
+ * @param silent nodes that did not report their public name and addresses, and so are missing from
+ *     the records
  */
 public record DomainZone(String domain, List<String> silent, List<ExpectedRecordSet> records) {
   public DomainZone {

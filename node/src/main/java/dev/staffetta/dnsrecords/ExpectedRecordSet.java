@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * The DNS records of one type that a name should have.
  *
- * @param name without a dot at its end
- * @param type as a zone file names it: {@code MX}
- * @param data of each, as a zone file has it; of TXT records the text alone. None: it cannot be
- *     told here
- * @param needed without them mail does not come, or is taken for junk; others make it better
- * @param why in half a sentence, for the reader of the zone file
+ * @param name without a trailing dot
+ * @param type as in a zone file, such as {@code MX}
+ * @param data each record's data in zone file syntax; for TXT records, only the text. Empty if it
+ *     cannot be determined here
+ * @param needed whether mail is undeliverable or treated as spam without these records
+ * @param why a short explanation, for a comment in the zone file
  */
 public record ExpectedRecordSet(
     String name,
@@ -19,7 +19,7 @@ public record ExpectedRecordSet(
     DnsRecordPurpose purpose,
     boolean needed,
     String why) {
-  /** Of one string of a TXT record (RFC 1035 3.3). */
+  /** The maximum length of one string in a TXT record (RFC 1035 3.3). */
   private static final int MAX_STRING_LENGTH = 255;
 
   public ExpectedRecordSet {
@@ -28,19 +28,19 @@ public record ExpectedRecordSet(
 
   /** Lines for a zone file. */
   public List<String> lines() {
-    return data.stream().map(one -> name + ". IN " + type + " " + written(one)).toList();
+    return data.stream().map(value -> name + ". IN " + type + " " + formatData(value)).toList();
   }
 
-  private String written(String one) {
+  private String formatData(String value) {
     if (!type.equals("TXT")) {
-      return one;
+      return value;
     }
     StringBuilder strings = new StringBuilder();
-    for (int from = 0; from < one.length(); from += MAX_STRING_LENGTH) {
-      String part = one.substring(from, Math.min(one.length(), from + MAX_STRING_LENGTH));
+    for (int from = 0; from < value.length(); from += MAX_STRING_LENGTH) {
+      String part = value.substring(from, Math.min(value.length(), from + MAX_STRING_LENGTH));
       String escaped = part.replace("\\", "\\\\").replace("\"", "\\\"");
       strings.append(from == 0 ? "\"" : " \"").append(escaped).append('"');
     }
-    return one.length() > MAX_STRING_LENGTH ? "( " + strings + " )" : strings.toString();
+    return value.length() > MAX_STRING_LENGTH ? "( " + strings + " )" : strings.toString();
   }
 }

@@ -18,27 +18,27 @@ import org.xbill.DNS.ReverseMap;
 
 /** Computes all DNS records that a domain and the cluster's hosts should have. */
 final class ExpectedZoneBuilder {
-  private static final int PREFERENCE = 10;
+  private static final int MX_PREFERENCE = 10;
 
-  private final ZoneInputs facts;
-  private final List<ExpectedRecordSet> all = new ArrayList<>();
+  private final ZoneInputs inputs;
+  private final List<ExpectedRecordSet> records = new ArrayList<>();
 
-  private ExpectedZoneBuilder(ZoneInputs facts) {
-    this.facts = facts;
+  private ExpectedZoneBuilder(ZoneInputs inputs) {
+    this.inputs = inputs;
   }
 
-  /** What follows from the facts, in the order in which one would read a zone file. */
-  static List<ExpectedRecordSet> build(ZoneInputs facts) {
-    ExpectedZoneBuilder zone = new ExpectedZoneBuilder(facts);
-    zone.mailHosts();
-    zone.senders();
-    zone.keys();
-    zone.policies();
-    zone.services();
-    zone.web();
-    zone.authorities();
-    zone.hosts();
-    return List.copyOf(zone.all);
+  /** Returns the expected records, in the order in which one would read a zone file. */
+  static List<ExpectedRecordSet> build(ZoneInputs inputs) {
+    ExpectedZoneBuilder zone = new ExpectedZoneBuilder(inputs);
+    zone.addMx();
+    zone.addSpf();
+    zone.addDkimKeys();
+    zone.addPolicies();
+    zone.addSrv();
+    zone.addAutoconfigHosts();
+    zone.addCaa();
+    zone.addHostRecords();
+    return List.copyOf(zone.records);
   }
 
   private void add(
@@ -47,44 +47,46 @@ final class ExpectedZoneBuilder {
       List<String> data,
       DnsRecordPurpose purpose,
       boolean isNeeded,
-      String why) {
-    all.add(new ExpectedRecordSet(name, type, data, purpose, isNeeded, why));
+      String explanation) {
+    records.add(new ExpectedRecordSet(name, type, data, purpose, isNeeded, explanation));
   }
 
-  private void needs(String name, String type, String data, DnsRecordPurpose purpose, String why) {
-    add(name, type, List.of(data), purpose, true, why);
+  private void addRequired(
+      String name, String type, String data, DnsRecordPurpose purpose, String explanation) {
+    add(name, type, List.of(data), purpose, true, explanation);
   }
 
-  private void likes(String name, String type, String data, DnsRecordPurpose purpose, String why) {
-    add(name, type, List.of(data), purpose, false, why);
+  private void addRecommended(
+      String name, String type, String data, DnsRecordPurpose purpose, String explanation) {
+    add(name, type, List.of(data), purpose, false, explanation);
   }
 
-  private void mailHosts() {
+  private void addMx() {
     List<String> data =
-        facts.hosts().stream().map(host -> PREFERENCE + " " + host.name() + ".").toList();
-    add(facts.domain(), "MX", data, DnsRecordPurpose.MAIL_HOSTS, true, "inbound mail servers");
+        inputs.hosts().stream().map(host -> MX_PREFERENCE + " " + host.name() + ".").toList();
+    add(inputs.domain(), "MX", data, DnsRecordPurpose.MAIL_HOSTS, true, "inbound mail servers");
   }
 
-  private void senders() {
-    needs(
-        facts.domain(),
+  private void addSpf() {
+    addRequired(
+        inputs.domain(),
         "TXT",
         "v=spf1 mx -all",
         DnsRecordPurpose.SENDERS,
         "allowed senders (SPF): add 'include:…' for other services");
   }
 
-  private void keys() {
-    if (facts.keys().stream().noneMatch(DkimKeys.Key::isActive)) {
+  private void addDkimKeys() {
+    if (inputs.keys().stream().noneMatch(DkimKeys.Key::isActive)) {
       add(
-          "_domainkey." + facts.domain(),
+          "_domainkey." + inputs.domain(),
           "TXT",
           List.of(),
           DnsRecordPurpose.SIGNING_KEY,
           true,
-          "its mail is not signed: 'staffetta domain dkim " + facts.domain() + "' makes a key");
+          "its mail is not signed: 'staffetta domain dkim " + inputs.domain() + "' makes a key");
     }
-    for (DkimKeys.Key key : facts.keys()) {
+    for (DkimKeys.Key key : inputs.keys()) {
       add(
           key.name(),
           "TXT",
@@ -95,123 +97,126 @@ final class ExpectedZoneBuilder {
     }
   }
 
-  private void policies() {
-    String domain = facts.domain();
-    String policy = facts.settings().dmarc().name().toLowerCase(Locale.ROOT);
-    needs(
+  private void addPolicies() {
+    String domain = inputs.domain();
+    String policy = inputs.settings().dmarc().name().toLowerCase(Locale.ROOT);
+    addRequired(
         "_dmarc." + domain,
         "TXT",
-        "v=DMARC1; p=" + policy + reports("; rua=mailto:"),
+        "v=DMARC1; p=" + policy + reportAddressTag("; rua=mailto:"),
         DnsRecordPurpose.DMARC,
         "policy for mail that fails authentication (DMARC)");
-    reportsElsewhere();
-    if (facts.settings().reports().isPresent()) {
-      likes(
+    addExternalReportConsent();
+    if (inputs.settings().reports().isPresent()) {
+      addRecommended(
           "_smtp._tls." + domain,
           "TXT",
-          "v=TLSRPTv1" + reports("; rua=mailto:"),
+          "v=TLSRPTv1" + reportAddressTag("; rua=mailto:"),
           DnsRecordPurpose.TLS_REPORTS,
           "address for TLS reports");
     }
-    if (facts.hasWeb() && facts.settings().mtaSts() != MtaSts.NONE) {
-      likes(
+    if (inputs.hasWeb() && inputs.settings().mtaSts() != MtaSts.NONE) {
+      addRecommended(
           "_mta-sts." + domain,
           "TXT",
           "v=STSv1; id=" + policyText().id(),
           DnsRecordPurpose.TLS_POLICY,
           "TLS policy for inbound mail (MTA-STS)");
-      webHost("mta-sts." + domain, "serves the MTA-STS policy");
+      addWebHost("mta-sts." + domain, "serves the MTA-STS policy");
     }
   }
 
-  private String reports(String before) {
-    return facts
+  private String reportAddressTag(String prefix) {
+    return inputs
         .settings()
         .reports()
-        .map(who -> before + (who.contains("@") ? who : who + "@" + facts.domain()))
+        .map(
+            recipient ->
+                prefix + (recipient.contains("@") ? recipient : recipient + "@" + inputs.domain()))
         .orElse("");
   }
 
-  /** RFC 9990 4: nobody sends them to another domain that does not say that it wants them. */
-  private void reportsElsewhere() {
-    facts
+  /** RFC 9990 4: DMARC reports go to another domain only if that domain publishes its consent. */
+  private void addExternalReportConsent() {
+    inputs
         .settings()
         .reports()
-        .filter(who -> who.contains("@"))
-        .map(who -> DomainName.normalize(who.substring(who.indexOf('@') + 1)))
-        .filter(other -> !other.equals(facts.domain()))
+        .filter(recipient -> recipient.contains("@"))
+        .map(recipient -> DomainName.normalize(recipient.substring(recipient.indexOf('@') + 1)))
+        .filter(other -> !other.equals(inputs.domain()))
         .ifPresent(
             other ->
-                likes(
-                    facts.domain() + "._report._dmarc." + other,
+                addRecommended(
+                    inputs.domain() + "._report._dmarc." + other,
                     "TXT",
                     "v=DMARC1",
                     DnsRecordPurpose.REPORTS_WANTED,
-                    "accepts the reports for " + facts.domain()));
+                    "accepts the reports for " + inputs.domain()));
   }
 
   private MtaStsPolicyText policyText() {
     return MtaStsPolicyText.of(
-        facts.settings().mtaSts(), facts.hosts().stream().map(MailHost::name).toList());
+        inputs.settings().mtaSts(), inputs.hosts().stream().map(MailHost::name).toList());
   }
 
-  /** RFC 6186 3.4: a service that is not there says so, where mail programs would look for it. */
-  private void services() {
-    Map<String, Optional<Integer>> inOrder = new TreeMap<>(facts.services());
+  /** RFC 6186 3.4: a disabled service gets an SRV record that says it is not offered. */
+  private void addSrv() {
+    Map<String, Optional<Integer>> inOrder = new TreeMap<>(inputs.services());
     inOrder.remove("https");
     inOrder.forEach(
         (service, port) ->
-            likes(
-                "_" + service + "._tcp." + facts.domain(),
+            addRecommended(
+                "_" + service + "._tcp." + inputs.domain(),
                 "SRV",
-                port.map(open -> "0 1 " + open + " " + facts.clientHost() + ".").orElse("0 0 0 ."),
+                port.map(open -> "0 1 " + open + " " + inputs.clientHost() + ".").orElse("0 0 0 ."),
                 DnsRecordPurpose.SERVICE,
                 port.isPresent() ? "for mail clients" : "is not offered"));
   }
 
-  private void web() {
-    if (facts.hasWeb()) {
-      webHost("autoconfig." + facts.domain(), "settings for Thunderbird and others");
-      webHost("autodiscover." + facts.domain(), "settings for Outlook");
+  private void addAutoconfigHosts() {
+    if (inputs.hasWeb()) {
+      addWebHost("autoconfig." + inputs.domain(), "settings for Thunderbird and others");
+      addWebHost("autodiscover." + inputs.domain(), "settings for Outlook");
     }
   }
 
-  private void webHost(String name, String why) {
+  private void addWebHost(String name, String explanation) {
     boolean isTaken =
-        name.equals(facts.clientHost())
-            || facts.hosts().stream().anyMatch(host -> host.name().equals(name));
+        name.equals(inputs.clientHost())
+            || inputs.hosts().stream().anyMatch(host -> host.name().equals(name));
     if (!isTaken) {
-      likes(name, "CNAME", facts.clientHost() + ".", DnsRecordPurpose.WEB_HOST, why);
+      addRecommended(
+          name, "CNAME", inputs.clientHost() + ".", DnsRecordPurpose.WEB_HOST, explanation);
     }
   }
 
-  private void authorities() {
-    if (!facts.settings().authorities().isEmpty()) {
+  private void addCaa() {
+    if (!inputs.settings().authorities().isEmpty()) {
       add(
-          facts.domain(),
+          inputs.domain(),
           "CAA",
-          facts.settings().authorities().stream().map(one -> "0 issue \"" + one + "\"").toList(),
+          inputs.settings().authorities().stream().map(one -> "0 issue \"" + one + "\"").toList(),
           DnsRecordPurpose.AUTHORITIES,
           false,
           "CAs that may issue certificates");
     }
   }
 
-  private void hosts() {
-    for (MailHost host : facts.hosts()) {
-      addresses(host.name(), host.addresses(), "a node");
-      if (!host.name().equals(facts.domain())) {
-        likes(
+  private void addHostRecords() {
+    for (MailHost host : inputs.hosts()) {
+      addAddresses(host.name(), host.addresses(), "a node");
+      if (!host.name().equals(inputs.domain())) {
+        addRecommended(
             host.name(),
             "TXT",
             "v=spf1 a -all",
             DnsRecordPurpose.SENDERS,
             "for reports sent from the node's own name");
       }
-      certificate(host);
+      addTlsa(host);
       for (String address : host.addresses()) {
-        needs(
-            reverse(address),
+        addRequired(
+            reverseName(address),
             "PTR",
             host.name() + ".",
             DnsRecordPurpose.REVERSE,
@@ -219,15 +224,15 @@ final class ExpectedZoneBuilder {
       }
     }
     boolean isNode =
-        facts.hosts().stream().anyMatch(host -> host.name().equals(facts.clientHost()));
+        inputs.hosts().stream().anyMatch(host -> host.name().equals(inputs.clientHost()));
     if (!isNode) {
-      List<String> everywhere =
-          facts.hosts().stream().flatMap(host -> host.addresses().stream()).distinct().toList();
-      addresses(facts.clientHost(), everywhere, "all nodes, for mail clients");
+      List<String> allAddresses =
+          inputs.hosts().stream().flatMap(host -> host.addresses().stream()).distinct().toList();
+      addAddresses(inputs.clientHost(), allAddresses, "all nodes, for mail clients");
     }
   }
 
-  private void certificate(MailHost host) {
+  private void addTlsa(MailHost host) {
     boolean isKnown = !host.keyDigest().isEmpty();
     add(
         "_25._tcp." + host.name(),
@@ -241,20 +246,20 @@ final class ExpectedZoneBuilder {
                 + " show this record");
   }
 
-  private void addresses(String name, List<String> addresses, String why) {
+  private void addAddresses(String name, List<String> addresses, String explanation) {
     List<String> ipv4 = addresses.stream().filter(isIpv4()).toList();
     List<String> ipv6 = addresses.stream().filter(isIpv4().negate()).toList();
     if (!ipv4.isEmpty() || ipv6.isEmpty()) {
-      String known =
+      String ipv4Explanation =
           ipv4.isEmpty()
-              ? why
+              ? explanation
                   + "; its address is not known here: write 'staffetta.domains.addresses ="
                   + " [\"ADDRESS\"]' into the node's settings, and start it again"
-              : why;
-      add(name, "A", ipv4, DnsRecordPurpose.ADDRESSES, true, known);
+              : explanation;
+      add(name, "A", ipv4, DnsRecordPurpose.ADDRESSES, true, ipv4Explanation);
     }
     if (!ipv6.isEmpty()) {
-      add(name, "AAAA", ipv6, DnsRecordPurpose.ADDRESSES, true, why);
+      add(name, "AAAA", ipv6, DnsRecordPurpose.ADDRESSES, true, explanation);
     }
   }
 
@@ -262,7 +267,7 @@ final class ExpectedZoneBuilder {
     return address -> InetAddresses.forString(address) instanceof Inet4Address;
   }
 
-  private static String reverse(String address) {
+  private static String reverseName(String address) {
     InetAddress parsed = InetAddresses.forString(address);
     return ReverseMap.fromAddress(parsed).toString(true);
   }

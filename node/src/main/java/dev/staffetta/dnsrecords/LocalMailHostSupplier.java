@@ -16,32 +16,34 @@ import java.util.function.Supplier;
 
 /** Describes this node as it is seen from outside, for the domains' DNS records. */
 public final class LocalMailHostSupplier implements Supplier<MailHost> {
-  private final String name;
+  private final String hostName;
   private final List<String> addresses;
   private final Supplier<X509Certificate> certificate;
   private final boolean awaitsCertificate;
 
   /**
-   * @param name in its greetings
-   * @param dns knows which addresses are public
-   * @param certificate that other servers are shown now
-   * @param awaitsCertificate whether an authority's takes the place of one that the node made
+   * Creates the supplier.
+   *
+   * @param hostName the host name in this node's greetings
+   * @param dns decides which addresses are public
+   * @param certificate the certificate currently presented to other servers
+   * @param awaitsCertificate whether a CA's certificate will replace the self-signed one
    */
   public LocalMailHostSupplier(
-      String name,
+      String hostName,
       DomainsSettings settings,
       UncachedDnsResolver dns,
       Supplier<X509Certificate> certificate,
       boolean awaitsCertificate) {
     this.awaitsCertificate = awaitsCertificate;
-    this.name = name.toLowerCase(Locale.ROOT);
+    this.hostName = hostName.toLowerCase(Locale.ROOT);
     this.certificate = certificate;
     List<InetAddress> known =
-        settings.addresses().isEmpty() ? ofThisMachine(dns) : settings.addresses();
+        settings.addresses().isEmpty() ? localPublicAddresses(dns) : settings.addresses();
     this.addresses = known.stream().map(InetAddresses::toAddrString).toList();
   }
 
-  private static List<InetAddress> ofThisMachine(UncachedDnsResolver dns) {
+  private static List<InetAddress> localPublicAddresses(UncachedDnsResolver dns) {
     try {
       return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
           .flatMap(NetworkInterface::inetAddresses)
@@ -52,15 +54,19 @@ public final class LocalMailHostSupplier implements Supplier<MailHost> {
     }
   }
 
-  /** Without a key that soon will be another: who checks it in DNS would send nothing then. */
+  /**
+   * Omits the digest of a key that is about to be replaced: a TLSA record for it would stop DANE
+   * senders.
+   */
   @Override
   public MailHost get() {
-    X509Certificate shown = certificate.get();
-    boolean isOwn = shown.getIssuerX500Principal().equals(shown.getSubjectX500Principal());
+    X509Certificate current = certificate.get();
+    boolean isSelfSigned =
+        current.getIssuerX500Principal().equals(current.getSubjectX500Principal());
     String digest =
-        awaitsCertificate && isOwn
+        awaitsCertificate && isSelfSigned
             ? ""
-            : Hashing.sha256().hashBytes(shown.getPublicKey().getEncoded()).toString();
-    return new MailHost(name, addresses, digest);
+            : Hashing.sha256().hashBytes(current.getPublicKey().getEncoded()).toString();
+    return new MailHost(hostName, addresses, digest);
   }
 }

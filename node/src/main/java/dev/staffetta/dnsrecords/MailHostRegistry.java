@@ -18,15 +18,15 @@ import org.slf4j.LoggerFactory;
 public final class MailHostRegistry {
   private static final Logger log = LoggerFactory.getLogger(MailHostRegistry.class);
 
-  /** The node's name follows. */
+  /** The prefix of a store key; the node's name follows it. */
   private static final String ENTRY_PREFIX = "mail-host/";
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final CertificateStore store;
 
-  /** This node's entry, once the store has it. */
-  private volatile String published = "";
+  /** This node's entry as last written to the store; empty before the first write. */
+  private volatile String publishedEntry = "";
 
   public MailHostRegistry(CertificateStore store) {
     this.store = store;
@@ -43,20 +43,20 @@ public final class MailHostRegistry {
             system.executionContext());
   }
 
-  /** What a node last published. */
+  /** The host details that a node last published. */
   CompletionStage<Optional<MailHost>> find(String node) {
     return store.read(ENTRY_PREFIX + node).thenApply(entry -> entry.map(MailHostRegistry::parse));
   }
 
   private void publish(String node, MailHost host) {
     String entry = format(host);
-    if (!entry.equals(published)) {
+    if (!entry.equals(publishedEntry)) {
       store
           .put(ENTRY_PREFIX + node, entry)
           .whenComplete(
               (changed, failure) -> {
                 if (failure == null) {
-                  published = entry;
+                  publishedEntry = entry;
                 } else {
                   log.debug("cannot publish this node's host name yet", failure);
                 }

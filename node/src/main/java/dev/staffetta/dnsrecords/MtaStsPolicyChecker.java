@@ -20,89 +20,98 @@ import javax.net.ssl.SSLException;
  * policy, mail arrives as before; a policy that omits hosts keeps mail from reaching them.
  */
 final class MtaStsPolicyChecker {
-  private final ZoneInputs facts;
+  private final ZoneInputs inputs;
 
-  private MtaStsPolicyChecker(ZoneInputs facts) {
-    this.facts = facts;
+  private MtaStsPolicyChecker(ZoneInputs inputs) {
+    this.inputs = inputs;
   }
 
-  /** Fetches and judges it; empty: the domain is to have none. The stage never fails. */
+  /** Fetches and checks the policy; empty if the domain should have none. The stage never fails. */
   static Optional<CompletionStage<DomainCheckFinding>> check(
-      ZoneInputs facts, UncachedDnsResolver.LookupSession look) {
-    MtaStsPolicyChecker policy = new MtaStsPolicyChecker(facts);
-    return Optional.of(facts)
+      ZoneInputs inputs, UncachedDnsResolver.LookupSession lookups) {
+    MtaStsPolicyChecker policy = new MtaStsPolicyChecker(inputs);
+    return Optional.of(inputs)
         .filter(known -> known.hasWeb() && known.settings().mtaSts() != MtaSts.NONE)
         .map(
             known ->
-                look.policy(known.domain())
-                    .thenApply(policy::judged)
-                    .exceptionallyCompose(failure -> policy.missing(failure, look)));
+                lookups
+                    .policy(known.domain())
+                    .thenApply(policy::evaluatePolicy)
+                    .exceptionallyCompose(failure -> policy.fetchFailed(failure, lookups)));
   }
 
-  /** Where nobody says where it is, senders may get it all the same. */
-  private CompletionStage<DomainCheckFinding> missing(
-      Throwable failure, UncachedDnsResolver.LookupSession look) {
-    return look.names()
+  /**
+   * Reports a failed fetch. If DNS did not answer either, the result is unknown, since senders may
+   * still get the policy.
+   */
+  private CompletionStage<DomainCheckFinding> fetchFailed(
+      Throwable failure, UncachedDnsResolver.LookupSession lookups) {
+    return lookups
+        .names()
         .ipv4(host())
         .thenApply(
             answer ->
-                answer instanceof Answer.Failed<InetAddress> silent
-                    ? finding(State.UNKNOWN, false, silent.why())
+                answer instanceof Answer.Failed<InetAddress> failed
+                    ? finding(State.UNKNOWN, false, failed.why())
                     : finding(
-                        State.MISSING, false, "senders cannot fetch the policy: " + why(failure)));
+                        State.MISSING,
+                        false,
+                        "senders cannot fetch the policy: " + describe(failure)));
   }
 
   private String host() {
-    return "mta-sts." + facts.domain();
+    return "mta-sts." + inputs.domain();
   }
 
-  /** Java says at the bottom what is wrong with a certificate. */
-  private static String why(Throwable failure) {
-    Throwable bottom = Throwables.getRootCause(failure);
-    String said =
-        Optional.ofNullable(bottom.getMessage()).orElseGet(() -> bottom.getClass().getSimpleName());
-    boolean isOfTls =
+  /** Describes a failure by its root cause, where Java puts the details of certificate errors. */
+  private static String describe(Throwable failure) {
+    Throwable rootCause = Throwables.getRootCause(failure);
+    String message =
+        Optional.ofNullable(rootCause.getMessage())
+            .orElseGet(() -> rootCause.getClass().getSimpleName());
+    boolean isTlsFailure =
         Throwables.getCausalChain(failure).stream()
             .anyMatch(one -> one instanceof SSLException || one instanceof CertificateException);
-    return isOfTls ? "its certificate is not trusted: " + said : said;
+    return isTlsFailure ? "its certificate is not trusted: " + message : message;
   }
 
-  /** What its text means for mail to the nodes. */
-  static DomainCheckFinding evaluate(ZoneInputs facts, String text) {
-    return new MtaStsPolicyChecker(facts).judged(text);
+  /** Checks whether a policy text covers the nodes and has the configured mode. */
+  static DomainCheckFinding evaluate(ZoneInputs inputs, String text) {
+    return new MtaStsPolicyChecker(inputs).evaluatePolicy(text);
   }
 
-  private DomainCheckFinding judged(String text) {
+  private DomainCheckFinding evaluatePolicy(String text) {
     Optional<MtaStsPolicy> policy = MtaStsPolicy.parse(text);
     if (policy.isEmpty()) {
       return finding(State.WRONG, false, "the response is not a valid policy (RFC 8461 3.2)");
     }
     MtaStsPolicy.Mode mode = policy.get().mode();
-    List<String> leftOut =
+    List<String> omittedHosts =
         mode == MtaStsPolicy.Mode.NONE
             ? List.of()
-            : facts.hosts().stream()
+            : inputs.hosts().stream()
                 .map(MailHost::name)
                 .filter(host -> !policy.get().matchesHost(host))
                 .toList();
-    if (!leftOut.isEmpty()) {
+    if (!omittedHosts.isEmpty()) {
       return finding(
           State.WRONG,
           mode == MtaStsPolicy.Mode.ENFORCE,
           "it leaves out "
-              + String.join(", ", leftOut)
+              + String.join(", ", omittedHosts)
               + (mode == MtaStsPolicy.Mode.ENFORCE
                   ? ": senders that enforce it will not deliver there"
                   : ""));
     }
-    String wanted = facts.settings().mtaSts().name();
-    return mode.name().equals(wanted)
+    String expectedMode = inputs.settings().mtaSts().name();
+    return mode.name().equals(expectedMode)
         ? finding(State.RIGHT, false, "")
         : finding(
             State.WRONG,
             false,
             "its mode is %s, and domains.mta-sts %s"
-                .formatted(mode.name().toLowerCase(Locale.ROOT), wanted.toLowerCase(Locale.ROOT)));
+                .formatted(
+                    mode.name().toLowerCase(Locale.ROOT), expectedMode.toLowerCase(Locale.ROOT)));
   }
 
   private DomainCheckFinding finding(State state, boolean isNeeded, String remark) {

@@ -13,15 +13,15 @@ import java.util.Locale;
  * @param text with a line for each field
  */
 public record MtaStsPolicyText(String text) {
-  /** Long enough that senders remember it from one mail to the next. */
+  /** Long enough for senders to keep the policy cached between messages. */
   private static final Duration MAX_AGE = Duration.ofDays(14);
 
   private static final int ID_LENGTH = 16;
 
   /**
-   * It.
+   * Builds the policy.
    *
-   * @param hosts that take mail
+   * @param hosts the MX host names
    */
   static MtaStsPolicyText of(MtaSts mode, Collection<String> hosts) {
     StringBuilder text = new StringBuilder("version: STSv1\r\n");
@@ -31,7 +31,7 @@ public record MtaStsPolicyText(String text) {
     return new MtaStsPolicyText(text.toString());
   }
 
-  /** Another for each text, so that senders notice a change (RFC 8461 3.1). */
+  /** A hash of the text, so that senders notice a change (RFC 8461 3.1). */
   String id() {
     return Hashing.sha256()
         .hashString(text, StandardCharsets.US_ASCII)

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 final class PublicMailHosts {
   private final Supplier<CompletionStage<List<NodeRecord>>> nodeRecords;
   private final Supplier<CompletionStage<List<NodeMember>>> nodeMembers;
-  private final Function<String, CompletionStage<Optional<MailHost>>> published;
-  private final Map<String, MailHost> lastSeen = new ConcurrentHashMap<>();
+  private final Function<String, CompletionStage<Optional<MailHost>>> findPublishedHost;
+  private final Map<String, MailHost> lastSeenByNode = new ConcurrentHashMap<>();
 
   PublicMailHosts(ClusterNodeService nodes, MailHostRegistry registry) {
     this(nodes::records, nodes::members, registry::find);
@@ -34,17 +34,17 @@ final class PublicMailHosts {
   PublicMailHosts(
       Supplier<CompletionStage<List<NodeRecord>>> nodeRecords,
       Supplier<CompletionStage<List<NodeMember>>> nodeMembers,
-      Function<String, CompletionStage<Optional<MailHost>>> published) {
+      Function<String, CompletionStage<Optional<MailHost>>> findPublishedHost) {
     this.nodeRecords = nodeRecords;
     this.nodeMembers = nodeMembers;
-    this.published = published;
+    this.findPublishedHost = findPublishedHost;
   }
 
   /**
-   * Those that take mail.
+   * The hosts that receive mail.
    *
-   * @param awake those that answer now
-   * @param silent names of nodes that do not answer, were never seen here and have published
+   * @param awake the hosts whose nodes are responding now
+   * @param silent names of nodes that do not respond, were never seen here and have published
    *     nothing
    */
   record KnownHosts(List<MailHost> hosts, List<MailHost> awake, List<String> silent) {
@@ -55,28 +55,29 @@ final class PublicMailHosts {
     }
   }
 
-  /** Fails with a refusal when nobody can tell which nodes there are. */
+  /** Lists the current hosts. Fails with a refusal if the cluster's nodes cannot be listed. */
   CompletionStage<KnownHosts> current() {
     return nodeRecords
         .get()
         .thenCombine(
             nodeMembers.get(),
             (records, members) ->
-                recall(known(records, members).silent()).thenApply(done -> known(records, members)))
+                loadPublished(knownHosts(records, members).silent())
+                    .thenApply(done -> knownHosts(records, members)))
         .thenCompose(known -> known);
   }
 
-  private CompletionStage<Void> recall(List<String> silent) {
+  private CompletionStage<Void> loadPublished(List<String> unknownNodes) {
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (String node : silent) {
+    for (String node : unknownNodes) {
       all =
-          all.thenCompose(done -> published.apply(node))
-              .thenAccept(found -> found.ifPresent(host -> lastSeen.putIfAbsent(node, host)));
+          all.thenCompose(done -> findPublishedHost.apply(node))
+              .thenAccept(found -> found.ifPresent(host -> lastSeenByNode.putIfAbsent(node, host)));
     }
     return all;
   }
 
-  private KnownHosts known(List<NodeRecord> records, List<NodeMember> members) {
+  private KnownHosts knownHosts(List<NodeRecord> records, List<NodeMember> members) {
     Map<String, MailHost> answering = new HashMap<>();
     for (NodeMember member : members) {
       member
@@ -84,19 +85,19 @@ final class PublicMailHosts {
           .flatMap(NodeStatusReport::host)
           .ifPresent(host -> answering.put(member.node(), host));
     }
-    lastSeen.putAll(answering);
+    lastSeenByNode.putAll(answering);
     List<MailHost> hosts = new ArrayList<>();
-    List<MailHost> awake = new ArrayList<>();
-    List<String> silent = new ArrayList<>();
+    List<MailHost> responsive = new ArrayList<>();
+    List<String> unknownNodes = new ArrayList<>();
     for (NodeRecord record : records) {
       boolean isInService =
           record.state() == DesiredNodeState.JOINED || record.state() == DesiredNodeState.DRAINING;
       if (isInService && !record.profile().isTiebreaker()) {
-        Optional.ofNullable(lastSeen.get(record.node()))
-            .ifPresentOrElse(hosts::add, () -> silent.add(record.node()));
-        Optional.ofNullable(answering.get(record.node())).ifPresent(awake::add);
+        Optional.ofNullable(lastSeenByNode.get(record.node()))
+            .ifPresentOrElse(hosts::add, () -> unknownNodes.add(record.node()));
+        Optional.ofNullable(answering.get(record.node())).ifPresent(responsive::add);
       }
     }
-    return new KnownHosts(hosts, awake, silent);
+    return new KnownHosts(hosts, responsive, unknownNodes);
   }
 }

@@ -8,36 +8,41 @@ public final class ZoneFileFormatter {
   private ZoneFileFormatter() {}
 
   /**
-   * Lines to paste into the zone of a domain. What belongs elsewhere stands behind, as comments: a
-   * name server refuses a zone with others' names in it.
+   * Returns lines to paste into a domain's zone. Records of other zones follow as comments, since a
+   * name server refuses a zone with out-of-zone names.
    */
   public static List<String> format(String domain, List<ExpectedRecordSet> records) {
     List<String> lines = new ArrayList<>();
-    records.stream().filter(one -> isBelow(one.name(), domain)).forEach(one -> add(lines, "", one));
+    records.stream()
+        .filter(recordSet -> isBelow(recordSet.name(), domain))
+        .forEach(recordSet -> add(lines, "", recordSet));
     List<ExpectedRecordSet> others =
-        records.stream().filter(one -> !isBelow(one.name(), domain)).toList();
+        records.stream().filter(recordSet -> !isBelow(recordSet.name(), domain)).toList();
     if (!others.isEmpty()) {
       lines.add("; In other zones:");
-      others.forEach(one -> add(lines, "; ", one));
+      others.forEach(recordSet -> add(lines, "; ", recordSet));
     }
     return lines;
   }
 
-  private static void add(List<String> lines, String before, ExpectedRecordSet records) {
+  private static void add(List<String> lines, String linePrefix, ExpectedRecordSet records) {
     if (records.data().isEmpty()) {
       lines.add("; " + records.name() + ": " + records.why());
       return;
     }
-    List<String> written = records.lines();
+    List<String> recordLines = records.lines();
     String comment = "; " + records.why();
-    // One for several of a kind, but not where others stand between them.
-    boolean isSaid =
-        lines.stream().filter(ZoneFileFormatter::isComment).reduce((one, next) -> next).stream()
+    // Consecutive records with the same explanation share one comment.
+    boolean isCommentWritten =
+        lines.stream()
+            .filter(ZoneFileFormatter::isComment)
+            .reduce((recordSet, next) -> next)
+            .stream()
             .anyMatch(comment::equals);
-    if (!isSaid) {
+    if (!isCommentWritten) {
       lines.add(comment);
     }
-    written.forEach(line -> lines.add(before + line));
+    recordLines.forEach(line -> lines.add(linePrefix + line));
   }
 
   private static boolean isComment(String line) {

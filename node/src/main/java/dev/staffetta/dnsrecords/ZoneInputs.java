@@ -11,12 +11,11 @@ import java.util.Optional;
  * The inputs from which a domain's DNS records are derived.
  *
  * @param domain lower-case, in ASCII
- * @param hosts the nodes, as the world sees them
- * @param silent names of nodes that do not say now how they are seen
- * @param clientHost where people's mail programs connect to
- * @param services ports that they find there, by the services' names in DNS; a service that is off
- *     has none
- * @param keys that the domain signs with
+ * @param hosts the nodes' public names and addresses
+ * @param silent names of nodes whose public name and addresses are unknown
+ * @param clientHost the host name that mail clients connect to
+ * @param services ports by SRV service name; empty for a disabled service
+ * @param keys the domain's DKIM keys
  */
 public record ZoneInputs(
     String domain,
@@ -38,7 +37,7 @@ public record ZoneInputs(
     return silent.isEmpty();
   }
 
-  /** Whether there is a web server, which has policies and settings for mail programs. */
+  /** Whether the web server is enabled; it serves the MTA-STS policy and mail client settings. */
   boolean hasWeb() {
     return services.getOrDefault("https", Optional.empty()).isPresent();
   }
