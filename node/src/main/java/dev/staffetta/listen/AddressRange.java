@@ -8,20 +8,22 @@ import java.util.List;
 /**
  * A range of client addresses that count together towards a connection limit.
  *
- * @param share how many times the connections of one client they may have
+ * @param share the range's limit, as a multiple of the limit per client
  */
 record AddressRange(String prefix, int share) {
-  private static final int NETWORK_IN_BYTES = 8;
-  private static final int SITE_IN_BYTES = 6;
-  private static final int SHARE_OF_SITE = 4;
+  private static final int NETWORK_PREFIX_BYTES = 8;
+  private static final int SITE_PREFIX_BYTES = 6;
+  private static final int SITE_LIMIT_FACTOR = 4;
 
   /**
-   * Those that a client is in: an address of IPv4; of IPv6 its /64 network, since there a host has
-   * 2^64 addresses to choose from (RFC 4291 2.5.1), and the /48 of a whole site (RFC 6177 2).
+   * The ranges that a client counts towards. For IPv4, its address. For IPv6, its /64 network,
+   * since a host has 2^64 addresses to choose from (RFC 4291 2.5.1), and the /48 of its site (RFC
+   * 6177 2).
    */
   static List<AddressRange> of(InetAddress address) {
     return address instanceof Inet6Address
-        ? List.of(of(address, NETWORK_IN_BYTES, 1), of(address, SITE_IN_BYTES, SHARE_OF_SITE))
+        ? List.of(
+            of(address, NETWORK_PREFIX_BYTES, 1), of(address, SITE_PREFIX_BYTES, SITE_LIMIT_FACTOR))
         : List.of(of(address, address.getAddress().length, 1));
   }
 

@@ -7,7 +7,7 @@ import java.nio.channels.UnresolvedAddressException;
 public final class BindErrorFormatter {
   private BindErrorFormatter() {}
 
-  /** What failed, and what can be done; to be followed by "or change" and a setting. */
+  /** The cause of a bind failure and its remedy; the caller appends "or change" and the setting. */
   public static String explain(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {

@@ -17,52 +17,53 @@ final class CertificateExpiryWarner {
 
   private final Logger log;
   private final InstantSource clock;
-  private final String consequence;
+  private final String expiryConsequence;
 
-  /** Guarded by this. */
-  private Instant nextLine = Instant.MIN;
+  /** The earliest time of the next warning. Guarded by this. */
+  private Instant nextWarning = Instant.MIN;
 
   /**
-   * Of one use of certificates.
+   * Creates a warner for one use of a certificate.
    *
-   * @param consequence of its end, after a colon
+   * @param expiryConsequence what happens once it has expired, for the log message
    */
-  CertificateExpiryWarner(Logger log, InstantSource clock, String consequence) {
+  CertificateExpiryWarner(Logger log, InstantSource clock, String expiryConsequence) {
     this.log = log;
     this.clock = clock;
-    this.consequence = consequence;
+    this.expiryConsequence = expiryConsequence;
   }
 
-  /** There is another certificate, of which nothing has been said yet. */
+  /** Call when the certificate was replaced, so that the next warning is not delayed. */
   synchronized void reset() {
-    nextLine = Instant.MIN;
+    nextWarning = Instant.MIN;
   }
 
-  /** Says what there is to say about the certificate in a file, if it is time to. */
+  /** Logs a warning if the certificate expires soon or has expired, at most once a day. */
   synchronized void warnIfDue(Path file, X509Certificate certificate) {
     Instant now = clock.instant();
-    Instant end = certificate.getNotAfter().toInstant();
-    boolean isTooSoon = now.isBefore(nextLine) && !nextLine.isAfter(now.plus(REPEAT_INTERVAL));
-    if (isTooSoon || end.minus(WARNING_PERIOD).isAfter(now)) {
+    Instant expiry = certificate.getNotAfter().toInstant();
+    boolean isTooSoon =
+        now.isBefore(nextWarning) && !nextWarning.isAfter(now.plus(REPEAT_INTERVAL));
+    if (isTooSoon || expiry.minus(WARNING_PERIOD).isAfter(now)) {
       return;
     }
-    nextLine = now.plus(REPEAT_INTERVAL);
-    if (end.isBefore(now)) {
+    nextWarning = now.plus(REPEAT_INTERVAL);
+    if (expiry.isBefore(now)) {
       log.error(
           "the certificate of {} in {} expired on {}: {}; renew it, the file is"
               + " reloaded automatically",
           certificate.getSubjectX500Principal(),
           file,
-          end,
-          consequence);
+          expiry,
+          expiryConsequence);
     } else {
       log.warn(
           "the certificate of {} in {} expires on {}, in {} days; renew it, the file is"
               + " reloaded automatically",
           certificate.getSubjectX500Principal(),
           file,
-          end,
-          Duration.between(now, end).toDays());
+          expiry,
+          Duration.between(now, expiry).toDays());
     }
   }
 }

@@ -20,27 +20,28 @@ import java.util.concurrent.CompletionStage;
  * does.
  */
 final class ConnectionLimiter {
-  private final int max;
+  private final int maxConnections;
   private final int maxPerAddress;
-  private final Map<ListenerService, Integer> byService = new EnumMap<>(ListenerService.class);
-  private final Map<AddressRange, Integer> byRange = new HashMap<>();
+  private final Map<ListenerService, Integer> connectionsByService =
+      new EnumMap<>(ListenerService.class);
+  private final Map<AddressRange, Integer> connectionsByRange = new HashMap<>();
   private final Set<RunningSession> sessions = new HashSet<>();
   private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
   private boolean isStopping;
 
   /**
-   * None are open yet.
+   * Creates a limiter.
    *
-   * @param max in all
-   * @param maxPerAddress of one client; loopback is not counted, since who is on this machine has
-   *     easier ways to do harm
+   * @param maxConnections the limit for all connections
+   * @param maxPerAddress the limit per client; loopback is exempt, since local users have easier
+   *     ways to do harm
    */
-  ConnectionLimiter(int max, int maxPerAddress) {
-    this.max = max;
+  ConnectionLimiter(int maxConnections, int maxPerAddress) {
+    this.maxConnections = maxConnections;
     this.maxPerAddress = maxPerAddress;
   }
 
-  /** A client's place among the connections. */
+  /** One admitted connection's reservation. */
   final class Slot {
     private final ListenerService service;
     private final List<AddressRange> ranges;
@@ -50,7 +51,7 @@ final class ConnectionLimiter {
       this.ranges = ranges;
     }
 
-    /** Gives the place to a session, until it ends. */
+    /** Assigns the slot to a session; it is released when the session ends. */
     void occupy(RunningSession session) {
       boolean isTooLate;
       synchronized (ConnectionLimiter.this) {
@@ -60,19 +61,21 @@ final class ConnectionLimiter {
       if (isTooLate) {
         session.shutdown();
       }
-      session.ended().whenComplete((done, never) -> leave(session));
+      session.ended().whenComplete((done, failure) -> onSessionEnded(session));
     }
 
-    /** Gives the place back: there will be no session. */
+    /** Releases the slot; call it directly only if no session will occupy it. */
     void release() {
       synchronized (ConnectionLimiter.this) {
-        byService.merge(service, -1, Integer::sum);
+        connectionsByService.merge(service, -1, Integer::sum);
         ranges.forEach(
-            key -> byRange.computeIfPresent(key, (k, count) -> count == 1 ? null : count - 1));
+            key ->
+                connectionsByRange.computeIfPresent(
+                    key, (k, count) -> count == 1 ? null : count - 1));
       }
     }
 
-    private void leave(RunningSession session) {
+    private void onSessionEnded(RunningSession session) {
       release();
       boolean isLast;
       synchronized (ConnectionLimiter.this) {
@@ -85,39 +88,41 @@ final class ConnectionLimiter {
     }
   }
 
-  /** Whether there will be no more places, however few connections there are. */
+  /** Whether the node is shutting down, and so admits no connection. */
   synchronized boolean isStopping() {
     return isStopping;
   }
 
-  /** A place for one more connection; empty: there are too many, or the node stops. */
-  synchronized Optional<Slot> admit(ListenerService service, int maxOfService, InetAddress client) {
+  /** Reserves a slot for a connection; empty if a limit is reached or the node is stopping. */
+  synchronized Optional<Slot> admit(
+      ListenerService service, int maxForService, InetAddress client) {
     List<AddressRange> ranges = client.isLoopbackAddress() ? List.of() : AddressRange.of(client);
     boolean isFull =
         isStopping
-            || total() >= max
-            || count(service) >= maxOfService
+            || total() >= maxConnections
+            || count(service) >= maxForService
             || ranges.stream()
-                .anyMatch(r -> byRange.getOrDefault(r, 0) >= (long) r.share() * maxPerAddress);
+                .anyMatch(
+                    r -> connectionsByRange.getOrDefault(r, 0) >= (long) r.share() * maxPerAddress);
     if (isFull) {
       return Optional.empty();
     }
-    byService.merge(service, 1, Integer::sum);
-    ranges.forEach(key -> byRange.merge(key, 1, Integer::sum));
+    connectionsByService.merge(service, 1, Integer::sum);
+    ranges.forEach(key -> connectionsByRange.merge(key, 1, Integer::sum));
     return Optional.of(new Slot(service, ranges));
   }
 
-  /** Connections of a service. */
+  /** The number of open connections of a service. */
   synchronized int count(ListenerService service) {
-    return byService.getOrDefault(service, 0);
+    return connectionsByService.getOrDefault(service, 0);
   }
 
-  /** Connections of all services. */
+  /** The number of open connections of all services. */
   synchronized int total() {
-    return byService.values().stream().mapToInt(Integer::intValue).sum();
+    return connectionsByService.values().stream().mapToInt(Integer::intValue).sum();
   }
 
-  /** Sends every session its farewell, and admits none from now on; completes when all are gone. */
+  /** Asks every session to close gracefully, and admits no more; completes when all have ended. */
   CompletionStage<Void> shutdown() {
     List<RunningSession> open;
     synchronized (this) {
@@ -131,7 +136,7 @@ final class ConnectionLimiter {
     return allEnded;
   }
 
-  /** Resets what is still open. */
+  /** Resets the connections that are still open. */
   void abort() {
     List<RunningSession> open;
     synchronized (this) {

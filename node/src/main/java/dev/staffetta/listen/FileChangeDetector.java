@@ -14,20 +14,22 @@ final class FileChangeDetector {
 
   private final List<Path> files;
 
-  /** As they were at the last look; empty: one of them could not be looked at. Of one thread. */
-  private Optional<List<Stamp>> last;
+  /**
+   * The files' stamps at the last poll; empty if one of them could not be read. Used by one thread.
+   */
+  private Optional<List<Stamp>> lastStamps;
 
-  /** From how they are now on. */
+  /** Takes the files' current state as the baseline. */
   FileChangeDetector(List<Path> files) {
     this.files = List.copyOf(files);
-    this.last = stamps();
+    this.lastStamps = stamps();
   }
 
-  /** Whether they have changed; from now on they have not. */
+  /** Whether any file has changed since the last poll. */
   boolean pollChanged() {
-    Optional<List<Stamp>> now = stamps();
-    boolean haveChanged = !now.equals(last);
-    last = now;
+    Optional<List<Stamp>> current = stamps();
+    boolean haveChanged = !current.equals(lastStamps);
+    lastStamps = current;
     return haveChanged;
   }
 

@@ -35,17 +35,17 @@ import org.bouncycastle.util.IPAddress;
 /**
  * A certificate that the node generates itself, with its own key.
  *
- * @param keys the certificate's, and the private one to it
+ * @param keys the certificate's key pair
  */
 record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
-  /** For how long a certificate is good. */
+  /** A certificate's validity period. */
   record Validity(Instant begin, Instant end) {}
 
-  /** A server's, signed by itself. */
+  /** Generates a self-signed server certificate. */
   static GeneratedCertificate ofServer(String name, Collection<String> hosts, Validity validity)
       throws InvalidCertificateException {
     KeyPair keys = keyPair();
-    return made(
+    return issueLeaf(
         builder(name(name), name(name), keys, validity),
         hosts,
         new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth},
@@ -53,7 +53,7 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
         keys);
   }
 
-  /** An authority's, which others of this program only have to believe. */
+  /** Generates a self-signed CA certificate, which only Staffetta nodes have to trust. */
   static GeneratedCertificate ofAuthority(String name, Validity validity)
       throws InvalidCertificateException {
     KeyPair keys = keyPair();
@@ -62,19 +62,19 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
       builder
           .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
           .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
-      return new GeneratedCertificate(signed(builder, keys), keys);
+      return new GeneratedCertificate(sign(builder, keys), keys);
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-      throw cannot(e);
+      throw generationFailed(e);
     }
   }
 
-  /** A node's, for both sides of a connection, signed by an authority. */
+  /** Generates a node's certificate for both client and server authentication, signed by a CA. */
   static GeneratedCertificate ofNode(
       String name, Collection<String> hosts, Validity validity, ServerCertificate authority)
       throws InvalidCertificateException {
     KeyPair keys = keyPair();
     X500Name issuer = X500Name.getInstance(authority.leaf().getSubjectX500Principal().getEncoded());
-    return made(
+    return issueLeaf(
         builder(issuer, name(name), keys, validity),
         hosts,
         new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth},
@@ -82,7 +82,7 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
         new KeyPair(authority.leaf().getPublicKey(), authority.key()));
   }
 
-  private static GeneratedCertificate made(
+  private static GeneratedCertificate issueLeaf(
       JcaX509v3CertificateBuilder builder,
       Collection<String> hosts,
       KeyPurposeId[] purposes,
@@ -95,13 +95,13 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
           .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
           .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
           .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
-      return new GeneratedCertificate(signed(builder, issuer), keys);
+      return new GeneratedCertificate(sign(builder, issuer), keys);
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-      throw cannot(e);
+      throw generationFailed(e);
     }
   }
 
-  private static InvalidCertificateException cannot(Exception e) {
+  private static InvalidCertificateException generationFailed(Exception e) {
     return new InvalidCertificateException("cannot make a certificate: " + e.getMessage(), e);
   }
 
@@ -111,12 +111,12 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw cannot(e);
+      throw generationFailed(e);
     }
   }
 
-  private static X500Name name(String common) {
-    return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
+  private static X500Name name(String commonName) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
   }
 
   private static JcaX509v3CertificateBuilder builder(
@@ -130,7 +130,7 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
         keys.getPublic());
   }
 
-  private static X509Certificate signed(JcaX509v3CertificateBuilder builder, KeyPair issuer)
+  private static X509Certificate sign(JcaX509v3CertificateBuilder builder, KeyPair issuer)
       throws GeneralSecurityException, OperatorCreationException {
     return new JcaX509CertificateConverter()
         .getCertificate(
@@ -138,20 +138,20 @@ record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
                 new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate())));
   }
 
-  /** Of this machine, seen from itself, and others. */
+  /** The subject alternative names: the loopback names and the given hosts. */
   private static GeneralNames names(Collection<String> hosts) {
     return new GeneralNames(
         Stream.concat(Stream.of("localhost", "127.0.0.1", "::1"), hosts.stream())
             .distinct()
-            .map(host -> new GeneralName(kind(host), host))
+            .map(host -> new GeneralName(generalNameType(host), host))
             .toArray(GeneralName[]::new));
   }
 
-  private static int kind(String host) {
+  private static int generalNameType(String host) {
     return IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName;
   }
 
-  /** As a node that reads its certificate from files has it. */
+  /** Converts to the form in which certificates read from files are held. */
   ServerCertificate toServerCertificate() {
     return new ServerCertificate(keys.getPrivate(), List.of(certificate));
   }

@@ -35,48 +35,52 @@ import org.slf4j.LoggerFactory;
 final class Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-  /** So many clients at a time are refused with words; what comes beyond them is cut off. */
+  /**
+   * Maximum number of clients being sent a refusal at a time; further ones are disconnected without
+   * it.
+   */
   private static final int MAX_REFUSALS = 100;
 
-  /** For a balancer's header, which it sends before anything else. */
+  /** How long to wait for a load balancer's PROXY header, which precedes all other data. */
   private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(10);
 
   private final ListenerService service;
   private final ListenerSettings settings;
-  private final List<IpNetwork> proxies;
-  private final ConnectionFlow flow;
-  private final SessionFactory protocols;
-  private final ConnectionLimiter connections;
+  private final List<IpNetwork> trustedProxies;
+  private final ConnectionFlow connectionFlow;
+  private final SessionFactory sessionFactory;
+  private final ConnectionLimiter limiter;
   private final ConnectionMeters meters;
   private final Materializer materializer;
-  private final AtomicLong accepted = new AtomicLong();
-  private final AtomicInteger refusals = new AtomicInteger();
+  private final AtomicLong connectionCounter = new AtomicLong();
+  private final AtomicInteger activeRefusals = new AtomicInteger();
 
   Listener(
       ActorSystem<?> system,
       ListenerService service,
       ListenerSettings settings,
-      List<IpNetwork> proxies,
-      ConnectionFlow flow,
-      SessionFactory protocols,
-      ConnectionLimiter connections,
+      List<IpNetwork> trustedProxies,
+      ConnectionFlow connectionFlow,
+      SessionFactory sessionFactory,
+      ConnectionLimiter limiter,
       ConnectionMeters meters) {
     this.service = service;
     this.settings = settings;
-    this.proxies = proxies;
-    this.flow = flow;
-    this.protocols = protocols;
-    this.connections = connections;
+    this.trustedProxies = trustedProxies;
+    this.connectionFlow = connectionFlow;
+    this.sessionFactory = sessionFactory;
+    this.limiter = limiter;
     this.meters = meters;
     this.materializer = SystemMaterializer.get(system).materializer();
   }
 
   /**
-   * Starts to listen.
+   * Starts listening.
    *
-   * @param backlog connections the operating system holds until they are accepted
-   * @param sendBufferInBytes of the operating system, a connection
-   * @return fails with a sentence for the operator
+   * @param backlog the number of connections that the operating system holds until they are
+   *     accepted
+   * @param sendBufferInBytes the socket send buffer of each connection
+   * @return fails with a message for the operator
    */
   CompletionStage<SocketBinding> bind(TcpSockets sockets, int backlog, int sendBufferInBytes) {
     try {
@@ -104,22 +108,26 @@ final class Listener {
   }
 
   private void accept(TcpConnection incoming) {
-    boolean isProxied = proxies.stream().anyMatch(p -> p.contains(incoming.remote().getAddress()));
+    boolean isProxied =
+        trustedProxies.stream().anyMatch(p -> p.contains(incoming.remote().getAddress()));
     ConnectionFlow.serve(
         incoming,
         isProxied ? proxied(incoming) : connection(incoming, incoming.remote()),
         materializer);
   }
 
-  /** Of a balancer: whose connection it is, is known when it has said so. */
+  /**
+   * Serves a connection from a load balancer; the client's address is known once its PROXY header
+   * has been read.
+   */
   private Flow<ByteString, ByteString, NotUsed> proxied(TcpConnection incoming) {
     InetSocketAddress proxy = incoming.remote();
     return Flow.fromGraph(new ProxyHeaderStage(PROXY_TIMEOUT))
         .mapError(
             IllegalArgumentException.class,
-            why -> {
-              LOG.warn("{}: {} is closed: {}", service.key(), text(proxy), why.getMessage());
-              return why;
+            error -> {
+              LOG.warn("{}: {} is closed: {}", service.key(), text(proxy), error.getMessage());
+              return error;
             })
         .flatMapPrefix(
             1,
@@ -132,41 +140,43 @@ final class Listener {
         .mapMaterializedValue(later -> NotUsed.getInstance());
   }
 
-  /** A session, or a refusal. */
+  /** Starts a session if the limits allow it, and otherwise sends a refusal. */
   private Flow<ByteString, ByteString, NotUsed> connection(
       TcpConnection incoming, InetSocketAddress client) {
     ConnectionInfo connection =
         new ConnectionInfo(
-            service.key() + "-" + Long.toString(accepted.incrementAndGet(), Character.MAX_RADIX),
+            service.key()
+                + "-"
+                + Long.toString(connectionCounter.incrementAndGet(), Character.MAX_RADIX),
             incoming.local(),
             client,
             service.startsWithTls(),
             service.canStartTls());
-    Optional<ConnectionLimiter.Slot> place =
-        connections.admit(service, settings.maxConnections(), client.getAddress());
-    if (place.isPresent()) {
+    Optional<ConnectionLimiter.Slot> slot =
+        limiter.admit(service, settings.maxConnections(), client.getAddress());
+    if (slot.isPresent()) {
       meters.admitted().increment();
-      return session(connection, place.get());
+      return session(connection, slot.get());
     }
     meters.refused().increment();
     return refusal(connection);
   }
 
   private Flow<ByteString, ByteString, NotUsed> session(
-      ConnectionInfo connection, ConnectionLimiter.Slot place) {
+      ConnectionInfo connection, ConnectionLimiter.Slot slot) {
     LOG.debug("{}: from {}", connection.id(), text(connection.remote()));
     try {
-      return protocols
-          .session(flow, connection)
+      return sessionFactory
+          .session(connectionFlow, connection)
           .mapMaterializedValue(
               session -> {
-                place.occupy(session);
+                slot.occupy(session);
                 return NotUsed.getInstance();
               });
     } catch (RuntimeException bug) {
-      // One connection is lost; the listener is not.
+      // Drop this connection, but keep the listener running.
       LOG.error("{}: a bug in opening the session", connection.id(), bug);
-      place.release();
+      slot.release();
       return Flow.fromSinkAndSource(Sink.cancelled(), Source.empty());
     }
   }
@@ -176,15 +186,16 @@ final class Listener {
         "{}: {} refused: {}",
         connection.id(),
         text(connection.remote()),
-        connections.isStopping()
+        limiter.isStopping()
             ? "the node is no longer accepting connections"
             : "too many connections");
-    return flow.refusal(connection, protocols.tooManyConnections())
+    return connectionFlow
+        .refusal(connection, sessionFactory.tooManyConnections())
         .mapMaterializedValue(
             refusal -> {
-              int others = refusals.getAndIncrement();
-              refusal.ended().whenComplete((done, never) -> refusals.decrementAndGet());
-              if (others >= MAX_REFUSALS) {
+              int alreadyActive = activeRefusals.getAndIncrement();
+              refusal.ended().whenComplete((done, failure) -> activeRefusals.decrementAndGet());
+              if (alreadyActive >= MAX_REFUSALS) {
                 refusal.abort();
               }
               return NotUsed.getInstance();

@@ -38,26 +38,26 @@ import org.slf4j.LoggerFactory;
 public final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
-  /** Files that the node needs for other things than its clients. */
-  private static final long OTHER_OPEN_FILES = 1000;
+  /** File descriptors reserved for everything but client connections. */
+  private static final long RESERVED_FILE_DESCRIPTORS = 1000;
 
   /**
-   * How a listener stands.
+   * A listener's status.
    *
-   * @param address where it listens
-   * @param connections open now
-   * @param maxConnections of this listener
+   * @param address the bound address
+   * @param connections the number of open connections
+   * @param maxConnections this listener's limit
    */
   public record Status(
       ListenerService service, InetSocketAddress address, int connections, int maxConnections) {}
 
   private final ActorSystem<?> system;
   private final ListenersSettings settings;
-  private final ConnectionLimiter connections;
-  private final ExecutorService handshakes;
-  private final Cancellable reloading;
-  private final ConnectionFlow flow;
-  private final Map<ListenerService, ? extends SessionFactory> protocols;
+  private final ConnectionLimiter limiter;
+  private final ExecutorService handshakeExecutor;
+  private final Cancellable certificateReloadTask;
+  private final ConnectionFlow connectionFlow;
+  private final Map<ListenerService, ? extends SessionFactory> sessionFactories;
   private final MeterRegistry meters;
   private final Map<ListenerService, SocketBinding> bindings =
       Collections.synchronizedMap(new EnumMap<>(ListenerService.class));
@@ -67,23 +67,23 @@ public final class Listeners {
       ListenersSettings settings,
       TlsSettings tls,
       ServerCertificateProvider certificates,
-      Map<ListenerService, ? extends SessionFactory> protocols,
+      Map<ListenerService, ? extends SessionFactory> sessionFactories,
       MeterRegistry meters) {
     this.system = system;
-    this.protocols = protocols;
+    this.sessionFactories = sessionFactories;
     this.meters = meters;
     this.settings = settings;
-    this.connections =
+    this.limiter =
         new ConnectionLimiter(
-            affordable(settings.maxConnections()), settings.maxConnectionsPerAddress());
-    this.handshakes = handshakeThreads();
-    this.flow =
+            capByFileLimit(settings.maxConnections()), settings.maxConnectionsPerAddress());
+    this.handshakeExecutor = handshakeThreads();
+    this.connectionFlow =
         new ConnectionFlow(
             certificates::engine,
-            handshakes,
+            handshakeExecutor,
             new ConnectionLimits(
                 tls.handshakeTimeout(), settings.writeTimeout(), settings.lingerTimeout()));
-    this.reloading =
+    this.certificateReloadTask =
         system
             .scheduler()
             .scheduleWithFixedDelay(
@@ -96,17 +96,18 @@ public final class Listeners {
   /**
    * Listens for every enabled service that has a protocol.
    *
-   * @return completes when all listen; fails, and none does, with a sentence for the operator when
-   *     one cannot
+   * @return completes when all are bound; if a required one cannot be bound, stops the others and
+   *     fails with a message for the operator
    */
   public static CompletionStage<Listeners> start(
       ActorSystem<?> system,
       ListenersSettings settings,
       TlsSettings tls,
       ServerCertificateProvider certificates,
-      Map<ListenerService, ? extends SessionFactory> protocols,
+      Map<ListenerService, ? extends SessionFactory> sessionFactories,
       MeterRegistry meters) {
-    Listeners listeners = new Listeners(system, settings, tls, certificates, protocols, meters);
+    Listeners listeners =
+        new Listeners(system, settings, tls, certificates, sessionFactories, meters);
     return listeners
         .bindAll()
         .thenApply(all -> listeners)
@@ -114,11 +115,12 @@ public final class Listeners {
             failure -> listeners.stop(Duration.ZERO).thenCompose(done -> failed(failure)));
   }
 
-  /** Listens for each service that is not listened for, as after {@link #unbind}. */
+  /** Binds every enabled service that is not bound, such as after {@link #unbind}. */
   public CompletionStage<Done> bindAll() {
     CompletableFuture<?>[] bound =
         settings.services().entrySet().stream()
-            .filter(entry -> entry.getValue().enabled() && protocols.containsKey(entry.getKey()))
+            .filter(
+                entry -> entry.getValue().enabled() && sessionFactories.containsKey(entry.getKey()))
             .filter(entry -> !bindings.containsKey(entry.getKey()))
             .map(entry -> bind(entry.getKey(), entry.getValue()).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
@@ -136,17 +138,17 @@ public final class Listeners {
             service,
             listener,
             settings.proxies(),
-            flow,
-            protocols.get(service),
-            connections,
+            connectionFlow,
+            sessionFactories.get(service),
+            limiter,
             ConnectionMeters.of(meters, service))
         .bind(TcpSockets.of(system), settings.backlog(), settings.sendBufferInBytes())
         .thenAccept(binding -> bindings.put(service, binding))
-        .exceptionally(failure -> withoutIt(service, failure));
+        .exceptionally(failure -> ignoreIfOptional(service, failure));
   }
 
-  /** Mail goes on where another program has a port that is not needed for it. */
-  private static Void withoutIt(ListenerService service, Throwable failure) {
+  /** Ignores a bind failure of a web or ManageSieve listener, since mail flows without them. */
+  private static Void ignoreIfOptional(ListenerService service, Throwable failure) {
     if (!service.isWeb() && service != ListenerService.SIEVE) {
       throw new CompletionException(failure);
     }
@@ -169,37 +171,40 @@ public final class Listeners {
     return new Status(
         service,
         address,
-        connections.count(service),
+        limiter.count(service),
         settings.services().get(service).maxConnections());
   }
 
   /**
-   * Stops in order: listens no more, sends every session its farewell, and resets what is still
-   * open at the deadline.
+   * Stops gracefully: unbinds, asks every session to close, and resets what is still open at the
+   * deadline.
    */
   public CompletionStage<Done> stop(Duration deadline) {
-    reloading.cancel();
+    certificateReloadTask.cancel();
     CompletionStage<Done> unbound = unbind();
-    CompletionStage<Void> ended = connections.shutdown();
-    Cancellable cut;
+    CompletionStage<Void> ended = limiter.shutdown();
+    Cancellable abortTimer;
     try {
-      cut = system.scheduler().scheduleOnce(deadline, this::cutOff, system.executionContext());
+      abortTimer =
+          system
+              .scheduler()
+              .scheduleOnce(deadline, this::abortRemaining, system.executionContext());
     } catch (IllegalStateException e) {
-      // The actors have ended, and every session with them: nothing is left to wait for.
-      handshakes.shutdown();
+      // The actor system has terminated, and every session with it; there is nothing to wait for.
+      handshakeExecutor.shutdown();
       return CompletableFuture.completedStage(Done.getInstance());
     }
     return unbound
         .thenCompose(all -> ended)
-        .whenComplete((done, failure) -> cut.cancel())
+        .whenComplete((done, failure) -> abortTimer.cancel())
         .thenApply(
             all -> {
-              handshakes.shutdown();
+              handshakeExecutor.shutdown();
               return Done.getInstance();
             });
   }
 
-  /** Takes no new connections; those that are open go on. */
+  /** Stops accepting connections; open sessions continue. */
   public CompletionStage<Done> unbind() {
     List<SocketBinding> open;
     synchronized (bindings) {
@@ -213,26 +218,29 @@ public final class Listeners {
     return CompletableFuture.allOf(unbound).thenApply(all -> Done.getInstance());
   }
 
-  private void cutOff() {
-    int left = connections.total();
-    if (left > 0) {
-      LOG.warn("{} connections were still open at the deadline and are reset", left);
+  private void abortRemaining() {
+    int remaining = limiter.total();
+    if (remaining > 0) {
+      LOG.warn("{} connections were still open at the deadline and are reset", remaining);
     }
-    connections.abort();
+    limiter.abort();
   }
 
-  /** So many connections as there can be files, so that accepting one more never fails. */
-  private static int affordable(int wanted) {
+  /**
+   * Caps the connection limit by the file descriptor limit, so that accepting a connection never
+   * fails.
+   */
+  private static int capByFileLimit(int wanted) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       long files = unix.getMaxFileDescriptorCount();
-      long most = Math.max(files / 2, files - OTHER_OPEN_FILES);
-      if (most < wanted) {
+      long maximum = Math.max(files / 2, files - RESERVED_FILE_DESCRIPTORS);
+      if (maximum < wanted) {
         LOG.warn(
             "at most {} connections, not {}: this process may open {} files only (ulimit -n)",
-            most,
+            maximum,
             wanted,
             files);
-        return (int) Math.max(1, most);
+        return (int) Math.max(1, maximum);
       }
     }
     return wanted;
@@ -241,16 +249,16 @@ public final class Listeners {
   private static ExecutorService handshakeThreads() {
     int threads = Runtime.getRuntime().availableProcessors();
     AtomicInteger number = new AtomicInteger();
-    ThreadFactory named =
+    ThreadFactory threadFactory =
         task -> {
           Thread thread = new Thread(task, "tls-handshake-" + number.incrementAndGet());
           thread.setDaemon(true);
           return thread;
         };
-    // Not bounded, but by the number of connections: each has at most one task in it.
+    // The queue is bounded only by the number of connections: each has at most one task in it.
     ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
-            threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named);
+            threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threadFactory);
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }

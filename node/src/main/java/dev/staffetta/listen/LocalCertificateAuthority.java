@@ -13,32 +13,35 @@ import java.util.Collection;
  * keeps in memory.
  */
 final class LocalCertificateAuthority {
-  /** In the data directory. */
+  /** The name of the CA's file in the data directory. */
   static final String FILE = "cluster-key";
 
   /**
-   * Who can read the file may issue at any time, so that an end would protect from nothing, and a
-   * clock that is wrong would part the nodes. The last second that a certificate can name says that
-   * there is none (RFC 5280 4.1.2.5).
+   * No expiry: anyone who can read the file can issue certificates at any time, so expiry would
+   * protect nothing, and a wrong clock would partition the nodes. The last second that a
+   * certificate can name means that it never expires (RFC 5280 4.1.2.5).
    */
   private static final GeneratedCertificate.Validity UNLIMITED_VALIDITY =
       new GeneratedCertificate.Validity(
           Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("9999-12-31T23:59:59Z"));
 
-  private final ServerCertificate authority;
+  private final ServerCertificate caCertificate;
 
-  private LocalCertificateAuthority(ServerCertificate authority) {
-    this.authority = authority;
+  private LocalCertificateAuthority(ServerCertificate caCertificate) {
+    this.caCertificate = caCertificate;
   }
 
-  /** That of a data directory, made when there is none; of several nodes one makes it. */
+  /**
+   * Loads a data directory's CA, creating it if it is missing. If several nodes race, one creates
+   * it.
+   */
   static LocalCertificateAuthority of(Path dataDirectory) throws InvalidCertificateException {
     Path file = dataDirectory.resolve(FILE);
     try {
       if (!Files.exists(file)) {
-        GeneratedCertificate made =
+        GeneratedCertificate generated =
             GeneratedCertificate.ofAuthority("nodes of one data directory", UNLIMITED_VALIDITY);
-        OwnerOnlyFile.createIfMissing(file, made.keyPem() + made.certificatePem());
+        OwnerOnlyFile.createIfMissing(file, generated.keyPem() + generated.certificatePem());
       }
     } catch (IOException e) {
       throw new InvalidCertificateException("cannot write " + file + ": " + e.getMessage(), e);
@@ -54,11 +57,11 @@ final class LocalCertificateAuthority {
     }
   }
 
-  /** A certificate for a node that is reached under these names and addresses. */
+  /** Issues a certificate for a node that is reached under these names and addresses. */
   PeerCertificate issue(String node, Collection<String> hosts) throws InvalidCertificateException {
     return new PeerCertificate(
-        GeneratedCertificate.ofNode(node, hosts, UNLIMITED_VALIDITY, authority)
+        GeneratedCertificate.ofNode(node, hosts, UNLIMITED_VALIDITY, caCertificate)
             .toServerCertificate(),
-        authority.chain());
+        caCertificate.chain());
   }
 }

@@ -19,21 +19,21 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class OnDemandCertificates {
-  /** About 10 KB each. */
+  /** Maximum number of cached certificates, at about 10 KB each. */
   static final int MAX_CACHED = 1_000;
 
   private static final Logger log = LoggerFactory.getLogger(OnDemandCertificates.class);
 
-  /** A renewed certificate is in use after this long. */
+  /** How long a certificate is cached; a renewed one is in use after this long. */
   private static final Duration FOUND_TTL = Duration.ofMinutes(1);
 
   private static final Duration MISSING_TTL = Duration.ofSeconds(2);
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(1);
 
   private final CertificateSource source;
-  private final Cache<String, ServerCertificate> found =
+  private final Cache<String, ServerCertificate> certificatesByHost =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(FOUND_TTL).build();
-  private final Cache<String, Boolean> missing =
+  private final Cache<String, Boolean> hostsWithoutCertificate =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(MISSING_TTL).build();
 
   /**
@@ -44,13 +44,13 @@ public final class OnDemandCertificates {
 
   /** Where certificates come from. Host names are in lower case. */
   public interface CertificateSource {
-    /** Whether the name is of a kind that may have a certificate here. */
+    /** Whether the source could have a certificate for a name of this form. */
     boolean mayHave(String hostName);
 
-    /** Keys with their certificates in PEM, some of which may be for the name. */
+    /** Loads keys with their certificates in PEM, some of which may cover the name. */
     CompletionStage<List<String>> load(String hostName);
 
-    /** A client asked for a name that has no valid certificate. Must not block. */
+    /** Called when a client asked for a name that has no valid certificate. Must not block. */
     void onMissing(String hostName);
   }
 
@@ -59,13 +59,15 @@ public final class OnDemandCertificates {
   }
 
   /**
-   * The certificate for a name that expires last. Blocks for up to a second: for handshake threads.
+   * The latest-expiring certificate for a name. Blocks for up to a second, so call it only on
+   * handshake threads.
    */
   Optional<ServerCertificate> find(String hostName) {
-    Optional<ServerCertificate> cached = Optional.ofNullable(found.getIfPresent(hostName));
+    Optional<ServerCertificate> cached =
+        Optional.ofNullable(certificatesByHost.getIfPresent(hostName));
     if (cached.isPresent()
         || !source.mayHave(hostName)
-        || missing.getIfPresent(hostName) != null
+        || hostsWithoutCertificate.getIfPresent(hostName) != null
         || System.nanoTime() - retryAtNanos < 0) {
       return cached;
     }
@@ -92,7 +94,8 @@ public final class OnDemandCertificates {
             .filter(certificate -> SniKeyManager.names(certificate).contains(hostName))
             .max(Comparator.comparing(certificate -> certificate.leaf().getNotAfter()));
     best.ifPresentOrElse(
-        certificate -> found.put(hostName, certificate), () -> missing.put(hostName, true));
+        certificate -> certificatesByHost.put(hostName, certificate),
+        () -> hostsWithoutCertificate.put(hostName, true));
     if (best.filter(
             certificate -> certificate.leaf().getNotAfter().toInstant().isAfter(Instant.now()))
         .isEmpty()) {

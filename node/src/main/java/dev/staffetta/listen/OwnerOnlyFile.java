@@ -23,61 +23,67 @@ import java.util.regex.Pattern;
 public final class OwnerOnlyFile {
   private static final String OWNER_ONLY = "rw-------";
 
-  /** What follows the file's name in that of a draft: whose it is, and a random number. */
+  /** The suffix of a temporary file's name: the writer's process id and a random number. */
   private static final Pattern TEMP_FILE_SUFFIX = Pattern.compile("\\.(\\d{1,18})-\\d+\\.draft");
 
   private OwnerOnlyFile() {}
 
-  /** Writes it where no file is. Of several who do so at once one wins, and its text counts. */
+  /**
+   * Creates the file unless it exists. If several processes race, one wins and its text is kept.
+   */
   public static void createIfMissing(Path file, String text) throws IOException {
-    Path draft = draft(file, text);
+    Path tempFile = writeTempFile(file, text);
     try {
-      // A link, not a rename: it fails where a file is.
-      Files.createLink(file, draft);
+      // Use a hard link, not a rename: it fails if the file exists.
+      Files.createLink(file, tempFile);
     } catch (FileAlreadyExistsException e) {
-      // Another process was quicker.
+      // Another process created it first.
     } finally {
-      Files.delete(draft);
+      Files.delete(tempFile);
     }
   }
 
-  /** Writes it in the place of what is there, if anything is. */
+  /** Atomically creates or replaces the file. */
   static void replace(Path file, String text) throws IOException {
-    Path draft = draft(file, text);
+    Path tempFile = writeTempFile(file, text);
     try {
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(
+          tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(tempFile);
     }
   }
 
-  /** Removes what processes left that died over a file. */
+  /** Deletes the temporary files of processes that died while writing this file. */
   public static void deleteStaleTempFiles(Path file) {
     Path directory = file.toAbsolutePath().getParent();
-    String beginning = "." + file.getFileName();
-    try (DirectoryStream<Path> drafts =
+    String prefix = "." + file.getFileName();
+    try (DirectoryStream<Path> tempFiles =
         Files.newDirectoryStream(
-            directory, path -> path.getFileName().toString().startsWith(beginning))) {
-      for (Path draft : drafts) {
-        Matcher end =
-            TEMP_FILE_SUFFIX.matcher(draft.getFileName().toString().substring(beginning.length()));
-        if (end.matches() && isOfTheDead(Long.parseLong(end.group(1)), draft)) {
-          Files.deleteIfExists(draft);
+            directory, path -> path.getFileName().toString().startsWith(prefix))) {
+      for (Path tempFile : tempFiles) {
+        Matcher suffix =
+            TEMP_FILE_SUFFIX.matcher(tempFile.getFileName().toString().substring(prefix.length()));
+        if (suffix.matches() && isStale(Long.parseLong(suffix.group(1)), tempFile)) {
+          Files.deleteIfExists(tempFile);
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      // Whoever may not do that does without.
+      // Best effort: this process may lack the permission.
     }
   }
 
-  /** In containers every first process has the same number: the time tells them apart. */
-  private static boolean isOfTheDead(long process, Path draft) throws IOException {
-    Optional<ProcessHandle> living = ProcessHandle.of(process);
-    Instant begun = living.flatMap(one -> one.info().startInstant()).orElse(Instant.MIN);
-    return living.isEmpty() || Files.getLastModifiedTime(draft).toInstant().isBefore(begun);
+  /**
+   * Whether the file's writer has died. In containers process ids repeat, so the start time is
+   * compared too.
+   */
+  private static boolean isStale(long pid, Path tempFile) throws IOException {
+    Optional<ProcessHandle> handle = ProcessHandle.of(pid);
+    Instant startedAt = handle.flatMap(one -> one.info().startInstant()).orElse(Instant.MIN);
+    return handle.isEmpty() || Files.getLastModifiedTime(tempFile).toInstant().isBefore(startedAt);
   }
 
-  private static Path draft(Path file, String text) throws IOException {
+  private static Path writeTempFile(Path file, String text) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     deleteStaleTempFiles(file);
@@ -88,13 +94,13 @@ public final class OwnerOnlyFile {
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY))
             }
             : new FileAttribute<?>[0];
-    String beginning = "." + file.getFileName() + "." + ProcessHandle.current().pid() + "-";
-    Path draft = Files.createTempFile(directory, beginning, ".draft", attributes);
+    String prefix = "." + file.getFileName() + "." + ProcessHandle.current().pid() + "-";
+    Path tempFile = Files.createTempFile(directory, prefix, ".draft", attributes);
     try {
       // Synced, or a power cut could leave the file empty under its final name.
-      return Files.writeString(draft, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      return Files.writeString(tempFile, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     } catch (IOException e) {
-      Files.delete(draft);
+      Files.delete(tempFile);
       throw e;
     }
   }

@@ -18,25 +18,25 @@ import javax.net.ssl.X509TrustManager;
 public final class PeerCertificate {
   private static final char[] NO_PASSWORD = new char[0];
 
-  private final ServerCertificate own;
-  private final List<X509Certificate> authorities;
+  private final ServerCertificate nodeCertificate;
+  private final List<X509Certificate> trustedCas;
 
   /**
-   * As it is.
+   * Combines a certificate with the CAs to trust.
    *
-   * @param authorities whose word counts
+   * @param trustedCas the trusted CA certificates
    */
-  PeerCertificate(ServerCertificate own, List<X509Certificate> authorities) {
-    this.own = own;
-    this.authorities = List.copyOf(authorities);
+  PeerCertificate(ServerCertificate nodeCertificate, List<X509Certificate> trustedCas) {
+    this.nodeCertificate = nodeCertificate;
+    this.trustedCas = List.copyOf(trustedCas);
   }
 
   /**
-   * Reads it.
+   * Reads the PEM files.
    *
-   * @param certificate file with the node's certificate, then those of its issuers
-   * @param key file with its private key
-   * @param ca file with the certificates of those whose word counts
+   * @param certificate the node's certificate, followed by its issuers'
+   * @param key its private key
+   * @param ca the trusted CA certificates
    */
   static PeerCertificate read(Path certificate, Path key, Path ca)
       throws InvalidCertificateException {
@@ -44,27 +44,26 @@ public final class PeerCertificate {
         ServerCertificate.read(certificate, key), ServerCertificate.certificates(ca));
   }
 
-  /** The private key. */
   public PrivateKey key() {
-    return own.key();
+    return nodeCertificate.key();
   }
 
   /** The node's own certificate first, then its issuers'. */
   public List<X509Certificate> chain() {
-    return own.chain();
+    return nodeCertificate.chain();
   }
 
-  /** Of the chain, the one that ends first. */
+  /** The certificate of the chain that expires first. */
   public X509Certificate firstToExpire() {
-    return own.firstToExpire();
+    return nodeCertificate.firstToExpire();
   }
 
-  /** Believes whom one of the authorities has given a certificate. */
+  /** A trust manager that accepts certificates issued by the trusted CAs. */
   public X509ExtendedTrustManager trust() throws InvalidCertificateException {
     try {
       KeyStore issuers = KeyStore.getInstance("PKCS12");
       issuers.load(null, NO_PASSWORD);
-      for (X509Certificate issuer : authorities) {
+      for (X509Certificate issuer : trustedCas) {
         issuers.setCertificateEntry("ca" + issuers.size(), issuer);
       }
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
@@ -75,45 +74,45 @@ public final class PeerCertificate {
           .findFirst()
           .orElseThrow(() -> new GeneralSecurityException("no PKIX in this Java"));
     } catch (GeneralSecurityException | IOException e) {
-      throw cannot(e);
+      throw tlsUnavailable(e);
     }
   }
 
   /**
-   * TLS for both sides of a connection between nodes.
+   * A TLS context for both sides of a connection between nodes.
    *
-   * @param trust who is believed
+   * @param trust decides which peers are trusted
    */
   public SSLContext context(X509TrustManager trust) throws InvalidCertificateException {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(own.keys().getKeyManagers(), new TrustManager[] {trust}, null);
+      context.init(nodeCertificate.keys().getKeyManagers(), new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
-      throw cannot(e);
+      throw tlsUnavailable(e);
     }
   }
 
-  private InvalidCertificateException cannot(Exception e) {
+  private InvalidCertificateException tlsUnavailable(Exception e) {
     return new InvalidCertificateException(
-        "no TLS between nodes with the " + own + ": " + e.getMessage(), e);
+        "no TLS between nodes with the " + nodeCertificate + ": " + e.getMessage(), e);
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof PeerCertificate that
-        && own.equals(that.own)
-        && authorities.equals(that.authorities);
+        && nodeCertificate.equals(that.nodeCertificate)
+        && trustedCas.equals(that.trustedCas);
   }
 
   @Override
   public int hashCode() {
-    return own.hashCode();
+    return nodeCertificate.hashCode();
   }
 
-  /** Without the key: whose it is, by whom, and until when. */
+  /** Describes the subject, issuer and expiry, without the key. */
   @Override
   public String toString() {
-    return own.toString();
+    return nodeCertificate.toString();
   }
 }

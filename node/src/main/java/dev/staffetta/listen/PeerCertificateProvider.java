@@ -18,38 +18,42 @@ import org.slf4j.LoggerFactory;
 public final class PeerCertificateProvider {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCertificateProvider.class);
 
-  /** In the data directory: what nodes without certificates of their own know each other by. */
+  /**
+   * The file in the data directory with which nodes without configured certificates authenticate
+   * each other.
+   */
   public static final String SHARED_KEY = LocalCertificateAuthority.FILE;
 
-  private record CertificateFiles(ClusterSettings.Tls files, FileChangeDetector changes) {}
+  private record CertificateFiles(ClusterSettings.Tls files, FileChangeDetector changeDetector) {}
 
-  private final Optional<CertificateFiles> watched;
-  private final CertificateExpiryWarner notice =
+  private final Optional<CertificateFiles> watchedFiles;
+  private final CertificateExpiryWarner expiryWarner =
       new CertificateExpiryWarner(LOG, InstantSource.system(), "other nodes will refuse this node");
   private volatile PeerCertificate current;
 
-  private PeerCertificateProvider(Optional<CertificateFiles> watched, PeerCertificate current) {
-    this.watched = watched;
+  private PeerCertificateProvider(
+      Optional<CertificateFiles> watchedFiles, PeerCertificate current) {
+    this.watchedFiles = watchedFiles;
     this.current = current;
   }
 
-  /** Those in configured files. */
+  /** Provides the certificate in the configured files. */
   public static PeerCertificateProvider fromFiles(ClusterSettings.Tls files)
       throws InvalidCertificateException {
-    CertificateFiles watched =
+    CertificateFiles watchedFiles =
         new CertificateFiles(
             files, new FileChangeDetector(List.of(files.certificate(), files.key(), files.ca())));
-    PeerCertificateProvider certificates =
-        new PeerCertificateProvider(Optional.of(watched), read(files));
-    LOG.info("TLS between nodes with the {} ({})", certificates.current, files.certificate());
-    certificates.warnOfExpiry(watched);
-    return certificates;
+    PeerCertificateProvider provider =
+        new PeerCertificateProvider(Optional.of(watchedFiles), read(files));
+    LOG.info("TLS between nodes with the {} ({})", provider.current, files.certificate());
+    provider.warnOfExpiry(watchedFiles);
+    return provider;
   }
 
   /**
-   * By what the nodes of one data directory have in common.
+   * Provides a certificate issued by the data directory's CA.
    *
-   * @param hosts under which other nodes reach this one
+   * @param hosts the names and addresses under which other nodes reach this one
    */
   public static PeerCertificateProvider ofDirectory(NodeSettings node, Collection<String> hosts)
       throws InvalidCertificateException {
@@ -63,38 +67,39 @@ public final class PeerCertificateProvider {
     return PeerCertificate.read(files.certificate(), files.key(), files.ca());
   }
 
-  /** As new connections get it. */
+  /** The certificate that new connections use. */
   public PeerCertificate current() {
     return current;
   }
 
   /**
-   * Reads the files again, changed or not. The old certificate stays if they are no good. Reads
-   * files: not for a stream's thread.
+   * Reloads the files, changed or not. The old certificate stays if they are invalid. Blocks on
+   * file I/O, so do not call it on a stream's thread.
    */
   public synchronized void reload() throws InvalidCertificateException {
-    if (watched.isPresent()) {
-      PeerCertificate fresh = read(watched.get().files());
+    if (watchedFiles.isPresent()) {
+      PeerCertificate fresh = read(watchedFiles.get().files());
       if (!fresh.equals(current)) {
         current = fresh;
-        notice.reset();
+        expiryWarner.reset();
         LOG.info(
             "TLS between nodes from now on with the {} ({})",
             fresh,
-            watched.get().files().certificate());
+            watchedFiles.get().files().certificate());
       }
     }
   }
 
   /**
-   * Reads the files again if they have changed, and warns of a certificate that ends. What is no
-   * good is reported once, and the old certificate stays. Reads files: not for a stream's thread.
+   * Reloads the files if they have changed, and warns of an expiring certificate. Invalid files are
+   * reported once, and the old certificate stays. Blocks on file I/O, so do not call it on a
+   * stream's thread.
    */
   public synchronized void reloadIfChanged() {
-    if (watched.isEmpty()) {
+    if (watchedFiles.isEmpty()) {
       return;
     }
-    if (watched.get().changes().pollChanged()) {
+    if (watchedFiles.get().changeDetector().pollChanged()) {
       try {
         reload();
       } catch (InvalidCertificateException e) {
@@ -104,10 +109,10 @@ public final class PeerCertificateProvider {
             e.getMessage());
       }
     }
-    warnOfExpiry(watched.get());
+    warnOfExpiry(watchedFiles.get());
   }
 
-  private void warnOfExpiry(CertificateFiles here) {
-    notice.warnIfDue(here.files().certificate(), current.firstToExpire());
+  private void warnOfExpiry(CertificateFiles source) {
+    expiryWarner.warnIfDue(source.files().certificate(), current.firstToExpire());
   }
 }

@@ -9,12 +9,12 @@ import org.apache.pekko.util.ByteString;
 
 /** Creates the protocol for each connection of a service whose protocol we implement ourselves. */
 public interface ProtocolFactory extends SessionFactory {
-  /** A protocol for one connection. Called on a stream's thread: must not block. */
+  /** Creates the protocol for one connection. Called on a stream's thread, so it must not block. */
   SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection);
 
   @Override
   default Flow<ByteString, ByteString, RunningSession> session(
-      ConnectionFlow terms, ConnectionInfo connection) {
-    return terms.session(connection, open(connection));
+      ConnectionFlow flow, ConnectionInfo connection) {
+    return flow.session(connection, open(connection));
   }
 }

@@ -23,38 +23,42 @@ final class SelfSignedCertificate {
 
   private SelfSignedCertificate() {}
 
-  /** The one in the node's directory, made when there is none that is still valid. */
+  /**
+   * Loads the certificate in the node's directory, generating one if there is none that is still
+   * valid.
+   */
   static ServerCertificate of(NodeSettings node) throws InvalidCertificateException {
     Path directory = node.directory();
     Path certificateFile = directory.resolve("tls.crt");
     Path keyFile = directory.resolve("tls.key");
     if (Files.exists(certificateFile) && Files.exists(keyFile)) {
-      ServerCertificate found = ServerCertificate.read(certificateFile, keyFile);
-      if (found.leaf().getNotAfter().toInstant().isAfter(Instant.now())) {
-        LOG.info("TLS with the node's own {} ({})", found, certificateFile);
-        return found;
+      ServerCertificate existing = ServerCertificate.read(certificateFile, keyFile);
+      if (existing.leaf().getNotAfter().toInstant().isAfter(Instant.now())) {
+        LOG.info("TLS with the node's own {} ({})", existing, certificateFile);
+        return existing;
       }
     }
     try {
-      GeneratedCertificate made = make(node.hostName().orElse(machineName()));
-      // Never a key beside the certificate of another, whenever the process dies.
+      GeneratedCertificate generated = generate(node.hostName().orElse(machineName()));
+      // Delete the certificate first, so that a crash never leaves a key beside another key's
+      // certificate.
       Files.deleteIfExists(certificateFile);
-      OwnerOnlyFile.replace(keyFile, made.keyPem());
-      OwnerOnlyFile.replace(certificateFile, made.certificatePem());
+      OwnerOnlyFile.replace(keyFile, generated.keyPem());
+      OwnerOnlyFile.replace(certificateFile, generated.certificatePem());
     } catch (IOException e) {
       throw new InvalidCertificateException(
           "cannot make a certificate in " + directory + ": " + e.getMessage(), e);
     }
-    ServerCertificate made = ServerCertificate.read(certificateFile, keyFile);
+    ServerCertificate generated = ServerCertificate.read(certificateFile, keyFile);
     LOG.warn(
         "no certificate is configured (staffetta.tls.certificate): generated {} in"
             + " {}; clients will warn until they are configured to trust it",
-        made,
+        generated,
         certificateFile);
-    return made;
+    return generated;
   }
 
-  private static GeneratedCertificate make(String host) throws InvalidCertificateException {
+  private static GeneratedCertificate generate(String host) throws InvalidCertificateException {
     Instant now = Instant.now();
     Instant end = now.atOffset(ZoneOffset.UTC).plusYears(VALIDITY_YEARS).toInstant();
     return GeneratedCertificate.ofServer(

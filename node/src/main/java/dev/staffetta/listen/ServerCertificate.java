@@ -38,16 +38,16 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
   private static final char[] NO_PASSWORD = new char[0];
 
-  /** Sessions that clients may resume; more are forgotten, the oldest first. */
+  /** Maximum number of TLS sessions that clients can resume; the oldest are evicted first. */
   private static final int SESSION_CACHE_SIZE = 2000;
 
   private static final int SESSION_LIFETIME_IN_SECONDS = 3600;
 
   /**
-   * Reads both from PEM files, which may be the same.
+   * Reads the certificate and key from PEM files, which may be the same file.
    *
-   * @param certificateFile certificates; the one that belongs to the key is the server's
-   * @param keyFile a key in PKCS#8, PKCS#1 or SEC1, not encrypted
+   * @param certificateFile certificates; the one that matches the key is the server's
+   * @param keyFile an unencrypted key in PKCS#8, PKCS#1 or SEC1
    */
   static ServerCertificate read(Path certificateFile, Path keyFile)
       throws InvalidCertificateException {
@@ -59,9 +59,9 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * Reads both from a text in PEM.
+   * Parses the certificate and key from PEM text.
    *
-   * @param name of the text, for who has to mend it
+   * @param name identifies the text in error messages
    */
   static ServerCertificate parse(String name, String text) throws InvalidCertificateException {
     List<Object> objects = objects(name, new StringReader(text));
@@ -72,14 +72,14 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   private static ServerCertificate of(
-      PrivateKey key, List<X509Certificate> certificates, String otherwise)
+      PrivateKey key, List<X509Certificate> certificates, String mismatchMessage)
       throws InvalidCertificateException {
-    Optional<X509Certificate> own =
-        certificates.stream().filter(each -> belong(key, each.getPublicKey())).findFirst();
-    if (own.isEmpty()) {
-      throw new InvalidCertificateException(otherwise);
+    Optional<X509Certificate> leaf =
+        certificates.stream().filter(each -> isKeyPair(key, each.getPublicKey())).findFirst();
+    if (leaf.isEmpty()) {
+      throw new InvalidCertificateException(mismatchMessage);
     }
-    return new ServerCertificate(key, chain(own.get(), certificates));
+    return new ServerCertificate(key, chain(leaf.get(), certificates));
   }
 
   /** All certificates of a PEM file, at least one. */
@@ -102,10 +102,10 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     return certificates;
   }
 
-  /** From the server's own certificate upwards, whatever their order in the file. */
-  private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> all) {
+  /** Orders the chain from the server's certificate upwards, whatever the order in the file. */
+  private static List<X509Certificate> chain(X509Certificate leaf, List<X509Certificate> all) {
     List<X509Certificate> chain = new ArrayList<>();
-    Optional<X509Certificate> next = Optional.of(own);
+    Optional<X509Certificate> next = Optional.of(leaf);
     while (next.isPresent()) {
       X509Certificate last = next.get();
       chain.add(last);
@@ -118,11 +118,11 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     return List.copyOf(chain);
   }
 
-  private static List<Object> objects(Path file, String what) throws InvalidCertificateException {
+  private static List<Object> objects(Path file, String kind) throws InvalidCertificateException {
     try (Reader reader = Files.newBufferedReader(file)) {
       return objects(file.toString(), reader);
     } catch (NoSuchFileException e) {
-      throw new InvalidCertificateException(file + ": no such " + what + " file", e);
+      throw new InvalidCertificateException(file + ": no such " + kind + " file", e);
     } catch (IOException e) {
       throw new InvalidCertificateException(file + ": cannot be read: " + e.getMessage(), e);
     }
@@ -175,8 +175,8 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
         file + ": there is no private key in it (-----BEGIN PRIVATE KEY-----)");
   }
 
-  /** Whether what one signs the other verifies. */
-  private static boolean belong(PrivateKey key, PublicKey publicKey) {
+  /** Whether the keys form a pair: the public key verifies the private key's signature. */
+  private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
@@ -194,7 +194,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
       verifying.update(challenge);
       return verifying.verify(signing.sign());
     } catch (GeneralSecurityException e) {
-      return false; // Of different kinds, then.
+      return false; // The keys are of different algorithms.
     }
   }
 
@@ -203,7 +203,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     return chain.get(0);
   }
 
-  /** Of the chain, without a root that signs itself, the one that ends first. */
+  /** The certificate of the chain that expires first, ignoring a self-signed root. */
   X509Certificate firstToExpire() {
     return chain.stream()
         .filter(each -> each.equals(leaf()) || !isRoot(each))
@@ -215,7 +215,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
   }
 
-  /** TLS with this certificate. */
+  /** A TLS context with this certificate. */
   SSLContext context() throws InvalidCertificateException {
     try {
       return context(keys().getKeyManagers());
@@ -225,7 +225,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /** TLS with one of several certificates. */
+  /** A server TLS context whose key managers choose the certificate. */
   static SSLContext context(KeyManager... managers) throws InvalidCertificateException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -238,7 +238,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /** The key with its certificates, as TLS takes them. */
+  /** A key manager factory with this key and chain. */
   KeyManagerFactory keys() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, NO_PASSWORD);
@@ -260,7 +260,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
     return chain.hashCode();
   }
 
-  /** Without the key: whose it is, by whom, and until when. */
+  /** Describes the subject, issuer and expiry, without the key. */
   @Override
   public String toString() {
     return "certificate of %s issued by %s, valid until %s"

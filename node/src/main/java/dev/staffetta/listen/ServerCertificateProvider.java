@@ -33,13 +33,13 @@ public final class ServerCertificateProvider {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificateProvider.class);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  private record CertificateFiles(TlsSettings.Files files, FileChangeDetector changes) {}
+  private record CertificateFiles(TlsSettings.Files files, FileChangeDetector changeDetector) {}
 
   /**
-   * What new connections get.
+   * The TLS state that new connections use.
    *
-   * @param certificate the one for who asks for no name
-   * @param hasChallenges whether an authority may ask for an answer by TLS
+   * @param certificate the default, for clients that send no SNI name
+   * @param hasChallenges whether a TLS-ALPN-01 challenge response is published
    */
   private record Current(ServerCertificate certificate, SSLContext context, boolean hasChallenges) {
     static Current of(ServerCertificate certificate) throws InvalidCertificateException {
@@ -47,30 +47,30 @@ public final class ServerCertificateProvider {
     }
   }
 
-  private final Optional<CertificateFiles> watched;
+  private final Optional<CertificateFiles> watchedFiles;
   private final Optional<String> hostName;
-  private final CertificateExpiryWarner notice =
+  private final CertificateExpiryWarner expiryWarner =
       new CertificateExpiryWarner(
           LOG, InstantSource.system(), "clients will warn about it or refuse it");
   private volatile Current current;
 
-  /** The cluster's certificates; guarded by this, as are its challenge responses. */
-  private List<ServerCertificate> shared = List.of();
+  /** The cluster's certificates. Guarded by this, as are the challenge responses. */
+  private List<ServerCertificate> clusterCertificates = List.of();
 
-  private Map<String, ServerCertificate> answers = Map.of();
+  private Map<String, ServerCertificate> challengeCertificates = Map.of();
   private Optional<OnDemandCertificates> onDemand = Optional.empty();
 
   private ServerCertificateProvider(
-      Optional<CertificateFiles> watched, Optional<String> hostName, Current current) {
-    this.watched = watched;
+      Optional<CertificateFiles> watchedFiles, Optional<String> hostName, Current current) {
+    this.watchedFiles = watchedFiles;
     this.hostName = hostName;
     this.current = current;
   }
 
   /**
-   * The configured certificate, or the node's own.
+   * Opens the configured certificate, or else the node's self-signed one.
    *
-   * @param node whose directory keeps the node's own certificate
+   * @param node its directory holds the self-signed certificate
    */
   public static ServerCertificateProvider open(TlsSettings settings, NodeSettings node)
       throws InvalidCertificateException {
@@ -79,15 +79,15 @@ public final class ServerCertificateProvider {
           Optional.empty(), node.hostName(), Current.of(SelfSignedCertificate.of(node)));
     }
     TlsSettings.Files files = settings.files().get();
-    CertificateFiles watched =
+    CertificateFiles watchedFiles =
         new CertificateFiles(
             files, new FileChangeDetector(List.of(files.certificate(), files.key())));
     ServerCertificate certificate = ServerCertificate.read(files.certificate(), files.key());
     LOG.info("TLS with the {} ({})", certificate, files.certificate());
     ServerCertificateProvider certificates =
         new ServerCertificateProvider(
-            Optional.of(watched), node.hostName(), Current.of(certificate));
-    certificates.warnOfExpiry(watched);
+            Optional.of(watchedFiles), node.hostName(), Current.of(certificate));
+    certificates.warnOfExpiry(watchedFiles);
     return certificates;
   }
 
@@ -95,14 +95,14 @@ public final class ServerCertificateProvider {
    * Uses the cluster's certificates for the names that clients request. A configured certificate
    * stays the default, and keeps the names that it covers.
    *
-   * @param texts keys and certificates in PEM, by a name
-   * @param challenges answers to an authority, by the name that it asks for
+   * @param texts keys and certificates in PEM, by name
+   * @param challenges TLS-ALPN-01 challenge certificates in PEM, by the name being validated
    */
   public synchronized void useClusterCertificates(
       Map<String, String> texts, Map<String, String> challenges) {
-    shared = List.copyOf(parsed(texts).values());
-    answers = parsed(challenges);
-    selectAgain();
+    clusterCertificates = List.copyOf(parsed(texts).values());
+    challengeCertificates = parsed(challenges);
+    reselect();
   }
 
   /**
@@ -111,15 +111,18 @@ public final class ServerCertificateProvider {
    */
   public synchronized void useOnDemand(OnDemandCertificates certificates) {
     onDemand = Optional.of(certificates);
-    selectAgain();
+    reselect();
   }
 
-  private void selectAgain() {
+  private void reselect() {
     try {
       ServerCertificate before = current.certificate();
       current = select(before);
       if (!current.certificate().equals(before)) {
-        LOG.info("TLS from now on with the {}, one of {}", current.certificate(), shared.size());
+        LOG.info(
+            "TLS from now on with the {}, one of {}",
+            current.certificate(),
+            clusterCertificates.size());
       }
     } catch (InvalidCertificateException e) {
       LOG.error("the cluster's shared certificates are invalid: {}", e.getMessage());
@@ -127,31 +130,35 @@ public final class ServerCertificateProvider {
   }
 
   /** Combines the cluster's certificates with the configured one, or else the one in use. */
-  private Current select(ServerCertificate own) throws InvalidCertificateException {
-    if (shared.isEmpty() && answers.isEmpty() && onDemand.isEmpty()) {
-      return Current.of(own);
+  private Current select(ServerCertificate defaultCertificate) throws InvalidCertificateException {
+    if (clusterCertificates.isEmpty() && challengeCertificates.isEmpty() && onDemand.isEmpty()) {
+      return Current.of(defaultCertificate);
     }
-    List<ServerCertificate> all = new ArrayList<>(shared);
-    // First the one for this host: other servers may ask for no name. Of two the newer one counts.
+    List<ServerCertificate> all = new ArrayList<>(clusterCertificates);
+    // This host's certificate comes first, since other servers may send no SNI name. Otherwise the
+    // one that expires later wins.
     all.sort(
         Comparator.comparing((ServerCertificate one) -> !isForThisHost(one))
             .thenComparing(one -> one.leaf().getNotAfter(), Comparator.reverseOrder()));
-    if (watched.isPresent() || all.isEmpty()) {
-      all.add(0, own);
+    if (watchedFiles.isPresent() || all.isEmpty()) {
+      all.add(0, defaultCertificate);
     }
     // The node's TLSA record is for the configured key, whatever names its certificate lists.
     Set<String> reserved = new HashSet<>();
-    if (watched.isPresent()) {
-      reserved.addAll(SniKeyManager.names(own));
+    if (watchedFiles.isPresent()) {
+      reserved.addAll(SniKeyManager.names(defaultCertificate));
       hostName.map(name -> name.toLowerCase(Locale.ROOT)).ifPresent(reserved::add);
     }
-    Optional<OnDemandCertificates> others = onDemand;
+    Optional<OnDemandCertificates> onDemandSource = onDemand;
     return new Current(
         all.get(0),
         ServerCertificate.context(
             new SniKeyManager(
-                all, reserved, answers, name -> others.flatMap(source -> source.find(name)))),
-        !answers.isEmpty());
+                all,
+                reserved,
+                challengeCertificates,
+                name -> onDemandSource.flatMap(source -> source.find(name)))),
+        !challengeCertificates.isEmpty());
   }
 
   private boolean isForThisHost(ServerCertificate certificate) {
@@ -173,17 +180,17 @@ public final class ServerCertificateProvider {
 
   /** An engine for the server's side of a new connection. */
   public SSLEngine engine() {
-    Current now = current;
-    SSLEngine engine = now.context().createSSLEngine();
-    if (now.hasChallenges()) {
-      engine.setHandshakeApplicationProtocolSelector(ServerCertificateProvider::protocol);
+    Current snapshot = current;
+    SSLEngine engine = snapshot.context().createSSLEngine();
+    if (snapshot.hasChallenges()) {
+      engine.setHandshakeApplicationProtocolSelector(ServerCertificateProvider::selectAlpnProtocol);
     }
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(PROTOCOLS);
     parameters.setCipherSuites(
         Arrays.stream(parameters.getCipherSuites())
-            .filter(ServerCertificateProvider::isGoodSuite)
+            .filter(ServerCertificateProvider::isAllowedSuite)
             .toArray(String[]::new));
     parameters.setUseCipherSuitesOrder(true);
     engine.setSSLParameters(parameters);
@@ -195,36 +202,37 @@ public final class ServerCertificateProvider {
     return current.certificate().leaf();
   }
 
-  /** Of the server's own certificate and its issuers', the one that ends first. */
+  /** The certificate of the server's chain that expires first. */
   public X509Certificate firstToExpire() {
     return current.certificate().firstToExpire();
   }
 
   /**
-   * Reads the files again, changed or not. The old certificate stays if they are no good. Reads
-   * files: not for a stream's thread.
+   * Reloads the files, changed or not. The old certificate stays if they are invalid. Blocks on
+   * file I/O, so do not call it on a stream's thread.
    */
   public synchronized void reload() throws InvalidCertificateException {
-    if (watched.isPresent()) {
-      TlsSettings.Files here = watched.get().files();
-      ServerCertificate fresh = ServerCertificate.read(here.certificate(), here.key());
+    if (watchedFiles.isPresent()) {
+      TlsSettings.Files configured = watchedFiles.get().files();
+      ServerCertificate fresh = ServerCertificate.read(configured.certificate(), configured.key());
       if (!fresh.equals(current.certificate())) {
         current = select(fresh);
-        notice.reset();
-        LOG.info("TLS from now on with the {} ({})", fresh, here.certificate());
+        expiryWarner.reset();
+        LOG.info("TLS from now on with the {} ({})", fresh, configured.certificate());
       }
     }
   }
 
   /**
-   * Reads the files again if they have changed, and warns of a certificate that ends. What is no
-   * good is reported once, and the old certificate stays. Reads files: not for a stream's thread.
+   * Reloads the files if they have changed, and warns of an expiring certificate. Invalid files are
+   * reported once, and the old certificate stays. Blocks on file I/O, so do not call it on a
+   * stream's thread.
    */
   public synchronized void reloadIfChanged() {
-    if (watched.isEmpty()) {
+    if (watchedFiles.isEmpty()) {
       return;
     }
-    if (watched.get().changes().pollChanged()) {
+    if (watchedFiles.get().changeDetector().pollChanged()) {
       try {
         reload();
       } catch (InvalidCertificateException e) {
@@ -234,15 +242,18 @@ public final class ServerCertificateProvider {
             e.getMessage());
       }
     }
-    warnOfExpiry(watched.get());
+    warnOfExpiry(watchedFiles.get());
   }
 
-  private void warnOfExpiry(CertificateFiles here) {
-    notice.warnIfDue(here.files().certificate(), firstToExpire());
+  private void warnOfExpiry(CertificateFiles configured) {
+    expiryWarner.warnIfDue(configured.files().certificate(), firstToExpire());
   }
 
-  /** An authority's, or else what the engine has been set to; none is no obstacle. */
-  private static String protocol(SSLEngine engine, List<String> offered) {
+  /**
+   * Selects the ALPN protocol: the ACME challenge if offered, else one that the engine supports. No
+   * match is not an error.
+   */
+  private static String selectAlpnProtocol(SSLEngine engine, List<String> offered) {
     return offered.contains(SniKeyManager.CHALLENGE)
         ? SniKeyManager.CHALLENGE
         : Arrays.stream(engine.getSSLParameters().getApplicationProtocols())
@@ -251,7 +262,7 @@ public final class ServerCertificateProvider {
             .orElse("");
   }
 
-  private static boolean isGoodSuite(String suite) {
+  private static boolean isAllowedSuite(String suite) {
     boolean isOfTls13 = suite.startsWith("TLS_AES_") || suite.startsWith("TLS_CHACHA20_");
     boolean isAuthenticated = suite.contains("_GCM_") || suite.contains("_CHACHA20_POLY1305_");
     return isOfTls13 || (suite.startsWith("TLS_ECDHE_") && isAuthenticated);

@@ -26,58 +26,62 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * requests no name, or one without a certificate, gets the first certificate.
  */
 final class SniKeyManager extends X509ExtendedKeyManager {
-  /** By which an authority asks for the answer to its challenge (RFC 8737 6.2). */
+  /**
+   * The ALPN protocol with which a CA requests the TLS-ALPN-01 challenge response (RFC 8737 6.2).
+   */
   static final String CHALLENGE = "acme-tls/1";
 
-  private static final int DNS_NAME = 2;
+  private static final int SAN_TYPE_DNS_NAME = 2;
 
-  private final Map<String, ServerCertificate> byAlias = new HashMap<>();
-  private final Map<String, String> byName = new HashMap<>();
-  private final Set<String> reserved;
+  private final Map<String, ServerCertificate> certificatesByAlias = new HashMap<>();
+  private final Map<String, String> aliasByHostName = new HashMap<>();
+  private final Set<String> reservedNames;
   private final Function<String, Optional<ServerCertificate>> onDemand;
 
   /**
    * Holds a certificate that was loaded on demand until its handshake has fetched it by its alias.
    */
-  private final Cache<String, ServerCertificate> loaded =
+  private final Cache<String, ServerCertificate> onDemandByAlias =
       CacheBuilder.newBuilder()
           .maximumSize(OnDemandCertificates.MAX_CACHED)
           .expireAfterWrite(Duration.ofMinutes(1))
           .build();
 
   /**
+   * Creates the key manager.
+   *
    * @param certificates at least one
-   * @param reserved names and wildcards that get the first certificate even if another one matches
-   *     better
-   * @param challenges answers to an authority, by name
+   * @param reservedNames names and wildcards that get the first certificate even if another one
+   *     matches better
+   * @param challenges TLS-ALPN-01 challenge certificates, by name
    * @param onDemand finds the certificate for any other name
    */
   SniKeyManager(
       List<ServerCertificate> certificates,
-      Set<String> reserved,
+      Set<String> reservedNames,
       Map<String, ServerCertificate> challenges,
       Function<String, Optional<ServerCertificate>> onDemand) {
     this.onDemand = onDemand;
-    this.reserved = Set.copyOf(reserved);
+    this.reservedNames = Set.copyOf(reservedNames);
     for (int i = 0; i < certificates.size(); i++) {
       String alias = Integer.toString(i);
-      byAlias.put(alias, certificates.get(i));
-      names(certificates.get(i)).forEach(name -> byName.putIfAbsent(name, alias));
+      certificatesByAlias.put(alias, certificates.get(i));
+      names(certificates.get(i)).forEach(name -> aliasByHostName.putIfAbsent(name, alias));
     }
-    challenges.forEach((name, answer) -> byAlias.put(challenge(name), answer));
+    challenges.forEach((name, response) -> certificatesByAlias.put(challengeAlias(name), response));
   }
 
-  private static String challenge(String name) {
+  private static String challengeAlias(String name) {
     return "for " + name;
   }
 
-  /** Those that a certificate is good for, lower-case. */
+  /** The DNS names that a certificate covers, in lower case. */
   static List<String> names(ServerCertificate certificate) {
     try {
       return Optional.ofNullable(certificate.leaf().getSubjectAlternativeNames())
           .orElse(List.of())
           .stream()
-          .filter(name -> name.get(0).equals(DNS_NAME))
+          .filter(name -> name.get(0).equals(SAN_TYPE_DNS_NAME))
           .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
           .toList();
     } catch (CertificateParsingException e) {
@@ -87,11 +91,11 @@ final class SniKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
-    Optional<String> asked = asked(engine.getHandshakeSession());
+    Optional<String> requestedName = sniName(engine.getHandshakeSession());
     String alias =
         CHALLENGE.equals(engine.getHandshakeApplicationProtocol())
-            ? challenge(asked.orElse(""))
-            : asked.flatMap(this::alias).orElse("0");
+            ? challengeAlias(requestedName.orElse(""))
+            : requestedName.flatMap(this::alias).orElse("0");
     return certificate(alias)
             .filter(chosen -> chosen.key().getAlgorithm().equals(keyType))
             .isPresent()
@@ -99,7 +103,7 @@ final class SniKeyManager extends X509ExtendedKeyManager {
         : null;
   }
 
-  private static Optional<String> asked(SSLSession session) {
+  private static Optional<String> sniName(SSLSession session) {
     return session instanceof ExtendedSSLSession extended
         ? extended.getRequestedServerNames().stream()
             .filter(SNIHostName.class::isInstance)
@@ -108,26 +112,29 @@ final class SniKeyManager extends X509ExtendedKeyManager {
         : Optional.empty();
   }
 
-  /** Of the name itself, or of all in its place (RFC 9525 6.3). */
+  /**
+   * The alias of the certificate for a name, by exact or wildcard match (RFC 9525 6.3), or loaded
+   * on demand; empty to use the first.
+   */
   private Optional<String> alias(String name) {
     String wildcard = name.replaceFirst("^[^.]*", "*");
-    if (reserved.contains(name) || reserved.contains(wildcard)) {
+    if (reservedNames.contains(name) || reservedNames.contains(wildcard)) {
       return Optional.empty();
     }
-    return Optional.ofNullable(byName.get(name))
-        .or(() -> Optional.ofNullable(byName.get(wildcard)))
+    return Optional.ofNullable(aliasByHostName.get(name))
+        .or(() -> Optional.ofNullable(aliasByHostName.get(wildcard)))
         .or(() -> onDemand.apply(name).map(this::register));
   }
 
   private String register(ServerCertificate certificate) {
     String alias = certificate.leaf().getSerialNumber() + " " + names(certificate);
-    loaded.put(alias, certificate);
+    onDemandByAlias.put(alias, certificate);
     return alias;
   }
 
   private Optional<ServerCertificate> certificate(String alias) {
-    return Optional.ofNullable(byAlias.get(alias))
-        .or(() -> Optional.ofNullable(loaded.getIfPresent(alias)));
+    return Optional.ofNullable(certificatesByAlias.get(alias))
+        .or(() -> Optional.ofNullable(onDemandByAlias.getIfPresent(alias)));
   }
 
   @Override
@@ -147,7 +154,7 @@ final class SniKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public String[] getServerAliases(String keyType, Principal[] issuers) {
-    return byAlias.keySet().toArray(String[]::new);
+    return certificatesByAlias.keySet().toArray(String[]::new);
   }
 
   @Override
