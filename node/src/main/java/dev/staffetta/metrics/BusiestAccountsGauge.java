@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** Reports the load of the few accounts that use much of this node. */
+/** Reports the load of the few accounts that put the most load on this node. */
 public final class BusiestAccountsGauge {
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final int MAX_ACCOUNTS = 5;

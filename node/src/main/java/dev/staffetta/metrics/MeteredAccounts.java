@@ -15,16 +15,15 @@ import java.util.function.Consumer;
 /** Counts successful and failed logins over a protocol. */
 public final class MeteredAccounts implements Accounts {
   private final Accounts accounts;
-  private final Counter done;
-  private final Counter wrong;
-  private final Counter failed;
+  private final Counter successes;
+  private final Counter wrongCredentials;
+  private final Counter otherFailures;
 
-  /** Over {@code accounts}. */
   public MeteredAccounts(Accounts accounts, String protocol, MeterRegistry registry) {
     this.accounts = accounts;
-    this.done = counter(registry, protocol, "done");
-    this.wrong = counter(registry, protocol, "wrong");
-    this.failed = counter(registry, protocol, "failed");
+    this.successes = counter(registry, protocol, "done");
+    this.wrongCredentials = counter(registry, protocol, "wrong");
+    this.otherFailures = counter(registry, protocol, "failed");
   }
 
   private static Counter counter(MeterRegistry registry, String protocol, String result) {
@@ -37,24 +36,24 @@ public final class MeteredAccounts implements Accounts {
 
   @Override
   public CompletionStage<AuthenticatedSession> authenticate(
-      String user, String password, InetAddress client, Consumer<LogoutReason> end) {
-    return counted(accounts.authenticate(user, password, client, end));
+      String user, String password, InetAddress client, Consumer<LogoutReason> onLogout) {
+    return counted(accounts.authenticate(user, password, client, onLogout));
   }
 
   @Override
   public CompletionStage<AuthenticatedSession> authenticateByToken(
-      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> end) {
-    return counted(accounts.authenticateByToken(credentials, client, end));
+      BearerCredentials credentials, InetAddress client, Consumer<LogoutReason> onLogout) {
+    return counted(accounts.authenticateByToken(credentials, client, onLogout));
   }
 
   private CompletionStage<AuthenticatedSession> counted(
       CompletionStage<AuthenticatedSession> login) {
     return login.whenComplete(
-        (account, failure) -> (failure == null ? done : reason(failure)).increment());
+        (account, failure) -> (failure == null ? successes : failureCounter(failure)).increment());
   }
 
-  private Counter reason(Throwable failure) {
-    return Refusal.of(failure).code() == Refusal.Code.NOPERM ? wrong : failed;
+  private Counter failureCounter(Throwable failure) {
+    return Refusal.of(failure).code() == Refusal.Code.NOPERM ? wrongCredentials : otherFailures;
   }
 
   @Override

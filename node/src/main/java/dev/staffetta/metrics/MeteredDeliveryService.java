@@ -22,17 +22,16 @@ public final class MeteredDeliveryService implements DeliveryService {
   };
 
   private final DeliveryService deliveries;
-  private final Timer accepted;
-  private final Timer refused;
-  private final Timer failed;
+  private final Timer acceptedTimer;
+  private final Timer refusedTimer;
+  private final Timer failedTimer;
 
-  /** Over {@code deliveries}. */
   public MeteredDeliveryService(
       DeliveryService deliveries, String service, MeterRegistry registry) {
     this.deliveries = deliveries;
-    this.accepted = timer(registry, service, "accepted");
-    this.refused = timer(registry, service, "refused");
-    this.failed = timer(registry, service, "failed");
+    this.acceptedTimer = timer(registry, service, "accepted");
+    this.refusedTimer = timer(registry, service, "refused");
+    this.failedTimer = timer(registry, service, "failed");
   }
 
   private static Timer timer(MeterRegistry registry, String service, String result) {
@@ -79,11 +78,11 @@ public final class MeteredDeliveryService implements DeliveryService {
         .deliver(envelope, message, client)
         .whenComplete(
             (done, failure) ->
-                (failure == null ? accepted : of(failure))
+                (failure == null ? acceptedTimer : failureTimer(failure))
                     .record(Duration.ofNanos(System.nanoTime() - begin)));
   }
 
-  private Timer of(Throwable failure) {
-    return Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE ? failed : refused;
+  private Timer failureTimer(Throwable failure) {
+    return Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE ? failedTimer : refusedTimer;
   }
 }

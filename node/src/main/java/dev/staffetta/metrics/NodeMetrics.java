@@ -22,18 +22,18 @@ import java.util.function.Supplier;
 public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
   /**
-   * Begins with what the JVM and the operating system know.
+   * Creates the registry with the JVM and operating system metrics.
    *
-   * @param version of Staffetta
-   * @param directory whose disk is watched
+   * @param version Staffetta's version
+   * @param directory a directory on the disk whose space is reported
    */
   public NodeMetrics(String version, Path directory) {
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
-    collections.bindTo(registry);
+    gcMetrics.bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
@@ -46,10 +46,10 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /**
-   * Tells when a certificate ends.
+   * Registers a gauge with a certificate's expiry time.
    *
-   * @param use what it is shown for
-   * @param certificate as it is now
+   * @param use the value of the label "use"
+   * @param certificate supplies the current certificate
    */
   public void registerCertificateExpiry(String use, Supplier<X509Certificate> certificate) {
     Gauge.builder(
@@ -70,14 +70,13 @@ public final class NodeMetrics implements AutoCloseable {
         .register(registry);
   }
 
-  /** Where is counted. */
   public MeterRegistry registry() {
     return registry;
   }
 
   /**
-   * The page that is read, in Prometheus' text format 0.0.4. May ask the store: not on a
-   * dispatcher.
+   * Renders the metrics in the Prometheus text format 0.0.4. May block on the store, so do not call
+   * it on the default dispatcher.
    */
   public String scrape() {
     return registry.scrape();
@@ -85,7 +84,7 @@ public final class NodeMetrics implements AutoCloseable {
 
   @Override
   public void close() {
-    collections.close();
+    gcMetrics.close();
     registry.close();
   }
 }

@@ -9,31 +9,31 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * sessions use, about twenty.
  */
 public final class SmtpReplyCounter {
-  private static final int CODES = 1000;
+  private static final int CODE_LIMIT = 1000;
 
   private final MeterRegistry registry;
   private final String service;
 
-  /** By code, made when it is said for the first time. */
-  private final AtomicReferenceArray<Counter> counters = new AtomicReferenceArray<>(CODES);
+  /** The counters by reply code, each created on first use. */
+  private final AtomicReferenceArray<Counter> countersByCode =
+      new AtomicReferenceArray<>(CODE_LIMIT);
 
-  /** None yet. */
   public SmtpReplyCounter(String service, MeterRegistry registry) {
     this.registry = registry;
     this.service = service;
   }
 
-  /** A reply with this code was said. */
+  /** Counts one reply with this code. */
   public void count(int code) {
-    Counter counter = counters.get(code);
+    Counter counter = countersByCode.get(code);
     if (counter == null) {
       counter = counter(code);
-      counters.set(code, counter);
+      countersByCode.set(code, counter);
     }
     counter.increment();
   }
 
-  /** Two threads that make it both get the same one. */
+  /** Registers a code's counter. Threads that race here get the same counter from the registry. */
   private Counter counter(int code) {
     return Counter.builder("staffetta.smtp.replies")
         .description("SMTP replies to clients, by code")

@@ -19,18 +19,18 @@ import java.util.function.ToLongFunction;
  * {@code staffetta status} names the partition when a value here looks wrong.
  */
 public final class StoreMeters implements MeterBinder {
-  /** What is read together is of one moment. */
+  /** How long a status snapshot is reused, so that the values of one scrape are consistent. */
   private static final long SNAPSHOT_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Store store;
-  private StatusSnapshot last;
+  private StatusSnapshot lastSnapshot;
 
   private record StatusSnapshot(long nanos, List<PartitionStatus> partitions) {}
 
-  /** Of a store that is open. */
+  /** Creates the meters of an open store. */
   public StoreMeters(Store store) {
     this.store = store;
-    this.last = new StatusSnapshot(System.nanoTime(), store.status());
+    this.lastSnapshot = new StatusSnapshot(System.nanoTime(), store.status());
   }
 
   @Override
@@ -220,15 +220,15 @@ public final class StoreMeters implements MeterBinder {
     return partitions().stream().mapToLong(value).max().orElse(0);
   }
 
-  private double count(java.util.function.Predicate<PartitionStatus> those) {
-    return partitions().stream().filter(those).count();
+  private double count(java.util.function.Predicate<PartitionStatus> filter) {
+    return partitions().stream().filter(filter).count();
   }
 
   private synchronized List<PartitionStatus> partitions() {
     long now = System.nanoTime();
-    if (now - last.nanos() > SNAPSHOT_TTL_NANOS) {
-      last = new StatusSnapshot(now, store.status());
+    if (now - lastSnapshot.nanos() > SNAPSHOT_TTL_NANOS) {
+      lastSnapshot = new StatusSnapshot(now, store.status());
     }
-    return last.partitions();
+    return lastSnapshot.partitions();
   }
 }
