@@ -9,10 +9,10 @@ import java.util.Optional;
  * A folder that is imported or exported.
  *
  * @param name with {@code /} between its levels
- * @param selectable false: only a subscribed name, without messages
+ * @param selectable false for a name that is only subscribed and has no messages
  * @param use a special-use attribute such as {@code \Sent} (RFC 6154)
- * @param subscribed empty: the source does not say
- * @param uidValidity 0: the source has none, and likewise for the other counters
+ * @param subscribed empty if the source does not say
+ * @param uidValidity 0 if the source has none; likewise for the other counters
  */
 public record FolderInfo(
     String name,
@@ -22,7 +22,7 @@ public record FolderInfo(
     long uidValidity,
     long uidNext,
     long highestModseq) {
-  /** RFC 9051 2.3.1.1. */
+  /** The largest UID or UIDVALIDITY (RFC 9051 2.3.1.1). */
   public static final long MAX_UID = 0xFFFF_FFFFL;
 
   public FolderInfo {

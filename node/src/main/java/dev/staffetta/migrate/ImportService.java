@@ -70,25 +70,26 @@ public final class ImportService {
         .begin(id, folder.counters())
         .thenCompose(
             status -> {
-              boolean isFirst = status.position() == 0;
-              return subscribe(id.account(), tree, folder, isFirst)
-                  .thenCompose(done -> isFirst ? assignUse(id, tree, folder) : DONE)
+              boolean isFirstImport = status.position() == 0;
+              return subscribe(id.account(), tree, folder, isFirstImport)
+                  .thenCompose(done -> isFirstImport ? assignUse(id, tree, folder) : DONE)
                   .thenApply(done -> new ImportTarget(id.number(), status));
             });
   }
 
   /** A later run only adds subscriptions: the user may have subscribed here since. */
   private CompletionStage<Void> subscribe(
-      AccountId account, FolderTree tree, FolderInfo folder, boolean isFirst) {
+      AccountId account, FolderTree tree, FolderInfo folder, boolean isFirstImport) {
     boolean isSubscribed = tree.subscriptions().contains(tree.nameOf(folder.name()));
-    if (folder.subscribed().orElse(isFirst)) {
+    if (folder.subscribed().orElse(isFirstImport)) {
       return isSubscribed ? DONE : folders.subscribe(account, folder.name());
     }
-    return isSubscribed && isFirst ? folders.unsubscribe(account, folder.name()) : DONE;
+    return isSubscribed && isFirstImport ? folders.unsubscribe(account, folder.name()) : DONE;
   }
 
   /**
-   * The folder that had this use is deleted if it never held a message: it came with the account.
+   * Moves the special use to the imported folder. The default folder that had it is deleted if it
+   * never held a message.
    */
   private CompletionStage<Void> assignUse(MailboxId id, FolderTree tree, FolderInfo folder) {
     Optional<SpecialUse> use = folder.use().flatMap(FolderInfo::specialUse);
@@ -96,17 +97,17 @@ public final class ImportService {
         tree.folders().entrySet().stream()
             .filter(entry -> entry.getValue().use().equals(use))
             .findFirst();
-    Optional<MailboxId> held = holder.flatMap(entry -> entry.getValue().mailbox());
-    if (use.isEmpty() || id.number() == MailboxId.INBOX || held.equals(Optional.of(id))) {
+    Optional<MailboxId> holderId = holder.flatMap(entry -> entry.getValue().mailbox());
+    if (use.isEmpty() || id.number() == MailboxId.INBOX || holderId.equals(Optional.of(id))) {
       return DONE;
     }
     return folders
         .setUseAndSortOrder(id.account(), folder.name(), use, OptionalInt.empty())
         .thenCompose(
             done ->
-                held.isEmpty() || tree.hasChildren(holder.get().getKey())
+                holderId.isEmpty() || tree.hasChildren(holder.get().getKey())
                     ? DONE
-                    : deleteIfUnused(held.get(), holder.get().getKey()));
+                    : deleteIfUnused(holderId.get(), holder.get().getKey()));
   }
 
   private CompletionStage<Void> deleteIfUnused(MailboxId id, String name) {
@@ -138,7 +139,7 @@ public final class ImportService {
             });
   }
 
-  /** What earlier imports brought; refused if the folder does not exist. */
+  /** The messages that earlier imports added; refused if the folder does not exist. */
   public CompletionStage<Source<ImportedEntry, ?>> records(MailboxId id) {
     return mailboxes
         .highestModseq(id)
@@ -170,8 +171,8 @@ public final class ImportService {
             CHANGES_PER_WRITE,
             frame -> (long) frame.payload().size(),
             Duration.ofSeconds(1))
-        .map(some -> some.stream().map(frame -> frame.value(MessageChange.class)).toList())
-        .runWith(Sink.foldAsync(from, (status, some) -> change(id, status, some)), materializer);
+        .map(batch -> batch.stream().map(frame -> frame.value(MessageChange.class)).toList())
+        .runWith(Sink.foldAsync(from, (status, batch) -> change(id, status, batch)), materializer);
   }
 
   /** The records are written last, so that an interrupted run repeats the changes. */
@@ -218,8 +219,8 @@ public final class ImportService {
             .toArray(CompletableFuture[]::new));
   }
 
-  private static Set<String> minus(Set<String> some, Set<String> others) {
-    return some.stream().filter(flag -> !others.contains(flag)).collect(Collectors.toSet());
+  private static Set<String> minus(Set<String> flagSet, Set<String> others) {
+    return flagSet.stream().filter(flag -> !others.contains(flag)).collect(Collectors.toSet());
   }
 
   private static UidSet uids(SortedSet<Long> uids) {

@@ -1,8 +1,8 @@
 package dev.staffetta.migrate;
 
 /**
- * A message that an earlier import brought.
+ * A message that an earlier import added.
  *
- * @param uid in the folder here
+ * @param uid its UID in the folder on this server
  */
 public record ImportedEntry(long uid, MessageInfo source) {}

@@ -16,41 +16,48 @@ public final class MessageAssembler {
   /** The largest message that can be imported. */
   public static final long MAX_MESSAGE_BYTES = 1L << 30;
 
-  /** The quota is asked when a message has grown by so much since it was asked last. */
+  /** The quota is checked again each time a message grows by this many bytes. */
   private static final long QUOTA_CHECK_BYTES = 1L << 20;
 
   private record Open(MessageOriginal original, Spool.Writer writer) {}
 
-  private static final CompletionStage<List<Incoming>> NOTHING =
+  private static final CompletionStage<List<Incoming>> NO_MESSAGE =
       CompletableFuture.completedStage(List.of());
 
   private final Spool spool;
-  private final BiFunction<MessageOriginal, Long, CompletionStage<Long>> maxSize;
-  private Optional<Open> open = Optional.empty();
+  private final BiFunction<MessageOriginal, Long, CompletionStage<Long>> quotaLimit;
+  private Optional<Open> openMessage = Optional.empty();
 
-  /** The last complete message, which a failing stream may drop before anybody takes it. */
-  private Optional<Spool.Writer> finished = Optional.empty();
+  /** The last complete message, which a failing stream may drop before it is consumed. */
+  private Optional<Spool.Writer> lastFinished = Optional.empty();
 
   private boolean isClosed;
 
   /**
-   * @param maxSize what the quota allows for a message that has reached a size
+   * Creates the assembler.
+   *
+   * @param quotaLimit returns the size that the quota allows for a message, given its size so far
    */
-  MessageAssembler(Spool spool, BiFunction<MessageOriginal, Long, CompletionStage<Long>> maxSize) {
-    this.maxSize = maxSize;
+  MessageAssembler(
+      Spool spool, BiFunction<MessageOriginal, Long, CompletionStage<Long>> quotaLimit) {
+    this.quotaLimit = quotaLimit;
     this.spool = spool;
   }
 
-  /** The message that the frame completes, if any. The next call waits for the answer. */
+  /**
+   * Consumes a frame and returns the message that it completes, if any. Callers wait for the result
+   * before the next call.
+   */
   synchronized CompletionStage<List<Incoming>> offer(Frame frame) {
-    if (isClosed || open.isPresent() == (frame.type() == Frame.Type.MESSAGE)) {
+    if (isClosed || openMessage.isPresent() == (frame.type() == Frame.Type.MESSAGE)) {
       throw outOfOrder(frame);
     }
-    if (open.isEmpty()) {
-      open = Optional.of(new Open(frame.value(MessageInfo.class).toOriginal(), spool.openMail()));
-      return NOTHING;
+    if (openMessage.isEmpty()) {
+      openMessage =
+          Optional.of(new Open(frame.value(MessageInfo.class).toOriginal(), spool.openMail()));
+      return NO_MESSAGE;
     }
-    Open message = open.get();
+    Open message = openMessage.get();
     switch (frame.type()) {
       case DATA -> {
         long before = message.writer().size();
@@ -64,24 +71,24 @@ public final class MessageAssembler {
             .thenCompose(
                 taken ->
                     size / QUOTA_CHECK_BYTES == before / QUOTA_CHECK_BYTES
-                        ? NOTHING
+                        ? NO_MESSAGE
                         : requireRoom(message, size));
       }
       case END -> {
         if (message.writer().size() == 0) {
           throw new IllegalArgumentException("bad request: a message is empty");
         }
-        open = Optional.empty();
-        finished = Optional.of(message.writer());
+        openMessage = Optional.empty();
+        lastFinished = Optional.of(message.writer());
         return message
             .writer()
             .finish()
             .thenApply(whole -> List.of(new Incoming(message.original(), whole)));
       }
       case ABORT -> {
-        open = Optional.empty();
+        openMessage = Optional.empty();
         message.writer().discard();
-        return NOTHING;
+        return NO_MESSAGE;
       }
       default -> throw outOfOrder(frame);
     }
@@ -90,12 +97,12 @@ public final class MessageAssembler {
   /** Frees what the request has left in the spool. */
   synchronized void close() {
     isClosed = true;
-    open.ifPresent(message -> message.writer().discard());
-    finished.ifPresent(Spool.Writer::discard);
+    openMessage.ifPresent(message -> message.writer().discard());
+    lastFinished.ifPresent(Spool.Writer::discard);
   }
 
   private CompletionStage<List<Incoming>> requireRoom(Open message, long size) {
-    return maxSize
+    return quotaLimit
         .apply(message.original(), size)
         .thenApply(
             allowed -> {

@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * A message that has changed at its source since it was imported.
  *
- * @param uid in the folder here
+ * @param uid its UID in the folder on this server
  * @param flagsBefore the source's flags at the last import; only the difference is applied, so that
- *     changes made here stay
- * @param now empty: it was expunged
+ *     local changes are kept
+ * @param now the message's current state; empty if it was expunged
  */
 public record MessageChange(long uid, List<String> flagsBefore, Optional<MessageInfo> now) {
   public MessageChange {

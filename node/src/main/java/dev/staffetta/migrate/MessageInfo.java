@@ -47,7 +47,7 @@ public record MessageInfo(
   }
 
   /**
-   * The same as the ports have it.
+   * Validates this record and converts it to the ports' type.
    *
    * @throws IllegalArgumentException if a value could not be sent to a mail client
    */

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The letters by which a Maildir file's name holds flags. */
+/** The letters that encode flags in a Maildir file name. */
 public final class MaildirFlags {
-  /** The system flags by letter, in the order that names have them. */
+  /** The system flags by letter, in the order used in file names. */
   public static final SortedMap<Character, String> SYSTEM =
       Collections.unmodifiableSortedMap(
           new TreeMap<>(

@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 final class MaildirLayout implements ArchiveWriter.Layout {
   private final DirectoryTarget target;
 
-  // Of the open folder.
+  // The open folder's {@code dovecot-uidlist} file.
   private Optional<OutputStream> uidList = Optional.empty();
-  private String prefix = "";
+  private String folderPrefix = "";
   private final List<String> keywords = new ArrayList<>();
-  private final StringBuilder moreKeywords = new StringBuilder();
+  private final StringBuilder overflowKeywords = new StringBuilder();
 
   MaildirLayout(DirectoryTarget target) {
     this.target = target;
@@ -32,14 +32,14 @@ final class MaildirLayout implements ArchiveWriter.Layout {
   @Override
   public String beginFolder(FolderInfo folder) throws IOException {
     String path = folder.name().equals("INBOX") ? "" : FileNames.maildir(folder.name());
-    prefix = path.isEmpty() ? "" : path + "/";
+    folderPrefix = path.isEmpty() ? "" : path + "/";
     for (String directory : List.of("cur", "new", "tmp")) {
-      target.createDirectory(prefix + directory);
+      target.createDirectory(folderPrefix + directory);
     }
     if (!path.isEmpty()) {
-      writeFile(prefix + "maildirfolder", "");
+      writeFile(folderPrefix + "maildirfolder", "");
     }
-    uidList = Optional.of(target.create(prefix + "dovecot-uidlist"));
+    uidList = Optional.of(target.create(folderPrefix + "dovecot-uidlist"));
     uidList
         .get()
         .write(("3 V" + folder.uidValidity() + " N" + folder.uidNext() + "\n").getBytes(UTF_8));
@@ -58,7 +58,7 @@ final class MaildirLayout implements ArchiveWriter.Layout {
     String line =
         message.uid() + message.uidl().map(uidl -> " P" + uidl).orElse("") + " :" + name + "\n";
     uidList.orElseThrow().write(line.getBytes(UTF_8));
-    String path = prefix + "cur/" + name + ":2," + letters(message);
+    String path = folderPrefix + "cur/" + name + ":2," + letters(message);
     return new FilterOutputStream(target.create(path)) {
       @Override
       public void write(byte[] bytes, int from, int length) throws IOException {
@@ -94,7 +94,11 @@ final class MaildirLayout implements ArchiveWriter.Layout {
       }
     }
     if (!more.isEmpty()) {
-      moreKeywords.append(message.uid()).append(' ').append(String.join(" ", more)).append('\n');
+      overflowKeywords
+          .append(message.uid())
+          .append(' ')
+          .append(String.join(" ", more))
+          .append('\n');
     }
     return letters.stream().map(String::valueOf).collect(Collectors.joining());
   }
@@ -109,16 +113,16 @@ final class MaildirLayout implements ArchiveWriter.Layout {
     ended.close();
     if (!keywords.isEmpty()) {
       writeFile(
-          prefix + "dovecot-keywords",
+          folderPrefix + "dovecot-keywords",
           IntStream.range(0, keywords.size())
               .mapToObj(i -> i + " " + keywords.get(i) + "\n")
               .collect(Collectors.joining()));
     }
-    if (!moreKeywords.isEmpty()) {
-      writeFile(prefix + MaildirFlags.MORE_KEYWORDS_FILE, moreKeywords.toString());
+    if (!overflowKeywords.isEmpty()) {
+      writeFile(folderPrefix + MaildirFlags.MORE_KEYWORDS_FILE, overflowKeywords.toString());
     }
     keywords.clear();
-    moreKeywords.setLength(0);
+    overflowKeywords.setLength(0);
   }
 
   @Override

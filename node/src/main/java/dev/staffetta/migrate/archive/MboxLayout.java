@@ -28,7 +28,7 @@ final class MboxLayout implements ArchiveWriter.Layout {
   private final Set<String> lowerCasePaths = new HashSet<>();
   private Optional<OutputStream> file = Optional.empty();
 
-  /** Goes into the first message of the open folder. */
+  /** The X-IMAPbase field, until it is written into the open folder's first message. */
   private Optional<String> imapBase = Optional.empty();
 
   MboxLayout(ArchiveTarget target) {
@@ -112,10 +112,10 @@ final class MboxLayout implements ArchiveWriter.Layout {
 
     private final OutputStream out;
 
-    /** How much of "From " is held back; -1: the line cannot match any more. */
-    private int matched;
+    /** The number of bytes of "From " that are held back; -1 if the line can no longer match. */
+    private int matchedLength;
 
-    private byte last = '\n';
+    private byte lastByte = '\n';
 
     QuotingStream(OutputStream out) {
       this.out = out;
@@ -131,34 +131,34 @@ final class MboxLayout implements ArchiveWriter.Layout {
       byte[] quoted = new byte[length + length / FROM.length + 2 * FROM.length];
       int size = 0;
       for (int i = from; i < from + length; i++) {
-        last = bytes[i];
-        if (matched >= 0 && last == FROM[matched]) {
-          if (++matched == FROM.length) {
+        lastByte = bytes[i];
+        if (matchedLength >= 0 && lastByte == FROM[matchedLength]) {
+          if (++matchedLength == FROM.length) {
             quoted[size++] = '>';
             size = release(quoted, size);
           }
           continue;
         }
-        if (matched > 0 || (matched == 0 && last != '>')) {
+        if (matchedLength > 0 || (matchedLength == 0 && lastByte != '>')) {
           size = release(quoted, size);
         }
-        quoted[size++] = last;
-        matched = last == '\n' ? 0 : matched;
+        quoted[size++] = lastByte;
+        matchedLength = lastByte == '\n' ? 0 : matchedLength;
       }
       out.write(quoted, 0, size);
     }
 
     private int release(byte[] quoted, int size) {
-      System.arraycopy(FROM, 0, quoted, size, matched);
-      int end = size + matched;
-      matched = -1;
+      System.arraycopy(FROM, 0, quoted, size, matchedLength);
+      int end = size + matchedLength;
+      matchedLength = -1;
       return end;
     }
 
     @Override
     public void close() throws IOException {
-      out.write(FROM, 0, Math.max(0, matched));
-      out.write((last == '\n' ? "\n" : "\n\n").getBytes(US_ASCII));
+      out.write(FROM, 0, Math.max(0, matchedLength));
+      out.write((lastByte == '\n' ? "\n" : "\n\n").getBytes(US_ASCII));
     }
   }
 }

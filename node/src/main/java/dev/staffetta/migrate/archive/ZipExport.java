@@ -16,8 +16,8 @@ import org.apache.pekko.util.ByteString;
 
 /** Turns the frames of an export into a ZIP file of mbox files, in constant memory. */
 public final class ZipExport {
-  private final ByteArrayOutputStream written = new ByteArrayOutputStream();
-  private final ZipOutputStream zip = new ZipOutputStream(written);
+  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+  private final ZipOutputStream zip = new ZipOutputStream(buffer);
   private final ArchiveWriter writer = ArchiveWriter.mbox(this::entry);
 
   private ZipExport() {
@@ -40,11 +40,11 @@ public final class ZipExport {
     writer.write(frame);
     if (frame.type() == Frame.Type.COMPLETE) {
       zip.finish();
-    } else if (written.size() < Frame.DATA_BYTES / 4) {
+    } else if (buffer.size() < Frame.DATA_BYTES / 4) {
       return ByteString.emptyByteString();
     }
-    ByteString bytes = ByteString.fromArrayUnsafe(written.toByteArray());
-    written.reset();
+    ByteString bytes = ByteString.fromArrayUnsafe(buffer.toByteArray());
+    buffer.reset();
     return bytes;
   }
 

@@ -34,9 +34,9 @@ public final class TokenEndpoint {
     boolean isLoopback =
         InetAddresses.isUriInetAddress(host)
             && InetAddresses.forUriString(host).isLoopbackAddress();
-    boolean isPrivate =
+    boolean isSecure =
         "https".equals(url.getScheme()) || ("http".equals(url.getScheme()) && isLoopback);
-    if (host.isEmpty() || !isPrivate) {
+    if (host.isEmpty() || !isSecure) {
       throw new IllegalArgumentException("'" + url + "' is not an https URL");
     }
     this.url = url;

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides from a server's words whether a failure is worth another attempt, and waits before it.
- * One instance serves one account, on one thread.
+ * Decides from a server's error text whether a failure is worth another attempt, and waits before
+ * it. One instance serves one account, on one thread.
  */
 final class Backoff {
   private static final int MAX_SHORT_PAUSES = 3;
@@ -19,7 +19,10 @@ final class Backoff {
       Pattern.compile(
           "(?i)throttl|\\[OVERQUOTA]|rate.?limit|bandwidth limit|too many (\\w+ )?(connections|requests|commands)");
 
-  /** RFC 5530 3, and the wording of servers that send no response code. */
+  /**
+   * Matches temporary failures: the response codes of RFC 5530 3, and the wording of servers that
+   * send none.
+   */
   private static final Pattern TEMPORARY =
       Pattern.compile(
           "(?i)\\[(UNAVAILABLE|INUSE)]|try again|temporar|server (is )?(unavailable|busy)");
@@ -32,20 +35,20 @@ final class Backoff {
   private static final Pattern SUGGESTED_PAUSE =
       Pattern.compile("(?i)Backoff Time: (\\d{1,12}) milliseconds");
 
-  /** Waits. */
+  /** Blocks the calling thread for a duration. */
   interface Sleeper {
     void sleep(Duration duration) throws InterruptedException;
   }
 
   private final Sleeper sleeper;
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
 
   /** Once the long pauses did not help, the account's other folders fail without waiting. */
   private boolean hasGivenUp;
 
-  Backoff(Sleeper sleeper, Consumer<String> notices) {
+  Backoff(Sleeper sleeper, Consumer<String> noticePrinter) {
     this.sleeper = sleeper;
-    this.notices = notices;
+    this.noticePrinter = noticePrinter;
   }
 
   static boolean isThrottled(String failure) {
@@ -63,22 +66,25 @@ final class Backoff {
   /**
    * Waits after a failed command: for seconds, or longer if the server throttles.
    *
-   * @param earlier the pauses that this command has had
+   * @param previousPauses how often this command has already paused
    * @return false, without waiting, if there have been enough attempts
    */
-  boolean pause(int earlier, String failure) throws InterruptedIOException {
+  boolean pause(int previousPauses, String failure) throws InterruptedIOException {
     return isThrottled(failure)
-        ? pauseLong(earlier, failure)
-        : earlier < MAX_SHORT_PAUSES && sleep(earlier, failure);
+        ? pauseLong(previousPauses, failure)
+        : previousPauses < MAX_SHORT_PAUSES && sleep(previousPauses, failure);
   }
 
-  /** Likewise for a failure that concerns the whole account, for about a minute in all. */
-  boolean pauseLong(int earlier, String failure) throws InterruptedIOException {
-    hasGivenUp |= earlier >= MAX_LONG_PAUSES;
-    return !hasGivenUp && sleep(earlier, failure);
+  /**
+   * Like {@link #pause}, for a failure that concerns the whole account; waits about a minute in
+   * all.
+   */
+  boolean pauseLong(int previousPauses, String failure) throws InterruptedIOException {
+    hasGivenUp |= previousPauses >= MAX_LONG_PAUSES;
+    return !hasGivenUp && sleep(previousPauses, failure);
   }
 
-  private boolean sleep(int earlier, String failure) throws InterruptedIOException {
+  private boolean sleep(int previousPauses, String failure) throws InterruptedIOException {
     if (hasGivenUp) {
       return false;
     }
@@ -87,8 +93,8 @@ final class Backoff {
         suggested.find()
             ? Duration.ofMillis(
                 Math.min(Long.parseLong(suggested.group(1)), MAX_SUGGESTED_PAUSE.toMillis()))
-            : Duration.ofSeconds(1L << earlier);
-    notices.accept(failure + "; retrying in " + pause.toSeconds() + " s");
+            : Duration.ofSeconds(1L << previousPauses);
+    noticePrinter.accept(failure + "; retrying in " + pause.toSeconds() + " s");
     try {
       sleeper.sleep(pause);
       return true;

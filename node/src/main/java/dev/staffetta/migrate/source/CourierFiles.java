@@ -25,20 +25,24 @@ final class CourierFiles {
   private static final Pattern KEYWORD_LINE = Pattern.compile("([^:]+):([\\d ]*)");
   private static final Pattern UIDL_HEAD = Pattern.compile("/[123] \\d+( \\d+)?\\s*");
 
-  /** A file name, its size, its number, and in later versions a validity and a UTF-8 mark. */
+  /**
+   * Matches a line of the UIDL file: a file name, its size, its number, and in later versions a
+   * validity and a UTF-8 mark.
+   */
   private static final Pattern UIDL_LINE =
       Pattern.compile("(.+) \\d+ (\\d{1,18})(?::(\\d{1,18}))?(?::\\d+)?");
 
   private static final Pattern SIZE_LINE = Pattern.compile("(.+) \\d+");
   private static final Pattern UIDL_ESCAPED = Pattern.compile("[^!-~]|['\"+]");
-  private static final Pattern PERSONAL = Pattern.compile("(?i)INBOX(?:\\.(.+))?");
+  private static final Pattern PERSONAL_FOLDER = Pattern.compile("(?i)INBOX(?:\\.(.+))?");
 
   private CourierFiles() {}
 
   /**
-   * The keywords by base name, as Courier's README.imapkeywords describes them. A message's update
-   * file replaces its line in the list; of several, one without a number is the latest, else that
-   * with the highest. The updates are read first, since Courier moves them into the list.
+   * Reads the keywords by base name, as Courier's README.imapkeywords describes. A message's update
+   * file replaces its line in the list; among several, the unnumbered one is the latest, otherwise
+   * the one with the highest number. The updates are read first, since Courier moves them into the
+   * list.
    */
   static Map<String, List<String>> keywords(Path folder, Consumer<String> notices)
       throws IOException {
@@ -82,15 +86,15 @@ final class CourierFiles {
         isDamaged |= !line.isEmpty();
         continue;
       }
-      List<String> own = new ArrayList<>();
+      List<String> messageKeywords = new ArrayList<>();
       for (String index : Splitter.on(' ').omitEmptyStrings().split(entry.group(2))) {
         if (index.length() < 10 && Integer.parseInt(index) < names.size()) {
-          own.add(SourceText.text(names.get(Integer.parseInt(index))));
+          messageKeywords.add(SourceText.text(names.get(Integer.parseInt(index))));
         } else {
           isDamaged = true;
         }
       }
-      keywords.put(entry.group(1), own);
+      keywords.put(entry.group(1), messageKeywords);
     }
     if (isDamaged) {
       notices.accept(file + " is damaged, so some keywords may be missing");
@@ -124,7 +128,7 @@ final class CourierFiles {
     return uidls;
   }
 
-  /** A message keeps the form of the version that first listed it. */
+  /** Builds a message's UIDL in the format of the Courier version that first listed it. */
   private static String uidl(String name, Matcher entry) {
     long number = Long.parseLong(entry.group(2));
     long validity = entry.group(3) == null ? 0 : Long.parseLong(entry.group(3));
@@ -141,7 +145,7 @@ final class CourierFiles {
   static List<List<String>> subscriptions(Path file, Consumer<String> notices) throws IOException {
     List<List<String>> names = new ArrayList<>();
     for (String line : SourceFiles.lines(file)) {
-      Matcher personal = PERSONAL.matcher(line);
+      Matcher personal = PERSONAL_FOLDER.matcher(line);
       if (personal.matches()) {
         names.add(FileFolders.levels(personal.group(1) == null ? "INBOX" : personal.group(1), '.'));
       } else if (!line.isEmpty()) {

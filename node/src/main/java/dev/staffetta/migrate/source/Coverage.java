@@ -16,12 +16,13 @@ import java.util.OptionalLong;
  */
 public record Coverage(
     OptionalLong count, List<LeftOut> leftOut, List<Skipped> skipped, List<String> gaps) {
-  /** The items are all that the folder has. */
+  /** The coverage of a listing that contains every message of the folder. */
   public static final Coverage COMPLETE =
       new Coverage(OptionalLong.empty(), List.of(), List.of(), List.of());
 
   /**
-   * Messages that are left out for one reason. For {@code --expunge} the folder no longer has them.
+   * Messages that are left out for one reason. {@code --expunge} treats them as no longer in the
+   * folder.
    *
    * @param reason completes "3 messages are left out: "
    */
@@ -38,7 +39,7 @@ public record Coverage(
     return new Coverage(OptionalLong.of(messages), leftOut, skipped, gaps);
   }
 
-  /** Unchanged if {@code messages} is 0. */
+  /** Adds messages that are left out; returns this coverage unchanged if {@code messages} is 0. */
   public Coverage withLeftOut(long messages, String reason) {
     return messages == 0
         ? this
@@ -62,12 +63,15 @@ public record Coverage(
     return Math.max(0, count.orElse(0) - listed - leftOutCount() - skipped.size());
   }
 
-  /** Whether a message that is not among the {@code listed} items is known not to be wanted. */
+  /**
+   * Whether the listing is complete, so that any message not among the {@code listed} items is gone
+   * or left out on purpose.
+   */
   public boolean isComplete(int listed) {
     return unlisted(listed) == 0 && skipped.isEmpty() && gaps.isEmpty();
   }
 
-  private static <T> List<T> plus(List<T> some, List<T> more) {
-    return ImmutableList.<T>builder().addAll(some).addAll(more).build();
+  private static <T> List<T> plus(List<T> existing, List<T> more) {
+    return ImmutableList.<T>builder().addAll(existing).addAll(more).build();
   }
 }

@@ -31,7 +31,10 @@ final class DecodedFile implements Closeable {
   private static final Pattern CR_FIRST = Pattern.compile("[^\\r\\n]*+\\r++(?!\\n)");
   private static final Pattern CR_CR_LF_FIRST = Pattern.compile("[^\\r\\n]*+\\r\\r\\n");
 
-  /** By a byte order mark or the first characters. UTF-32 begins like UTF-16, so it is first. */
+  /**
+   * Patterns that detect a charset by its byte order mark or first characters. UTF-32 comes first,
+   * since it begins like UTF-16.
+   */
   private static final List<Map.Entry<String, Pattern>> WIDE_CHARSETS =
       List.of(
           Map.entry("UTF-32LE", Pattern.compile("\\xFF\\xFE\\x00\\x00")),
@@ -41,7 +44,7 @@ final class DecodedFile implements Closeable {
 
   private final List<String> repairs = new ArrayList<>();
   private InputStream in;
-  private String start = "";
+  private String firstBytes = "";
   private boolean isPlain = true;
 
   private DecodedFile(InputStream in) {
@@ -53,13 +56,15 @@ final class DecodedFile implements Closeable {
   }
 
   /**
-   * @param repairsText false: only decompress it
+   * Opens a file.
+   *
+   * @param repairsText if false, the file is only decompressed
    */
   static DecodedFile open(Path file, boolean repairsText) throws IOException {
     DecodedFile decoded = new DecodedFile(SourceFiles.open(file));
     try {
       decoded.readFrom(decoded.in);
-      if (decoded.start.startsWith(GZIP_MAGIC)) {
+      if (decoded.firstBytes.startsWith(GZIP_MAGIC)) {
         decoded.isPlain = false;
         decoded.readFrom(new StrictGzipInputStream(decoded.in));
       }
@@ -87,10 +92,10 @@ final class DecodedFile implements Closeable {
 
   /** The first few kilobytes of the stream, a character for each byte. */
   String start() {
-    return start;
+    return firstBytes;
   }
 
-  /** Whether the stream has the very bytes of the file. */
+  /** Whether the stream has exactly the bytes of the file. */
   boolean isPlain() {
     return isPlain;
   }
@@ -100,9 +105,9 @@ final class DecodedFile implements Closeable {
     return Optional.of(String.join(", and ", repairs)).filter(text -> !text.isEmpty());
   }
 
-  /** Drops the first line, which must lie within {@link #start}. */
+  /** Drops the first line, which must lie within {@link #firstBytes}. */
   void dropFirstLine() throws IOException {
-    in.skipNBytes(start.indexOf('\n') + 1L);
+    in.skipNBytes(firstBytes.indexOf('\n') + 1L);
     readFrom(in);
   }
 
@@ -113,22 +118,23 @@ final class DecodedFile implements Closeable {
 
   private void repairText() throws IOException {
     for (Map.Entry<String, Pattern> wide : WIDE_CHARSETS) {
-      if (wide.getValue().matcher(start).lookingAt()) {
+      if (wide.getValue().matcher(firstBytes).lookingAt()) {
         repairs.add("it is converted from " + wide.getKey() + " to UTF-8");
         readFrom(asUtf8(new InputStreamReader(in, Charset.forName(wide.getKey()))));
         break;
       }
     }
-    if (start.startsWith(BYTE_ORDER_MARK)) {
+    if (firstBytes.startsWith(BYTE_ORDER_MARK)) {
       isPlain = false;
       in.skipNBytes(BYTE_ORDER_MARK.length());
       readFrom(in);
     }
     boolean hasCrOnly =
-        CR_FIRST.matcher(start).lookingAt()
-            && CharMatcher.is('\r').countIn(start) > 2 * CharMatcher.is('\n').countIn(start);
-    if ((hasCrOnly || CR_CR_LF_FIRST.matcher(start).lookingAt())
-        && ForeignFormat.of(start).isEmpty()) {
+        CR_FIRST.matcher(firstBytes).lookingAt()
+            && CharMatcher.is('\r').countIn(firstBytes)
+                > 2 * CharMatcher.is('\n').countIn(firstBytes);
+    if ((hasCrOnly || CR_CR_LF_FIRST.matcher(firstBytes).lookingAt())
+        && ForeignFormat.of(firstBytes).isEmpty()) {
       repairs.add("its line ends (" + (hasCrOnly ? "CR" : "CR CR LF") + ") are converted");
       readFrom(new LfInputStream(in));
     }
@@ -138,7 +144,7 @@ final class DecodedFile implements Closeable {
   private void readFrom(InputStream next) throws IOException {
     in = new BufferedInputStream(next);
     in.mark(START_BYTES);
-    start = new String(in.readNBytes(START_BYTES), ISO_8859_1);
+    firstBytes = new String(in.readNBytes(START_BYTES), ISO_8859_1);
     in.reset();
   }
 

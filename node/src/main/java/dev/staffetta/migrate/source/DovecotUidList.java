@@ -10,7 +10,7 @@ import java.util.Optional;
  * The file {@code dovecot-uidlist} in versions 1 and 3. Courier's {@code courierimapuiddb} is like
  * version 1.
  *
- * @param uidValidity 0: the folder has no such file
+ * @param uidValidity 0 if the folder has no such file
  * @param entries by file name without its flags
  */
 record DovecotUidList(long uidValidity, long uidNext, Map<String, Entry> entries) {
@@ -18,7 +18,10 @@ record DovecotUidList(long uidValidity, long uidNext, Map<String, Entry> entries
 
   record Entry(long uid, Optional<String> uidl) {}
 
-  /** Lines that are damaged or out of order are ignored; empty if the first one is. */
+  /**
+   * Parses the file, ignoring lines that are damaged or out of order; empty if the header line is
+   * damaged.
+   */
   static Optional<DovecotUidList> parse(List<String> lines) {
     List<String> head = Splitter.on(' ').splitToList(lines.get(0));
     boolean isVersion1 = head.size() >= 3 && head.get(0).equals("1");

@@ -22,15 +22,15 @@ import java.util.function.Consumer;
 final class EmlFolder implements MailSource.ItemReader {
   private record Listed(Path file, long hash) {}
 
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
   private final Fingerprints fingerprints = new Fingerprints();
   private final Map<String, Listed> byLocation = new HashMap<>();
 
-  EmlFolder(Consumer<String> notices) {
-    this.notices = notices;
+  EmlFolder(Consumer<String> noticePrinter) {
+    this.noticePrinter = noticePrinter;
   }
 
-  /** Oldest first, as if they had arrived one by one. */
+  /** Lists the messages oldest first, as if they had arrived one by one. */
   MailSource.Listing list(List<SourceFiles.Entry> files) {
     List<Item> items = new ArrayList<>();
     List<Coverage.Skipped> skipped = new ArrayList<>();
@@ -58,7 +58,7 @@ final class EmlFolder implements MailSource.ItemReader {
     MboxStatus status = new MboxStatus("");
     HashingOutputStream hash =
         new HashingOutputStream(Hashing.murmur3_128(), OutputStream.nullOutputStream());
-    try (DecodedFile decoded = MessageFile.open(file.path(), notices)) {
+    try (DecodedFile decoded = MessageFile.open(file.path(), noticePrinter)) {
       if (!decoded.start().isEmpty() && HeaderHeuristic.score(decoded.start()) == 0) {
         throw new IOException("it does not begin with the header of a message");
       }

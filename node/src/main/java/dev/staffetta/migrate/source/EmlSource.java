@@ -20,18 +20,21 @@ public final class EmlSource implements MailSource {
   private static final Pattern EML_NAME = Pattern.compile("(?is)(?!\\._).*\\.eml(\\.gz)?");
 
   private final Path path;
-  private final String inbox;
-  private final Consumer<String> notices;
+  private final String topFolder;
+  private final Consumer<String> noticePrinter;
   private final Map<String, List<SourceFiles.Entry>> filesByFolder = new LinkedHashMap<>();
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param inbox the folder for the top directory; unless it is INBOX, the others go below it
+   * Creates the source.
+   *
+   * @param topFolder the folder for the top directory; unless it is INBOX, the other folders go
+   *     below it
    */
-  public EmlSource(Path path, String inbox, Consumer<String> notices) {
+  public EmlSource(Path path, String topFolder, Consumer<String> noticePrinter) {
     this.path = path;
-    this.inbox = inbox;
-    this.notices = notices;
+    this.topFolder = topFolder;
+    this.noticePrinter = noticePrinter;
   }
 
   @Override
@@ -49,7 +52,7 @@ public final class EmlSource implements MailSource {
       if (filesByFolder.values().stream().allMatch(List::isEmpty)) {
         throw unread.nothingFound(path + " holds no .eml file");
       }
-      unread.report(notices);
+      unread.report(noticePrinter);
       problems.addAll(unread.problems());
     } else if (SourceFiles.isFile(root)) {
       filesOf(List.of()).add(SourceFiles.entry(root));
@@ -62,7 +65,7 @@ public final class EmlSource implements MailSource {
             folders.addCounted(
                 Splitter.on('/').splitToList(name),
                 files.size(),
-                () -> new EmlFolder(notices).list(files)));
+                () -> new EmlFolder(noticePrinter).list(files)));
     return folders.all();
   }
 
@@ -114,8 +117,8 @@ public final class EmlSource implements MailSource {
 
   private List<SourceFiles.Entry> filesOf(List<String> levels) {
     String name = levels.isEmpty() ? "INBOX" : FileFolders.name(levels);
-    boolean isBelow = !levels.isEmpty() && !inbox.equals("INBOX");
+    boolean isBelow = !levels.isEmpty() && !topFolder.equals("INBOX");
     return filesByFolder.computeIfAbsent(
-        isBelow ? inbox + "/" + name : name, any -> new ArrayList<>());
+        isBelow ? topFolder + "/" + name : name, any -> new ArrayList<>());
   }
 }

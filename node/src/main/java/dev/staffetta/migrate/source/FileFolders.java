@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 final class FileFolders {
   private static final Pattern LIST_ESCAPE = Pattern.compile("\\\\(2e|2f|5c|7e)");
 
-  private final Map<String, FolderInfo> manifest = new HashMap<>();
-  private final Set<List<String>> subscribed = new LinkedHashSet<>();
+  private final Map<String, FolderInfo> manifestByPath = new HashMap<>();
+  private final Set<List<String>> subscribedNames = new LinkedHashSet<>();
   private boolean knowsSubscriptions;
   private final List<Folder> folders = new ArrayList<>();
 
@@ -39,19 +39,19 @@ final class FileFolders {
     List<Manifest.Entry> entries = SourceFiles.manifest(root);
     for (Manifest.Entry entry : entries) {
       if (entry.folder().selectable()) {
-        manifest.put(entry.path(), entry.folder());
+        manifestByPath.put(entry.path(), entry.folder());
       }
       if (entry.folder().subscribed().orElse(false)) {
-        subscribed.add(Splitter.on('/').splitToList(entry.folder().name()));
+        subscribedNames.add(Splitter.on('/').splitToList(entry.folder().name()));
       }
     }
     knowsSubscriptions = !entries.isEmpty();
   }
 
   /**
-   * Reads Dovecot's file, unless the subscriptions are known already.
+   * Reads Dovecot's subscription file, unless the subscriptions are known already.
    *
-   * @param separator of the levels in its old format
+   * @param separator the hierarchy separator in the file's old format
    */
   void readSubscriptions(Path file, char separator) throws IOException {
     if (!knowsSubscriptions && SourceFiles.isFile(file)) {
@@ -61,18 +61,18 @@ final class FileFolders {
       lines.stream()
           .skip(hasTabs ? 1 : 0)
           .filter(line -> !line.isEmpty())
-          .forEach(line -> subscribed.add(levels(line, hasTabs ? '\t' : separator)));
+          .forEach(line -> subscribedNames.add(levels(line, hasTabs ? '\t' : separator)));
     }
   }
 
-  /** Reads Courier's file, unless the subscriptions are known already. */
+  /** Reads Courier's subscription file, unless the subscriptions are known already. */
   void readCourierSubscriptions(Path file, Consumer<String> notices) throws IOException {
     if (SourceFiles.isFile(file)) {
       if (knowsSubscriptions) {
         notices.accept(file + " is left out: the file 'subscriptions' replaces it");
       } else {
         knowsSubscriptions = true;
-        subscribed.addAll(CourierFiles.subscriptions(file, notices));
+        subscribedNames.addAll(CourierFiles.subscriptions(file, notices));
       }
     }
   }
@@ -101,10 +101,12 @@ final class FileFolders {
   }
 
   /**
-   * @param path below the directory, a character for each byte
+   * Removes and returns the manifest's entry for a path.
+   *
+   * @param path relative to the directory, one character per byte
    */
   Optional<FolderInfo> exported(String path) {
-    return Optional.ofNullable(manifest.remove(SourceText.text(path)));
+    return Optional.ofNullable(manifestByPath.remove(SourceText.text(path)));
   }
 
   void add(
@@ -115,7 +117,7 @@ final class FileFolders {
         new Folder(
             name,
             exported.flatMap(FolderInfo::use),
-            Optional.of(subscribed.remove(name)).filter(isListed -> knowsSubscriptions),
+            Optional.of(subscribedNames.remove(name)).filter(isListed -> knowsSubscriptions),
             weight,
             Optional.of(opener)));
   }
@@ -148,14 +150,17 @@ final class FileFolders {
     return folders.isEmpty();
   }
 
-  /** Also those that the manifest lists in vain, and subscriptions without a folder. */
+  /**
+   * All folders, including those that the manifest lists but are missing, and subscriptions without
+   * a folder.
+   */
   List<Folder> all() {
-    manifest.forEach(
+    manifestByPath.forEach(
         (path, folder) ->
             addUnreadable(
                 Splitter.on('/').splitToList(folder.name()),
                 new IOException("'" + path + "' is missing from the export")));
-    subscribed.forEach(
+    subscribedNames.forEach(
         name ->
             folders.add(
                 new Folder(name, Optional.empty(), Optional.of(true), 0, Optional.empty())));

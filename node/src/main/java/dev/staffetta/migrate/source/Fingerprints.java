@@ -9,15 +9,17 @@ import java.util.Map;
  * The cluster stores them, so the function must never change.
  */
 final class Fingerprints {
-  private final Map<Long, Integer> copies = new HashMap<>();
+  private final Map<Long, Integer> copiesByIdentity = new HashMap<>();
 
   /** The fingerprint of the next message with this identity. */
   long next(long identity) {
-    return of(identity, copies.merge(identity, 1, Integer::sum));
+    return of(identity, copiesByIdentity.merge(identity, 1, Integer::sum));
   }
 
   /**
-   * @param copy counts from 1
+   * Computes a fingerprint.
+   *
+   * @param copy the number of this copy among equal messages, from 1
    */
   static long of(long identity, int copy) {
     return Hashing.murmur3_128().newHasher().putLong(identity).putInt(copy).hash().asLong();

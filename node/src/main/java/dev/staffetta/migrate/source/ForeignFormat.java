@@ -35,7 +35,9 @@ enum ForeignFormat {
   }
 
   /**
-   * @param start of the file, a character for each byte
+   * Detects a format by its magic bytes.
+   *
+   * @param start the file's first bytes, one character per byte
    */
   static Optional<ForeignFormat> of(String start) {
     return Arrays.stream(values()).filter(one -> one.magic.matcher(start).lookingAt()).findFirst();

@@ -17,7 +17,7 @@ public enum GmailLabel {
   /** A tab of the inbox, such as Promotions. */
   CATEGORY;
 
-  /** As the command line spells it. */
+  /** The name as it is spelled on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -31,21 +31,23 @@ final class GmailLabelParser {
   /** Takeout writes the keywords of IMAP clients as labels with this prefix. */
   private static final String KEYWORD_PREFIX = "IMAP_";
 
-  private static final Splitter WORDS = Splitter.onPattern("[\\s\\xA0:\\x{FF1A}_]");
+  private static final Splitter WORD_SPLITTER = Splitter.onPattern("[\\s\\xA0:\\x{FF1A}_]");
 
-  private static final Set<GmailLabel> PLACES =
+  private static final Set<GmailLabel> FOLDER_LABELS =
       Set.of(GmailLabel.INBOX, GmailLabel.SENT, GmailLabel.ARCHIVED);
 
   private static final List<Language> LANGUAGES = readLanguages();
   private static final Language ENGLISH = LANGUAGES.get(0);
 
   /**
+   * Gmail's own labels in one language.
+   *
    * @param meanings by {@link #key}
    */
   private record Language(Map<String, GmailLabel> meanings) {
     Optional<GmailLabel> meaning(String label) {
       String key = key(label);
-      String word = WORDS.split(key).iterator().next();
+      String word = WORD_SPLITTER.split(key).iterator().next();
       return word.length() < key.length() && meanings.get(word) == GmailLabel.CATEGORY
           ? Optional.of(GmailLabel.CATEGORY)
           : Optional.ofNullable(meanings.get(key)).filter(one -> one != GmailLabel.CATEGORY);
@@ -56,26 +58,31 @@ final class GmailLabelParser {
     }
   }
 
-  private final Map<String, GmailLabel> given = new HashMap<>();
-  private final Map<String, MessageLabels> cache = new HashMap<>();
+  private final Map<String, GmailLabel> operatorMeanings = new HashMap<>();
+  private final Map<String, MessageLabels> labelsByField = new HashMap<>();
 
   /**
-   * @param meanings of labels, as the operator gave them
+   * Creates the parser.
+   *
+   * @param meanings the label meanings that the operator specified
    */
   GmailLabelParser(Map<String, GmailLabel> meanings) {
-    meanings.forEach((label, meaning) -> given.put(key(label), meaning));
+    meanings.forEach((label, meaning) -> operatorMeanings.put(key(label), meaning));
   }
 
   /** Whether the operator has named the label of unread messages. */
   boolean isUnreadGiven() {
-    return given.containsValue(GmailLabel.UNREAD);
+    return operatorMeanings.containsValue(GmailLabel.UNREAD);
   }
 
   /**
-   * @param field unfolded, a character for each byte
+   * Parses a field value.
+   *
+   * @param field unfolded, one character per byte
    */
   MessageLabels parse(String field) {
-    return cache.computeIfAbsent(field, any -> interpret(split(EncodedWords.decode(field))));
+    return labelsByField.computeIfAbsent(
+        field, any -> interpret(split(EncodedWords.decode(field))));
   }
 
   private static List<String> split(String text) {
@@ -96,7 +103,7 @@ final class GmailLabelParser {
     List<String> keywords = new ArrayList<>();
     for (String label : labels) {
       Optional<GmailLabel> meaning =
-          Optional.ofNullable(given.get(key(label)))
+          Optional.ofNullable(operatorMeanings.get(key(label)))
               .or(() -> language.meaning(label))
               .or(() -> ENGLISH.meaning(label));
       meaning.ifPresent(system::add);
@@ -109,10 +116,13 @@ final class GmailLabelParser {
       }
     }
     return new MessageLabels(
-        system, custom, keywords, language.equals(ENGLISH) && hasEnglishPlace(labels));
+        system, custom, keywords, language.equals(ENGLISH) && hasEnglishFolderLabel(labels));
   }
 
-  /** The one that knows most of the labels, so that a user's own "Papierkorb" is not the trash. */
+  /**
+   * Picks the language that recognizes the most labels, so that a user's own "Papierkorb" label is
+   * not mistaken for the trash.
+   */
   private static Language languageOf(List<String> labels) {
     Language best = ENGLISH;
     long bestCount = ENGLISH.count(labels);
@@ -126,8 +136,10 @@ final class GmailLabelParser {
     return best;
   }
 
-  private static boolean hasEnglishPlace(List<String> labels) {
-    return labels.stream().flatMap(one -> ENGLISH.meaning(one).stream()).anyMatch(PLACES::contains);
+  private static boolean hasEnglishFolderLabel(List<String> labels) {
+    return labels.stream()
+        .flatMap(one -> ENGLISH.meaning(one).stream())
+        .anyMatch(FOLDER_LABELS::contains);
   }
 
   private static String key(String label) {

@@ -10,17 +10,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The labels of a Gmail account's messages, which IMAP shows as folders, as keywords. */
+/** Maps the labels of a Gmail account's messages, which IMAP shows as folders, to keywords. */
 final class GmailLabels {
-  /** By X-GM-MSGID. */
-  private final SetMultimap<Long, Label> labels = HashMultimap.create(16, 2);
+  /** Each message's labels, by X-GM-MSGID. */
+  private final SetMultimap<Long, Label> labelsByMessageId = HashMultimap.create(16, 2);
 
   private record Label(String folder, String keyword) {}
 
   /**
-   * Lists the folders that are labels of the user, and Important.
+   * Reads the folders that are the user's labels, and Important.
    *
-   * @param problems takes the reasons why labels may be missing
+   * @param problems receives the reasons why labels may be missing
    */
   GmailLabels(
       ImapConnection connection, List<ImapFolderList.Entry> folders, Consumer<String> problems) {
@@ -30,14 +30,14 @@ final class GmailLabels {
         continue;
       }
       String name = String.join("/", folder.levels());
-      // RFC 8457 2.
+      // $Important is defined in RFC 8457 2.
       Label label =
           new Label(folder.raw(), isImportant ? "$Important" : MessageLabels.keyword(name));
       try {
         ImapMessageList list = ImapMessageList.read(connection, folder.raw(), Identity.GMAIL);
         list.entries().values().stream()
             .filter(entry -> entry.name() != 0)
-            .forEach(entry -> labels.put(entry.name(), label));
+            .forEach(entry -> labelsByMessageId.put(entry.name(), label));
       } catch (IOException e) {
         problems.accept("the label '" + name + "' cannot be read: " + SourceText.reason(e));
       }
@@ -46,7 +46,7 @@ final class GmailLabels {
 
   /** A message's labels, except the one of the folder that it is read from. */
   Set<String> keywords(long messageId, String folder) {
-    return labels.get(messageId).stream()
+    return labelsByMessageId.get(messageId).stream()
         .filter(label -> !label.folder().equals(folder))
         .map(Label::keyword)
         .collect(Collectors.toSet());

@@ -42,7 +42,7 @@ final class HeaderCapture extends OutputStream {
 
               @Override
               public void skip(MailSource.Item item, String reason) {
-                // It is reported when the message itself is read.
+                // The failure is reported when the message itself is read.
               }
             });
   }
@@ -69,7 +69,7 @@ final class HeaderCapture extends OutputStream {
     return UIDL.matcher(text).results().map(field -> field.group(1)).findFirst();
   }
 
-  /** Ignores white space and 8-bit bytes, which servers change. */
+  /** Hashes the header without status fields, white space and 8-bit bytes, which servers change. */
   long hash() {
     String plain =
         NOT_ALPHANUMERIC.matcher(STATUS_FIELD.matcher(text).replaceAll("")).replaceAll("");

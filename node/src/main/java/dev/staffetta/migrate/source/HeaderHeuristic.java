@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tells the header of a message (RFC 5322 2.2) from other text that has colons. */
+/** Distinguishes the header of a message (RFC 5322 2.2) from other text that has colons. */
 final class HeaderHeuristic {
   /** The highest score. */
   static final int CERTAIN = 3;

@@ -16,13 +16,13 @@ final class ImapConnection implements Closeable {
     T run(ImapSourceSession session) throws IOException;
   }
 
-  private record OpenFolder(String raw, long uidValidity) {}
+  private record OpenFolder(String rawName, long uidValidity) {}
 
   private final RemoteServer server;
   private final RemoteLogin login;
   private final Backoff backoff;
   private Optional<ImapSourceSession> session = Optional.empty();
-  private Optional<OpenFolder> folder = Optional.empty();
+  private Optional<OpenFolder> openFolder = Optional.empty();
   private boolean hasLoggedIn;
 
   ImapConnection(RemoteServer server, RemoteLogin login, Backoff backoff) {
@@ -36,19 +36,19 @@ final class ImapConnection implements Closeable {
   }
 
   /** Opens a folder read-only, for all later commands. */
-  ImapSourceSession.Counters examine(String raw) throws IOException {
-    folder = Optional.empty();
-    ImapSourceSession.Counters counters = retrying(current -> current.examine(raw));
+  ImapSourceSession.Counters examine(String rawName) throws IOException {
+    openFolder = Optional.empty();
+    ImapSourceSession.Counters counters = retrying(current -> current.examine(rawName));
     if (counters.uidValidity() < 1 || counters.uidValidity() > FolderInfo.MAX_UID) {
       throw new IOException(server + " gave it no valid UIDVALIDITY");
     }
-    folder = Optional.of(new OpenFolder(raw, counters.uidValidity()));
+    openFolder = Optional.of(new OpenFolder(rawName, counters.uidValidity()));
     return counters;
   }
 
   /** Leaves the open folder, so that commands about others do not depend on it. */
   void leaveFolder() {
-    folder = Optional.empty();
+    openFolder = Optional.empty();
   }
 
   /** Runs a step, and repeats it after a lost connection or a temporary refusal. */
@@ -83,7 +83,7 @@ final class ImapConnection implements Closeable {
       } catch (IOException e) {
         close();
         String answer = answerOf(e);
-        // At first, a connection that fails is more likely a wrong option than an outage.
+        // Before the first login, a failed connection is more likely a wrong option than an outage.
         boolean isTemporary =
             Backoff.isTemporary(answer) || (hasLoggedIn && !(e instanceof RefusedException));
         if (!isTemporary || !backoff.pauseLong(pauses, answer)) {
@@ -98,8 +98,9 @@ final class ImapConnection implements Closeable {
     ImapSourceSession opened = ImapSourceSession.open(server, login);
     session = Optional.of(opened);
     hasLoggedIn = true;
-    if (folder.isPresent()
-        && opened.examine(folder.get().raw()).uidValidity() != folder.get().uidValidity()) {
+    if (openFolder.isPresent()
+        && opened.examine(openFolder.get().rawName()).uidValidity()
+            != openFolder.get().uidValidity()) {
       throw new RefusedException(
           "its UIDVALIDITY on " + server + " changed during the import; run it again", "");
     }

@@ -15,15 +15,18 @@ import java.util.regex.Pattern;
 
 /** Lists the personal folders of an account on an IMAP server. */
 final class ImapFolderList {
-  /** Only as a response code: Gmail appends "[THROTTLED]" to the text of complete answers. */
-  private static final Pattern PARTIAL =
+  /**
+   * Matches response codes that mark an incomplete list. It applies only at the start of the text,
+   * since Gmail appends "[THROTTLED]" to complete responses.
+   */
+  private static final Pattern PARTIAL_RESULT =
       Pattern.compile("(?i)\\[(MESSAGELIMIT|LIMIT|THROTTLED|UNAVAILABLE)[ \\]]");
 
   /**
    * A folder, or a subscribed name.
    *
    * @param raw its name in commands
-   * @param subscribed empty: the server does not say
+   * @param subscribed empty if the server does not say
    */
   record Entry(
       String raw,
@@ -48,16 +51,21 @@ final class ImapFolderList {
   private record Listed(String raw, String delimiter, ImapValue attributes) {}
 
   private final ImapConnection connection;
-  private final Consumer<String> notices;
-  private final Consumer<String> problems;
+  private final Consumer<String> noticePrinter;
+  private final Consumer<String> problemCollector;
 
   /**
-   * @param problems takes the reasons why folders may be missing
+   * Creates the lister.
+   *
+   * @param problemCollector receives the reasons why folders may be missing
    */
-  ImapFolderList(ImapConnection connection, Consumer<String> notices, Consumer<String> problems) {
+  ImapFolderList(
+      ImapConnection connection,
+      Consumer<String> noticePrinter,
+      Consumer<String> problemCollector) {
     this.connection = connection;
-    this.notices = notices;
-    this.problems = problems;
+    this.noticePrinter = noticePrinter;
+    this.problemCollector = problemCollector;
   }
 
   List<Entry> read() throws IOException {
@@ -65,7 +73,7 @@ final class ImapFolderList {
     Map<String, Listed> listed = listAll(namespace);
     Map<String, Listed> subscribed = new TreeMap<>();
     Optional<String> refusal = list("LSUB \"\" \"*\"", subscribed);
-    refusal.ifPresent(why -> notices.accept("subscriptions cannot be read: " + why));
+    refusal.ifPresent(reason -> noticePrinter.accept("subscriptions cannot be read: " + reason));
     Map<String, Listed> names = new TreeMap<>(subscribed);
     names.putAll(listed);
     List<Entry> entries = new ArrayList<>();
@@ -75,7 +83,7 @@ final class ImapFolderList {
           !name.attributes().contains("\\Noselect") && !name.attributes().contains("\\NonExistent");
       if (isShared(name.raw(), namespace)) {
         if (isListed && mayHaveMail) {
-          notices.accept(
+          noticePrinter.accept(
               "the shared folder '" + SourceText.folderName(name.raw()) + "' is left out");
         }
         continue;
@@ -135,7 +143,7 @@ final class ImapFolderList {
         listBelow(prefix, listed);
         // RFC 9051 7.3.1 allows this where the user has no access to the children.
         if (!hasNameBelow(listed, prefix)) {
-          notices.accept(
+          noticePrinter.accept(
               "the server says that '"
                   + SourceText.folderName(parent.raw())
                   + "' has subfolders, but lists none");
@@ -153,10 +161,12 @@ final class ImapFolderList {
     ImapSourceSession session = connection.session();
     String options =
         session.has("SPECIAL-USE") && session.has("LIST-EXTENDED") ? " RETURN (SPECIAL-USE)" : "";
-    String where = prefix.isEmpty() ? "" : " below '" + SourceText.folderName(prefix) + "'";
+    String locationText = prefix.isEmpty() ? "" : " below '" + SourceText.folderName(prefix) + "'";
     list("LIST \"\" " + ImapValue.quote(prefix + "*") + options, listed)
         .ifPresent(
-            why -> problems.accept("the list of folders" + where + " is incomplete: " + why));
+            reason ->
+                problemCollector.accept(
+                    "the list of folders" + locationText + " is incomplete: " + reason));
   }
 
   /** INBOX may be spelled in any case, also as a parent: Yahoo writes "Inbox". */
@@ -167,7 +177,10 @@ final class ImapFolderList {
         .anyMatch(name -> name.regionMatches(ignoresCase, 0, prefix, 0, prefix.length()));
   }
 
-  /** Adds the names that a LIST or LSUB returns. Returns the server's words if they are not all. */
+  /**
+   * Adds the names that a LIST or LSUB returns. Returns the server's explanation if the list is
+   * incomplete.
+   */
   private Optional<String> list(String command, Map<String, Listed> names) throws IOException {
     String verb = command.substring(0, 4);
     try {
@@ -187,11 +200,13 @@ final class ImapFolderList {
                         Listed name = listed(value);
                         names.put(name.raw(), name);
                       } else if (value.get(1).is("NO")
-                          || PARTIAL.matcher(ImapSourceSession.textOf(response)).lookingAt()) {
+                          || PARTIAL_RESULT
+                              .matcher(ImapSourceSession.textOf(response))
+                              .lookingAt()) {
                         remarks.add(ImapSourceSession.textOf(response));
                       }
                     });
-            return PARTIAL.matcher(answer).lookingAt()
+            return PARTIAL_RESULT.matcher(answer).lookingAt()
                 ? Optional.of(answer)
                 : remarks.stream().filter(text -> !text.startsWith("[ALERT]")).findFirst();
           });

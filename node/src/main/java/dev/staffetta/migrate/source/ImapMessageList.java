@@ -32,13 +32,13 @@ import java.util.stream.Collectors;
  * causes it is found.
  */
 final class ImapMessageList {
-  /** The folder may change while it is listed. */
+  /** How often a folder is listed at most; it may change while it is listed. */
   private static final int MAX_LISTINGS = 3;
 
-  /** Halving reaches a single UID within 32 refusals. */
+  /** Halving the UID range reaches a single UID within 32 refusals. */
   private static final int MAX_REFUSALS_IN_A_ROW = 40;
 
-  private static final Pattern PARTIAL = Pattern.compile("(?i)\\[(MESSAGE)?LIMIT[ \\]]");
+  private static final Pattern PARTIAL_RESULT = Pattern.compile("(?i)\\[(MESSAGE)?LIMIT[ \\]]");
 
   private static final DateTimeFormatter INTERNAL_DATE =
       new DateTimeFormatterBuilder()
@@ -61,9 +61,10 @@ final class ImapMessageList {
   }
 
   /**
-   * What the server said of a message. It may spread that over several responses.
+   * The FETCH data of a message, which may be spread over several responses.
    *
-   * @param name identifies it together with its date and size; 0: unknown
+   * @param name a Gmail message id or Message-ID hash, which identifies the message together with
+   *     its date and size; 0 if unknown
    */
   record Entry(Optional<Instant> date, Optional<Set<String>> flags, OptionalLong size, long name) {
     Entry updatedBy(Entry later) {
@@ -78,33 +79,33 @@ final class ImapMessageList {
   private final ImapConnection connection;
   private final Identity identity;
   private final Counters counters;
-  private final OptionalLong status;
-  private final NavigableMap<Long, Entry> entries = new TreeMap<>();
-  private final List<Coverage.Skipped> refused = new ArrayList<>();
+  private final OptionalLong statusCount;
+  private final NavigableMap<Long, Entry> entriesByUid = new TreeMap<>();
+  private final List<Coverage.Skipped> refusedMessages = new ArrayList<>();
   private final List<String> gaps = new ArrayList<>();
-  private long announced;
+  private long announcedCount;
   private int refusalsInARow;
 
-  // Of the FETCH under way.
+  // The lowest UID returned so far by the current FETCH.
   private long lowestFetched;
   private boolean isPartial;
 
-  private ImapMessageList(ImapConnection connection, String raw, Identity identity)
+  private ImapMessageList(ImapConnection connection, String rawName, Identity identity)
       throws IOException {
     this.connection = connection;
     this.identity = identity;
     connection.leaveFolder();
-    this.status = connection.retrying(session -> session.count(raw));
-    this.counters = connection.examine(raw);
+    this.statusCount = connection.retrying(session -> session.count(rawName));
+    this.counters = connection.examine(rawName);
   }
 
   /** Opens a folder and lists it. */
-  static ImapMessageList read(ImapConnection connection, String raw, Identity identity)
+  static ImapMessageList read(ImapConnection connection, String rawName, Identity identity)
       throws IOException {
     for (int listings = 1; ; listings++) {
-      ImapMessageList list = new ImapMessageList(connection, raw, identity);
+      ImapMessageList list = new ImapMessageList(connection, rawName, identity);
       list.fetchAll();
-      if (!list.isShort() || !list.gaps.isEmpty() || listings == MAX_LISTINGS) {
+      if (!list.isMissingMessages() || !list.gaps.isEmpty() || listings == MAX_LISTINGS) {
         return list;
       }
     }
@@ -114,12 +115,15 @@ final class ImapMessageList {
     return counters;
   }
 
-  /** By UID. */
+  /** The messages by UID. */
   NavigableMap<Long, Entry> entries() {
-    return entries;
+    return entriesByUid;
   }
 
-  /** The same in each folder that shows the message; 0 if that cannot be told. */
+  /**
+   * A fingerprint that is the same in every folder that shows the message; 0 if it cannot be
+   * determined.
+   */
   long fingerprint(Entry entry) {
     return identity != Identity.HEADER || entry.name() == 0
         ? entry.name()
@@ -133,18 +137,22 @@ final class ImapMessageList {
   }
 
   Coverage coverage() {
-    return Coverage.COMPLETE.withCount(count()).withSkipped(refused).withGaps(gaps);
+    return Coverage.COMPLETE.withCount(count()).withSkipped(refusedMessages).withGaps(gaps);
   }
 
-  /** Messages that arrived after EXAMINE must not make up for older ones that are missing. */
+  /**
+   * The expected number of messages. Those that arrived after EXAMINE must not make up for older
+   * ones that are missing.
+   */
   private long count() {
     long exists = counters.exists().orElse(0);
-    long arrived = counters.uidNext() == 0 ? 0 : entries.tailMap(counters.uidNext()).size();
-    return Math.max(status.orElse(0), exists + Math.min(arrived, Math.max(0, announced - exists)));
+    long arrived = counters.uidNext() == 0 ? 0 : entriesByUid.tailMap(counters.uidNext()).size();
+    return Math.max(
+        statusCount.orElse(0), exists + Math.min(arrived, Math.max(0, announcedCount - exists)));
   }
 
-  private boolean isShort() {
-    return entries.size() + refused.size() < count();
+  private boolean isMissingMessages() {
+    return entriesByUid.size() + refusedMessages.size() < count();
   }
 
   private void fetchAll() throws IOException {
@@ -152,18 +160,22 @@ final class ImapMessageList {
       return;
     }
     fetch(1, FolderInfo.MAX_UID);
-    for (int known = 0; isShort() && gaps.isEmpty() && entries.size() > known; ) {
-      known = entries.size();
-      fetch(1, entries.firstKey() - 1);
-      fetch(entries.lastKey() + 1, FolderInfo.MAX_UID);
+    for (int known = 0; isMissingMessages() && gaps.isEmpty() && entriesByUid.size() > known; ) {
+      known = entriesByUid.size();
+      fetch(1, entriesByUid.firstKey() - 1);
+      fetch(entriesByUid.lastKey() + 1, FolderInfo.MAX_UID);
     }
-    if (counters.exists().isEmpty() && status.isEmpty()) {
+    if (counters.exists().isEmpty() && statusCount.isEmpty()) {
       gaps.add(connection + " does not say how many messages it has");
     }
     ImapSourceSession session = connection.session();
     long limit = session.messageLimit().orElse(Long.MAX_VALUE);
-    boolean mayBeCut = session.has("UIDONLY") ? entries.size() >= limit : entries.size() == limit;
-    if (mayBeCut && !session.isUidOnly() && !isShort() && entries.firstKey() > 1) {
+    boolean mayBeTruncated =
+        session.has("UIDONLY") ? entriesByUid.size() >= limit : entriesByUid.size() == limit;
+    if (mayBeTruncated
+        && !session.isUidOnly()
+        && !isMissingMessages()
+        && entriesByUid.firstKey() > 1) {
       gaps.add(
           connection
               + " may hide older messages: it has a MESSAGELIMIT of "
@@ -192,22 +204,23 @@ final class ImapMessageList {
   private void narrow(long from, long to, String refusal) throws IOException {
     long last =
         Math.min(to, counters.uidNext() > 0 ? counters.uidNext() - 1 : FolderInfo.MAX_UID - 1);
-    if (counters.exists().isPresent() && !isShort()) {
+    if (counters.exists().isPresent() && !isMissingMessages()) {
       return;
     }
     if (refusalsInARow >= MAX_REFUSALS_IN_A_ROW || (refusalsInARow == 0 && from >= last)) {
-      refused.clear();
+      refusedMessages.clear();
       gaps.add(connection + " refused to list its messages: " + refusal);
     } else if (from < last) {
       long middle = (from + last) / 2;
       fetch(from, middle);
       fetch(middle + 1, last);
-    } else if (from == last && !entries.containsKey(from)) {
-      refused.add(new Coverage.Skipped("UID " + from, "the server cannot list it: " + refusal));
+    } else if (from == last && !entriesByUid.containsKey(from)) {
+      refusedMessages.add(
+          new Coverage.Skipped("UID " + from, "the server cannot list it: " + refusal));
     }
   }
 
-  /** Returns the server's words if it refuses. */
+  /** Runs one FETCH. Returns the server's error text if it refuses. */
   private Optional<String> fetchOnce(long from, long to) throws IOException {
     boolean isOpenEnded = to == FolderInfo.MAX_UID;
     String command =
@@ -235,13 +248,13 @@ final class ImapMessageList {
                   || Backoff.hasSessionEnded(answer)
                   || (Backoff.isTemporary(answer)
                       && !isHalving
-                      && !PARTIAL.matcher(answer).find())) {
+                      && !PARTIAL_RESULT.matcher(answer).find())) {
                 throw e;
               }
               refusal = Optional.of(answer);
             }
-            isPartial |= PARTIAL.matcher(answer).lookingAt();
-            announced = Math.max(announced, session.counters().exists().orElse(0));
+            isPartial |= PARTIAL_RESULT.matcher(answer).lookingAt();
+            announcedCount = Math.max(announcedCount, session.counters().exists().orElse(0));
             return refusal;
           });
     } catch (RefusedException e) {
@@ -258,7 +271,7 @@ final class ImapMessageList {
     ImapValue value = ImapValue.parse(response);
     long uid = value.fetchedUid();
     if (uid == 0) {
-      isPartial |= PARTIAL.matcher(ImapSourceSession.textOf(response)).lookingAt();
+      isPartial |= PARTIAL_RESULT.matcher(ImapSourceSession.textOf(response)).lookingAt();
       return;
     }
     ImapValue fields = value.get(3);
@@ -272,8 +285,8 @@ final class ImapMessageList {
                 ? OptionalLong.empty()
                 : OptionalLong.of(SourceText.number(fields.get("RFC822.SIZE").text())),
             name(fields));
-    entries.merge(uid, entry, Entry::updatedBy);
-    // An unsolicited FETCH has only flags, and says nothing of how far the server has come.
+    entriesByUid.merge(uid, entry, Entry::updatedBy);
+    // An unsolicited FETCH has only flags, and says nothing about the command's progress.
     if (uid >= from && (entry.date().isPresent() || entry.size().isPresent())) {
       lowestFetched = Math.min(lowestFetched, uid);
     }

@@ -27,55 +27,68 @@ import java.util.stream.Collectors;
 final class ImapMessageReader implements MailSource.ItemReader {
   private static final int MESSAGES_PER_COMMAND = 256;
 
-  /** After so many messages in a row, the cause of a lost connection is hardly in the messages. */
+  /**
+   * After this many consecutive messages lose the connection, the messages are unlikely to be the
+   * cause.
+   */
   private static final int MAX_LOST_IN_A_ROW = 25;
 
   private static final int MAX_PLACEHOLDER_BYTES = 16 * 1024;
-  private static final Pattern PLACEHOLDER =
+  private static final Pattern EXCHANGE_PLACEHOLDER =
       Pattern.compile("\\A(?:.+\\r\\n){0,30}?Subject: Retrieval using the IMAP4 protocol failed");
 
   private final ImapConnection connection;
-  private final Map<Long, ImapMessageList.Entry> listed;
-  private final Consumer<String> notices;
-
-  /** Becomes 1 if the server names a message's UID only after its content, or changes the order. */
-  private int maxCount = MESSAGES_PER_COMMAND;
-
-  private long shortCount;
-  private String firstShort = "";
+  private final Map<Long, ImapMessageList.Entry> listedByUid;
+  private final Consumer<String> noticePrinter;
 
   /**
+   * The maximum number of messages per FETCH. Drops to 1 if the server sends a UID only after the
+   * content, or reorders messages.
+   */
+  private int maxMessagesPerFetch = MESSAGES_PER_COMMAND;
+
+  private long shortMessageCount;
+  private String firstShortLocation = "";
+
+  /**
+   * Creates the reader.
+   *
    * @param connection has the folder open
-   * @param listed by UID
+   * @param listedByUid the folder's messages by UID
    */
   ImapMessageReader(
       ImapConnection connection,
-      Map<Long, ImapMessageList.Entry> listed,
-      Consumer<String> notices) {
+      Map<Long, ImapMessageList.Entry> listedByUid,
+      Consumer<String> noticePrinter) {
     this.connection = connection;
-    this.listed = listed;
-    this.notices = notices;
+    this.listedByUid = listedByUid;
+    this.noticePrinter = noticePrinter;
   }
 
   @Override
   public void read(List<Item> items, boolean headerOnly, ItemSink sink) throws IOException {
-    maxCount = (int) Math.min(maxCount, connection.session().messageLimit().orElse(maxCount));
-    int count = maxCount;
-    // Only a message that arrives resets these, so a run of broken ones is waited for once.
+    maxMessagesPerFetch =
+        (int)
+            Math.min(
+                maxMessagesPerFetch,
+                connection.session().messageLimit().orElse(maxMessagesPerFetch));
+    int count = maxMessagesPerFetch;
+    // Only a successful fetch resets these counters, so a run of broken messages is waited for only
+    // once.
     int pauses = 0;
     int lostInARow = 0;
     boolean isRepeated = false;
     for (int next = 0; next < items.size(); ) {
       Fetch fetch = new Fetch(ascending(items, next, count), headerOnly, sink);
       fetch.run(connection.session());
-      int arrived = fetch.asked - fetch.pending.size();
+      int arrived = fetch.requestedCount - fetch.pending.size();
       next += arrived;
       if (arrived > 0) {
         pauses = 0;
         lostInARow = 0;
         isRepeated = false;
       }
-      count = fetch.pending.isEmpty() ? Math.min(2 * count, maxCount) : 1;
+      count = fetch.pending.isEmpty() ? Math.min(2 * count, maxMessagesPerFetch) : 1;
       if (fetch.pending.isEmpty()) {
         continue;
       }
@@ -83,15 +96,15 @@ final class ImapMessageReader implements MailSource.ItemReader {
         if (!connection.backoff().pause(pauses++, fetch.failure)) {
           throw new IOException(fetch.failure + "; run the import again later");
         }
-      } else if (fetch.asked == 1 && !isRepeated) {
+      } else if (fetch.requestedCount == 1 && !isRepeated) {
         isRepeated = true;
-      } else if (fetch.asked == 1) {
-        boolean mayPass = fetch.isLost || Backoff.isTemporary(fetch.failure);
-        if (mayPass && connection.backoff().pause(pauses, fetch.failure)) {
+      } else if (fetch.requestedCount == 1) {
+        boolean mayBeTemporary = fetch.isConnectionLost || Backoff.isTemporary(fetch.failure);
+        if (mayBeTemporary && connection.backoff().pause(pauses, fetch.failure)) {
           pauses++;
           continue;
         }
-        if (fetch.isLost && ++lostInARow == MAX_LOST_IN_A_ROW) {
+        if (fetch.isConnectionLost && ++lostInARow == MAX_LOST_IN_A_ROW) {
           throw new IOException(fetch.failure);
         }
         sink.skip(items.get(next++), fetch.failure);
@@ -103,35 +116,35 @@ final class ImapMessageReader implements MailSource.ItemReader {
 
   /** Exchange estimates sizes, so a difference does not prove that something is missing. */
   private void reportShortMessages() {
-    if (shortCount > 0) {
-      notices.accept(
-          (shortCount == 1 ? "1 message is" : shortCount + " messages are")
+    if (shortMessageCount > 0) {
+      noticePrinter.accept(
+          (shortMessageCount == 1 ? "1 message is" : shortMessageCount + " messages are")
               + " shorter than the server's RFC822.SIZE, which may be an estimate; the first is "
-              + firstShort);
-      shortCount = 0;
+              + firstShortLocation);
+      shortMessageCount = 0;
     }
   }
 
   private static Deque<Item> ascending(List<Item> items, int from, int count) {
-    Deque<Item> some = new ArrayDeque<>();
+    Deque<Item> batch = new ArrayDeque<>();
     for (Item item : items.subList(from, Math.min(items.size(), from + count))) {
-      if (!some.isEmpty() && item.original().uid() < some.getLast().original().uid()) {
+      if (!batch.isEmpty() && item.original().uid() < batch.getLast().original().uid()) {
         break;
       }
-      some.add(item);
+      batch.add(item);
     }
-    return some;
+    return batch;
   }
 
-  /** One command. It takes the messages that arrive in order out of {@code pending}. */
+  /** One FETCH command. It removes messages from {@code pending} as they arrive in order. */
   private final class Fetch {
     private final Deque<Item> pending;
-    private final int asked;
+    private final int requestedCount;
     private final boolean headerOnly;
     private final ItemSink sink;
     private boolean isExchange;
     private boolean wasOvertaken;
-    private boolean isLost;
+    private boolean isConnectionLost;
 
     /** Why the first of the pending messages did not arrive. */
     private String failure =
@@ -139,7 +152,7 @@ final class ImapMessageReader implements MailSource.ItemReader {
 
     Fetch(Deque<Item> pending, boolean headerOnly, ItemSink sink) {
       this.pending = pending;
-      this.asked = pending.size();
+      this.requestedCount = pending.size();
       this.headerOnly = headerOnly;
       this.sink = sink;
     }
@@ -150,13 +163,13 @@ final class ImapMessageReader implements MailSource.ItemReader {
         exchange(session);
       } catch (IOException lost) {
         failure = SourceText.reason(lost);
-        isLost = true;
+        isConnectionLost = true;
       } catch (RuntimeException sinkFailed) {
         // The session has responses pending.
         connection.close();
         throw sinkFailed;
       }
-      if (isLost) {
+      if (isConnectionLost) {
         connection.close();
       }
     }
@@ -175,7 +188,7 @@ final class ImapMessageReader implements MailSource.ItemReader {
           String answer = ImapSourceSession.textOf(response);
           if (!value.get(1).is("OK") || Backoff.isThrottled(answer)) {
             failure = "the server cannot read it: " + answer;
-            isLost = Backoff.hasSessionEnded(answer);
+            isConnectionLost = Backoff.hasSessionEnded(answer);
           }
           return;
         }
@@ -191,16 +204,17 @@ final class ImapMessageReader implements MailSource.ItemReader {
 
     private void accept(ImapValue before, long size, Content content) throws IOException {
       long uid = before.fetchedUid();
-      maxCount = uid == 0 ? 1 : maxCount;
-      if (pending.isEmpty() || (uid == 0 ? asked > 1 : uid != pending.element().original().uid())) {
+      maxMessagesPerFetch = uid == 0 ? 1 : maxMessagesPerFetch;
+      if (pending.isEmpty()
+          || (uid == 0 ? requestedCount > 1 : uid != pending.element().original().uid())) {
         wasOvertaken = true;
         content.writeTo(OutputStream.nullOutputStream());
         return;
       }
-      maxCount = wasOvertaken ? 1 : maxCount;
+      maxMessagesPerFetch = wasOvertaken ? 1 : maxMessagesPerFetch;
       Item item = pending.element();
       OptionalLong listedSize =
-          headerOnly ? OptionalLong.of(size) : listed.get(item.original().uid()).size();
+          headerOnly ? OptionalLong.of(size) : listedByUid.get(item.original().uid()).size();
       if (size == 0 && listedSize.orElse(1) > 0) {
         content.writeTo(OutputStream.nullOutputStream());
         failure = "the server sends no content for it";
@@ -210,7 +224,7 @@ final class ImapMessageReader implements MailSource.ItemReader {
       if (isExchange && size <= MAX_PLACEHOLDER_BYTES) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         content.writeTo(bytes);
-        if (PLACEHOLDER.matcher(bytes.toString(ISO_8859_1)).lookingAt()) {
+        if (EXCHANGE_PLACEHOLDER.matcher(bytes.toString(ISO_8859_1)).lookingAt()) {
           sink.skip(
               pending.remove(),
               "Exchange cannot convert it to a message; use --exclude for calendars, contacts and tasks");
@@ -220,8 +234,8 @@ final class ImapMessageReader implements MailSource.ItemReader {
       }
       sink.accept(item, checked);
       pending.remove();
-      if (size < listedSize.orElse(0) && shortCount++ == 0) {
-        firstShort = item.location();
+      if (size < listedSize.orElse(0) && shortMessageCount++ == 0) {
+        firstShortLocation = item.location();
       }
     }
   }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class ImapSource implements MailSource {
   private final ImapConnection connection;
   private final boolean copiesPerLabel;
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
   private final List<String> problems = new ArrayList<>();
   private Identity identity = Identity.NONE;
   private Optional<GmailLabels> labels = Optional.empty();
@@ -30,26 +30,29 @@ public final class ImapSource implements MailSource {
    * @param copiesPerLabel whether a Gmail message is imported once for each of its labels
    */
   public ImapSource(
-      RemoteServer server, RemoteLogin login, boolean copiesPerLabel, Consumer<String> notices) {
-    this(server, login, copiesPerLabel, notices, pause -> Thread.sleep(pause.toMillis()));
+      RemoteServer server,
+      RemoteLogin login,
+      boolean copiesPerLabel,
+      Consumer<String> noticePrinter) {
+    this(server, login, copiesPerLabel, noticePrinter, pause -> Thread.sleep(pause.toMillis()));
   }
 
   ImapSource(
       RemoteServer server,
       RemoteLogin login,
       boolean copiesPerLabel,
-      Consumer<String> notices,
+      Consumer<String> noticePrinter,
       Backoff.Sleeper sleeper) {
-    this.connection = new ImapConnection(server, login, new Backoff(sleeper, notices));
+    this.connection = new ImapConnection(server, login, new Backoff(sleeper, noticePrinter));
     this.copiesPerLabel = copiesPerLabel;
-    this.notices = notices;
+    this.noticePrinter = noticePrinter;
   }
 
   @Override
   public List<Folder> folders() throws IOException {
     connection.leaveFolder();
     List<ImapFolderList.Entry> entries =
-        new ImapFolderList(connection, notices, problems::add).read();
+        new ImapFolderList(connection, noticePrinter, problems::add).read();
     if (connection.session().has("X-GM-EXT-1")) {
       identity = Identity.GMAIL;
       if (entries.stream().noneMatch(entry -> entry.has("\\All"))) {
@@ -100,7 +103,7 @@ public final class ImapSource implements MailSource {
 
   private Listing open(ImapFolderList.Entry folder) throws IOException {
     Consumer<String> folderNotices =
-        text -> notices.accept(String.join("/", folder.levels()) + ": " + text);
+        text -> noticePrinter.accept(String.join("/", folder.levels()) + ": " + text);
     ImapMessageList list = ImapMessageList.read(connection, folder.raw(), identity);
     ImapSourceSession.Counters counters = list.counters();
     List<Item> items = new ArrayList<>();

@@ -43,23 +43,23 @@ final class ImapSourceSession implements Closeable {
       this.answer = answer;
     }
 
-    /** The server's own words. */
+    /** The text of the server's response. */
     String answer() {
       return answer;
     }
   }
 
   /**
-   * What the server last said of the open folder.
+   * The open folder's counters, as the server last reported them.
    *
-   * @param uidValidity 0: it did not say, and likewise for the next two
+   * @param uidValidity 0 if not reported; likewise {@code uidNext} and {@code highestModseq}
    */
   record Counters(long uidValidity, long uidNext, long highestModseq, OptionalLong exists) {}
 
-  /** Takes the literal of a {@code BODY[]} item, and must read all of it. */
+  /** Consumes the literal of a {@code BODY[]} item, and must read all of it. */
   interface BodyHandler {
     /**
-     * Takes one message.
+     * Consumes one message.
      *
      * @param before the response up to the literal
      * @param size in bytes
@@ -124,7 +124,7 @@ final class ImapSourceSession implements Closeable {
     }
   }
 
-  private void authenticate(RemoteLogin.Sasl sasl, String what) throws IOException {
+  private void authenticate(RemoteLogin.Sasl sasl, String description) throws IOException {
     boolean isSent = has("SASL-IR") && !sasl.mechanism().equals("PLAIN");
     String tag = send("AUTHENTICATE " + sasl.mechanism() + (isSent ? " " + sasl.response() : ""));
     Deque<String> answers = new ArrayDeque<>(isSent ? List.of() : List.of(sasl.response()));
@@ -138,7 +138,7 @@ final class ImapSourceSession implements Closeable {
         connection.send(answers.remove());
       }
     }
-    requireOk(tag, what, reply);
+    requireOk(tag, description, reply);
   }
 
   private void enableUidOnly() throws IOException {
@@ -178,7 +178,7 @@ final class ImapSourceSession implements Closeable {
     return isUidOnly;
   }
 
-  /** The most messages that one command handles (RFC 9738 3). */
+  /** The maximum number of messages that the server handles in one command (RFC 9738 3). */
   OptionalLong messageLimit() {
     return capabilities.stream()
         .filter(name -> name.startsWith("MESSAGELIMIT="))
@@ -187,9 +187,9 @@ final class ImapSourceSession implements Closeable {
         .min();
   }
 
-  Counters examine(String raw) throws IOException {
+  Counters examine(String rawName) throws IOException {
     counters.clear();
-    call("EXAMINE " + argument(raw), "to open it", response -> {});
+    call("EXAMINE " + argument(rawName), "to open it", response -> {});
     return counters();
   }
 
@@ -203,12 +203,12 @@ final class ImapSourceSession implements Closeable {
             : OptionalLong.empty());
   }
 
-  /** The number of messages by STATUS; empty if the server does not tell. */
-  OptionalLong count(String raw) throws IOException {
+  /** The number of messages according to STATUS; empty if the server does not report it. */
+  OptionalLong count(String rawName) throws IOException {
     List<String> counts = new ArrayList<>();
     try {
       call(
-          "STATUS " + argument(raw) + " (MESSAGES)",
+          "STATUS " + argument(rawName) + " (MESSAGES)",
           "STATUS",
           response -> {
             ImapValue value = ImapValue.parse(response);
@@ -225,22 +225,22 @@ final class ImapSourceSession implements Closeable {
     return counts.stream().mapToLong(SourceText::number).max();
   }
 
-  /** A folder's name in a command. */
-  static String argument(String raw) throws RefusedException {
-    if (raw.contains("\r") || raw.contains("\n")) {
+  /** Quotes a folder name for use in a command. */
+  static String argument(String rawName) throws RefusedException {
+    if (rawName.contains("\r") || rawName.contains("\n")) {
       throw new RefusedException("its name has a line break", "");
     }
-    return ImapValue.quote(raw);
+    return ImapValue.quote(rawName);
   }
 
   /** Runs a command, passes on its untagged responses, and returns the text of its OK. */
-  String call(String command, String what, Consumer<String> untagged) throws IOException {
+  String call(String command, String description, Consumer<String> untagged) throws IOException {
     String tag = send(command);
     while (true) {
       String response =
           read((before, size, content) -> content.writeTo(OutputStream.nullOutputStream()));
       if (response.startsWith(tag + " ")) {
-        requireOk(tag, what, response);
+        requireOk(tag, description, response);
         return textOf(response);
       }
       untagged.accept(response);
@@ -254,10 +254,10 @@ final class ImapSourceSession implements Closeable {
     return tag;
   }
 
-  private void requireOk(String tag, String what, String response) throws RefusedException {
+  private void requireOk(String tag, String description, String response) throws RefusedException {
     if (!response.regionMatches(true, 0, tag + " OK", 0, tag.length() + 3)) {
       throw new RefusedException(
-          server + " refused " + what + ": " + textOf(response), textOf(response));
+          server + " refused " + description + ": " + textOf(response), textOf(response));
     }
   }
 
@@ -299,7 +299,10 @@ final class ImapSourceSession implements Closeable {
     }
   }
 
-  /** Returns the rest of the line. If that is more of the message, the copy would be cut short. */
+  /**
+   * Copies a literal and returns the rest of the line. Fails if that rest looks like more of the
+   * message, since the copy would be truncated.
+   */
   private String copyBody(long size, OutputStream out) throws IOException {
     connection.copy(size, out);
     String rest = connection.readLine();

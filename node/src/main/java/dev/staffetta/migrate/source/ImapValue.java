@@ -16,15 +16,15 @@ record ImapValue(String text, boolean isAtom, List<ImapValue> items) {
 
   /** Parses a response as a list. Its literals must have been replaced by quoted strings. */
   static ImapValue parse(String response) {
-    Deque<List<ImapValue>> open = new ArrayDeque<>();
-    open.push(new ArrayList<>());
+    Deque<List<ImapValue>> openLists = new ArrayDeque<>();
+    openLists.push(new ArrayList<>());
     int at = 0;
     while (at < response.length()) {
       char c = response.charAt(at++);
-      if (c == '(' && open.size() < MAX_DEPTH) {
-        open.push(new ArrayList<>());
-      } else if (c == ')' && open.size() > 1) {
-        closeList(open);
+      if (c == '(' && openLists.size() < MAX_DEPTH) {
+        openLists.push(new ArrayList<>());
+      } else if (c == ')' && openLists.size() > 1) {
+        closeList(openLists);
       } else if (c == '"') {
         StringBuilder text = new StringBuilder();
         for (; at < response.length() && response.charAt(at) != '"'; at++) {
@@ -32,31 +32,31 @@ record ImapValue(String text, boolean isAtom, List<ImapValue> items) {
           text.append(response.charAt(at));
         }
         at++;
-        open.element().add(new ImapValue(text.toString(), false, List.of()));
+        openLists.element().add(new ImapValue(text.toString(), false, List.of()));
       } else if (c != ' ') {
         int start = at - 1;
         while (at < response.length() && " ()".indexOf(response.charAt(at)) < 0) {
           at++;
         }
-        open.element().add(new ImapValue(response.substring(start, at), true, List.of()));
+        openLists.element().add(new ImapValue(response.substring(start, at), true, List.of()));
       }
     }
-    while (open.size() > 1) {
-      closeList(open);
+    while (openLists.size() > 1) {
+      closeList(openLists);
     }
-    return new ImapValue("", false, open.element());
+    return new ImapValue("", false, openLists.element());
   }
 
-  private static void closeList(Deque<List<ImapValue>> open) {
-    List<ImapValue> items = open.pop();
-    open.element().add(new ImapValue("", false, items));
+  private static void closeList(Deque<List<ImapValue>> openLists) {
+    List<ImapValue> items = openLists.pop();
+    openLists.element().add(new ImapValue("", false, items));
   }
 
   static String quote(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  /** An item of a list; NIL if it has none there. */
+  /** The list item at an index; NIL if there is none. */
   ImapValue get(int index) {
     return index < items.size() ? items.get(index) : NIL;
   }

@@ -12,6 +12,8 @@ final class LfInputStream extends InputStream {
   private int afterLineEnds = NONE;
 
   /**
+   * Wraps a stream.
+   *
    * @param in is read byte by byte, so it should be buffered
    */
   LfInputStream(InputStream in) {

@@ -8,68 +8,73 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Reads lines in pieces of bounded size, and counts the bytes. Not thread-safe. */
+/** Reads lines in chunks of bounded size, and counts the bytes. Not thread-safe. */
 final class LineInput {
   private final InputStream in;
   private final byte[] buffer = new byte[64 * 1024];
-  private int start;
-  private int end;
-  private int next;
-  private int filled;
+  private int chunkStart;
+  private int chunkEnd;
+  private int nextIndex;
+  private int bufferedBytes;
   private long position;
 
   /**
-   * @param position of the stream's first byte
+   * Wraps a stream.
+   *
+   * @param position the offset of the stream's first byte
    */
   LineInput(InputStream in, long position) {
     this.in = in;
     this.position = position;
   }
 
-  /** Moves to the next line, or to the next piece of a long one; false at the end of the input. */
+  /** Moves to the next line, or to the next chunk of a long one; false at the end of the input. */
   boolean advance() throws IOException {
-    int scanned = next;
+    int scanned = nextIndex;
     while (true) {
-      while (scanned < filled) {
+      while (scanned < bufferedBytes) {
         if (buffer[scanned++] == '\n') {
           return take(scanned);
         }
       }
-      System.arraycopy(buffer, next, buffer, 0, filled - next);
-      filled -= next;
-      scanned = filled;
-      next = 0;
-      int read = filled == buffer.length ? -1 : in.read(buffer, filled, buffer.length - filled);
+      System.arraycopy(buffer, nextIndex, buffer, 0, bufferedBytes - nextIndex);
+      bufferedBytes -= nextIndex;
+      scanned = bufferedBytes;
+      nextIndex = 0;
+      int read =
+          bufferedBytes == buffer.length
+              ? -1
+              : in.read(buffer, bufferedBytes, buffer.length - bufferedBytes);
       if (read < 0) {
-        return take(filled);
+        return take(bufferedBytes);
       }
-      filled += read;
+      bufferedBytes += read;
     }
   }
 
   private boolean take(int until) {
-    start = next;
-    end = until;
-    next = until;
-    position += end - start;
-    return end > start;
+    chunkStart = nextIndex;
+    chunkEnd = until;
+    nextIndex = until;
+    position += chunkEnd - chunkStart;
+    return chunkEnd > chunkStart;
   }
 
-  /** The offset after the current piece. */
+  /** The offset after the current chunk. */
   long position() {
     return position;
   }
 
   int length() {
-    return end - start;
+    return chunkEnd - chunkStart;
   }
 
   byte at(int index) {
-    return buffer[start + index];
+    return buffer[chunkStart + index];
   }
 
   boolean endsLine() {
-    return end > start && buffer[end - 1] == '\n';
+    return chunkEnd > chunkStart && buffer[chunkEnd - 1] == '\n';
   }
 
   boolean isBlank() {
@@ -79,32 +84,37 @@ final class LineInput {
   boolean hasAt(int index, byte[] expected) {
     return index + expected.length <= length()
         && Arrays.equals(
-            buffer, start + index, start + index + expected.length, expected, 0, expected.length);
+            buffer,
+            chunkStart + index,
+            chunkStart + index + expected.length,
+            expected,
+            0,
+            expected.length);
   }
 
-  /** The piece without its line end, a character for each byte. */
+  /** The current chunk without its line end, one character per byte. */
   String text() {
     int size = length() - (endsLine() ? 1 : 0);
     size -= endsLine() && size > 0 && at(size - 1) == '\r' ? 1 : 0;
-    return new String(buffer, start, size, ISO_8859_1);
+    return new String(buffer, chunkStart, size, ISO_8859_1);
   }
 
-  /** Writes the piece from an index on. */
+  /** Writes the current chunk, starting at an index. */
   void writeTo(OutputStream out, int index) throws IOException {
-    out.write(buffer, start + index, length() - index);
+    out.write(buffer, chunkStart + index, length() - index);
   }
 
-  /** Copies the bytes that follow the current piece. */
+  /** Copies the bytes that follow the current chunk. */
   void copy(long count, OutputStream out) throws IOException {
     for (long left = count; left > 0; left -= length()) {
-      if (next == filled) {
-        next = 0;
-        filled = Math.max(0, in.read(buffer));
-        if (filled == 0) {
+      if (nextIndex == bufferedBytes) {
+        nextIndex = 0;
+        bufferedBytes = Math.max(0, in.read(buffer));
+        if (bufferedBytes == 0) {
           throw new EOFException("the server closed the connection");
         }
       }
-      take(next + (int) Math.min(left, filled - next));
+      take(nextIndex + (int) Math.min(left, bufferedBytes - nextIndex));
       writeTo(out, 0);
     }
   }

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** The mail of one account, somewhere else. Used by one thread. */
+/** The mail of one account on another server or in files. Used by one thread. */
 public interface MailSource extends Closeable {
   /** Lists the folders. */
   List<Folder> folders() throws IOException;
 
   /**
-   * Why mail may be missing that belongs to no folder, such as a file that is not understood. It is
-   * asked after all folders were read, and each entry makes the import fail.
+   * Problems that concern no single folder, such as an unrecognized file. Called after all folders
+   * were read; any entry makes the import fail.
    */
   default List<String> problems() {
     return List.of();
@@ -28,12 +28,12 @@ public interface MailSource extends Closeable {
   /**
    * One folder.
    *
-   * @param levels of its name, decoded, and without a namespace prefix
+   * @param levels the levels of its name, decoded, and without a namespace prefix
    * @param use a special-use attribute
-   * @param subscribed empty: the source does not say
+   * @param subscribed empty if the source does not say
    * @param weight its share of the work, in any unit
-   * @param opener empty: only a subscribed name
-   * @param count its messages, if the source says so without opening it
+   * @param opener empty for a name that is only subscribed
+   * @param count the number of messages, if known without opening the folder
    */
   record Folder(
       List<String> levels,
@@ -77,9 +77,9 @@ public interface MailSource extends Closeable {
   /**
    * The messages of a folder.
    *
-   * @param uidValidity 0: none, and likewise for the other counters
-   * @param defaultUidl the format of the server that seems to have kept the folder
-   * @param coverage what the folder has beside the items
+   * @param uidValidity 0 if there is none; likewise for the other counters
+   * @param defaultUidl the UIDL format of the server that seems to have kept the folder
+   * @param coverage which of the folder's messages are not among the items
    */
   record Listing(
       long uidValidity,
@@ -123,18 +123,22 @@ public interface MailSource extends Closeable {
     void read(List<Item> items, boolean headerOnly, ItemSink sink) throws IOException;
 
     /**
-     * The same items, where each has the fingerprint under which it was imported, if that differs.
+     * Returns the items, each with the fingerprint under which it was imported earlier, if that
+     * differs.
      *
-     * @param imported the fingerprints that the folder here has
+     * @param imported the fingerprints in the target folder
      */
     default List<Item> recognize(List<Item> items, Set<Long> imported) throws IOException {
       return items;
     }
   }
 
-  /** Takes messages. */
+  /** Receives the messages that a reader reads. */
   interface ItemSink {
-    /** Takes a message. If its content throws, nothing of it is kept and the exception passes. */
+    /**
+     * Receives a message. If writing its content throws, nothing of it is kept and the exception
+     * propagates.
+     */
     void accept(Item item, Content content) throws IOException;
 
     void skip(Item item, String reason);

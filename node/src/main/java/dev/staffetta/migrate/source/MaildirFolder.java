@@ -28,21 +28,24 @@ final class MaildirFolder implements MailSource.ItemReader {
   static final String DOVECOT_KEYWORDS = "dovecot-keywords";
 
   private final Path directory;
-  private final Optional<FolderInfo> exported;
-  private final Consumer<String> notices;
+  private final Optional<FolderInfo> manifestEntry;
+  private final Consumer<String> noticePrinter;
 
-  /** By the locations of the items. */
-  private final Map<String, Path> files = new HashMap<>();
+  /** The message files, by item location. */
+  private final Map<String, Path> filesByLocation = new HashMap<>();
 
-  private final Set<Character> unnamedLetters = new TreeSet<>();
+  private final Set<Character> unknownKeywordLetters = new TreeSet<>();
 
   /**
-   * @param exported what the manifest says of the folder
+   * Creates the reader.
+   *
+   * @param manifestEntry the folder's manifest entry, if any
    */
-  MaildirFolder(Path directory, Optional<FolderInfo> exported, Consumer<String> notices) {
+  MaildirFolder(
+      Path directory, Optional<FolderInfo> manifestEntry, Consumer<String> noticePrinter) {
     this.directory = directory;
-    this.exported = exported;
-    this.notices = notices;
+    this.manifestEntry = manifestEntry;
+    this.noticePrinter = noticePrinter;
   }
 
   static boolean hasUidList(Path directory) {
@@ -52,18 +55,19 @@ final class MaildirFolder implements MailSource.ItemReader {
 
   MailSource.Listing list() throws IOException {
     MaildirScan scan = scan();
-    scan.ignored().forEach(file -> notices.accept(file + " is left out: it is a hidden file"));
+    scan.ignored()
+        .forEach(file -> noticePrinter.accept(file + " is left out: it is a hidden file"));
     DovecotUidList uids = uidList();
     Map<Long, List<String>> keywords = numberedWords(DOVECOT_KEYWORDS);
     Map<Long, List<String>> moreKeywords = numberedWords(MaildirFlags.MORE_KEYWORDS_FILE);
     Map<String, List<String>> courierKeywords =
         isSuperseded(CourierFiles.KEYWORDS, DOVECOT_KEYWORDS)
             ? Map.of()
-            : CourierFiles.keywords(directory, notices);
+            : CourierFiles.keywords(directory, noticePrinter);
     Map<String, String> courierUidls =
         isSuperseded(CourierFiles.UIDLS, DOVECOT_UIDS)
             ? Map.of()
-            : CourierFiles.uidls(directory, notices);
+            : CourierFiles.uidls(directory, noticePrinter);
     List<Item> items = new ArrayList<>();
     scan.files()
         .forEach(
@@ -90,11 +94,11 @@ final class MaildirFolder implements MailSource.ItemReader {
                               .or(() -> Optional.ofNullable(courierUidls.get(name)))),
                       name));
             });
-    if (!unnamedLetters.isEmpty()) {
-      notices.accept(
+    if (!unknownKeywordLetters.isEmpty()) {
+      noticePrinter.accept(
           directory
               + ": the keyword letters "
-              + unnamedLetters
+              + unknownKeywordLetters
               + " are left out: "
               + DOVECOT_KEYWORDS
               + " does not name them");
@@ -107,7 +111,7 @@ final class MaildirFolder implements MailSource.ItemReader {
     return new MailSource.Listing(
         uids.uidValidity(),
         uids.uidNext(),
-        exported.map(FolderInfo::highestModseq).orElse(0L),
+        manifestEntry.map(FolderInfo::highestModseq).orElse(0L),
         items,
         Optional.of(UidlFormat.DOVECOT)
             .filter(format -> SourceFiles.isFile(directory.resolve(DOVECOT_UIDS))),
@@ -120,16 +124,20 @@ final class MaildirFolder implements MailSource.ItemReader {
 
   private MaildirScan scan() throws IOException {
     MaildirScan scan = MaildirScan.of(directory);
-    files.clear();
-    scan.files().forEach((name, entry) -> files.put(name, entry.path()));
+    filesByLocation.clear();
+    scan.files().forEach((name, entry) -> filesByLocation.put(name, entry.path()));
     return scan;
   }
 
-  /** Courier's files stay behind, and go out of date, when Dovecot takes over a Maildir. */
+  /**
+   * Whether a Dovecot file replaces a Courier file. Courier's files remain, and go stale, after a
+   * switch to Dovecot.
+   */
   private boolean isSuperseded(String courier, String dovecot) {
     boolean isSuperseded = SourceFiles.isFile(directory.resolve(dovecot));
     if (isSuperseded && Files.exists(directory.resolve(courier))) {
-      notices.accept(directory.resolve(courier) + " is left out: " + dovecot + " replaces it");
+      noticePrinter.accept(
+          directory.resolve(courier) + " is left out: " + dovecot + " replaces it");
     }
     return isSuperseded;
   }
@@ -142,7 +150,7 @@ final class MaildirFolder implements MailSource.ItemReader {
         if (list.isPresent()) {
           return list.get();
         }
-        notices.accept(directory.resolve(name) + " is damaged, so the messages get new UIDs");
+        noticePrinter.accept(directory.resolve(name) + " is damaged, so the messages get new UIDs");
       }
     }
     return DovecotUidList.NONE;
@@ -157,7 +165,7 @@ final class MaildirFolder implements MailSource.ItemReader {
     return words;
   }
 
-  /** A name ends in flags such as {@code :2,FSa}. */
+  /** Parses the flags at the end of a file name, such as {@code :2,FSa}. */
   private Set<String> flags(String fileName, Map<Long, List<String>> keywords) {
     String info = fileName.substring(DovecotUidList.baseName(fileName).length());
     Set<String> flags = new HashSet<>();
@@ -170,7 +178,7 @@ final class MaildirFolder implements MailSource.ItemReader {
       } else if (letter >= 'a' && letter <= 'z') {
         flags.addAll(keywords.getOrDefault((long) (letter - 'a'), List.of()));
         if (!keywords.containsKey((long) (letter - 'a'))) {
-          unnamedLetters.add(letter);
+          unknownKeywordLetters.add(letter);
         }
       }
     }
@@ -188,17 +196,19 @@ final class MaildirFolder implements MailSource.ItemReader {
     }
   }
 
-  /** The old server renames a file when its flags change. */
+  /**
+   * Opens a message, rescanning the folder if the old server renamed its file after a flag change.
+   */
   private DecodedFile open(String name) throws IOException {
-    if (files.containsKey(name) && !SourceFiles.isFile(files.get(name))) {
+    if (filesByLocation.containsKey(name) && !SourceFiles.isFile(filesByLocation.get(name))) {
       scan();
     }
-    if (!files.containsKey(name)) {
+    if (!filesByLocation.containsKey(name)) {
       throw new IOException("it was deleted during the import");
     }
-    // Our own export has each message as it was stored, however odd.
-    return exported.isPresent()
-        ? DecodedFile.open(files.get(name), false)
-        : MessageFile.open(files.get(name), notices);
+    // Our own export holds each message exactly as it was stored, so its text is not repaired.
+    return manifestEntry.isPresent()
+        ? DecodedFile.open(filesByLocation.get(name), false)
+        : MessageFile.open(filesByLocation.get(name), noticePrinter);
   }
 }

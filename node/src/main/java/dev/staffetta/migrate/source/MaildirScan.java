@@ -29,7 +29,10 @@ record MaildirScan(
     List<Path> copies) {
   private static final int MAX_READS = 3;
 
-  /** Files move from new to cur, so one that moves meanwhile is seen twice rather than never. */
+  /**
+   * Scans {@code new} before {@code cur}, so that a file that moves meanwhile is seen twice rather
+   * than never.
+   */
   static MaildirScan of(Path folder) throws IOException {
     MaildirScan scan =
         new MaildirScan(
@@ -84,18 +87,18 @@ record MaildirScan(
     } else {
       Optional.ofNullable(files.put(DovecotUidList.baseName(entry.name()), entry))
           .filter(other -> SourceFiles.isFile(other.path()))
-          .ifPresent(other -> addNamesake(other, entry));
+          .ifPresent(other -> addDuplicateName(other, entry));
     }
   }
 
-  private void addNamesake(SourceFiles.Entry other, SourceFiles.Entry kept) {
+  private void addDuplicateName(SourceFiles.Entry other, SourceFiles.Entry kept) {
     try {
       if (Files.mismatch(other.path(), kept.path()) < 0) {
         copies.add(other.path());
         return;
       }
     } catch (IOException e) {
-      // It counts as another message, and reading it names the cause.
+      // Treat the file as a separate message; reading it will report the error.
     }
     files.put(other.path().getParent().getFileName() + "/" + other.name(), other);
   }

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 /** A Maildir with its folders: {@code .A.B} as in Maildir++, or nested directories. */
 public final class MaildirSource implements MailSource {
   private static final String SUBSCRIPTIONS = "subscriptions";
-  private static final Set<String> OWN_DIRECTORIES = Set.of("cur", "new", "tmp");
+  private static final Set<String> MAILDIR_SUBDIRECTORIES = Set.of("cur", "new", "tmp");
 
-  /** These are read with their folder. */
+  /** Files that are read together with their folder. */
   private static final Set<String> CONTROL_FILES =
       Set.of(
           Manifest.FILE,
@@ -31,12 +31,12 @@ public final class MaildirSource implements MailSource {
           CourierFiles.SUBSCRIPTIONS);
 
   private final Path path;
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
   private final List<String> problems = new ArrayList<>();
 
-  public MaildirSource(Path path, Consumer<String> notices) {
+  public MaildirSource(Path path, Consumer<String> noticePrinter) {
     this.path = path;
-    this.notices = notices;
+    this.noticePrinter = noticePrinter;
   }
 
   @Override
@@ -48,11 +48,11 @@ public final class MaildirSource implements MailSource {
     }
     if (!isMaildir(root) && isMaildir(root.resolve("Maildir"))) {
       root = root.resolve("Maildir");
-      notices.accept("of " + path + ", only the directory Maildir is read");
+      noticePrinter.accept("of " + path + ", only the directory Maildir is read");
     }
     FileFolders folders = new FileFolders(root);
     folders.readSubscriptions(root.resolve(SUBSCRIPTIONS), '.');
-    folders.readCourierSubscriptions(root.resolve(CourierFiles.SUBSCRIPTIONS), notices);
+    folders.readCourierSubscriptions(root.resolve(CourierFiles.SUBSCRIPTIONS), noticePrinter);
     if (isMaildir(root)) {
       add(folders, root, "", List.of("INBOX"));
     }
@@ -61,7 +61,7 @@ public final class MaildirSource implements MailSource {
     if (folders.isEmpty()) {
       throw unread.nothingFound(path + " is not a Maildir: it has no directory 'cur' or 'new'");
     }
-    unread.report(notices);
+    unread.report(noticePrinter);
     problems.addAll(unread.problems());
     return folders.all();
   }
@@ -91,7 +91,7 @@ public final class MaildirSource implements MailSource {
               : FileFolders.levels(name, '/'));
       if (name.startsWith("..DOVECOT")) {
         unread.passOver(entry.path(), "Dovecot is deleting it");
-      } else if (OWN_DIRECTORIES.contains(name) && !isFolder) {
+      } else if (MAILDIR_SUBDIRECTORIES.contains(name) && !isFolder) {
         if (name.equals("tmp") && countFiles(entry.path()) > 0) {
           unread.passOver(entry.path(), "its files are unfinished deliveries");
         }
@@ -126,7 +126,7 @@ public final class MaildirSource implements MailSource {
         levels,
         exported,
         countFiles(directory.resolve("cur")) + countFiles(directory.resolve("new")),
-        () -> new MaildirFolder(directory, exported, notices).list());
+        () -> new MaildirFolder(directory, exported, noticePrinter).list());
   }
 
   private static long countFiles(Path directory) {

@@ -18,19 +18,19 @@ import java.util.function.Consumer;
 final class MboxChannels implements Closeable {
   private record Opened(Path file, FileChannel channel) {}
 
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
   private Optional<Opened> current = Optional.empty();
 
-  MboxChannels(Consumer<String> notices) {
-    this.notices = notices;
+  MboxChannels(Consumer<String> noticePrinter) {
+    this.noticePrinter = noticePrinter;
   }
 
-  /** The channel is closed by the next call for another file. */
+  /** Opens a file. The channel is closed by the next call for another file. */
   FileChannel open(Path file) throws IOException {
     if (current.filter(opened -> opened.file().equals(file)).isEmpty()) {
       close();
       try (DecodedFile decoded = DecodedFile.open(file)) {
-        decoded.repairs().ifPresent(repairs -> notices.accept(file + ": " + repairs));
+        decoded.repairs().ifPresent(repairs -> noticePrinter.accept(file + ": " + repairs));
         FileChannel channel =
             decoded.isPlain() ? FileChannel.open(file, LinkOption.NOFOLLOW_LINKS) : copy(decoded);
         current = Optional.of(new Opened(file, channel));

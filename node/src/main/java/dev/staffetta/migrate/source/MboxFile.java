@@ -32,10 +32,13 @@ import java.util.stream.Stream;
  * message is recognized by the hash of its content without the status fields. Used by one thread.
  */
 final class MboxFile {
-  /** How many equal messages may have been removed before one, for it to be recognized. */
+  /**
+   * The highest copy number that is tried when matching a message whose identical copies were
+   * removed since the last import.
+   */
   private static final int MAX_COPY_NUMBER = 16;
 
-  private static final int MAX_DOUBTS_NAMED = 10;
+  private static final int MAX_AMBIGUOUS_LINES_REPORTED = 10;
 
   /**
    * A message of the file.
@@ -62,22 +65,22 @@ final class MboxFile {
   }
 
   /**
-   * What the file holds.
+   * The result of scanning the file.
    *
-   * @param coverage what it has beside the messages
+   * @param coverage which of the file's messages are not listed
    */
   record Contents(long uidValidity, long uidNext, List<Message> messages, Coverage coverage) {}
 
   private final Path path;
   private final MboxQuoting quoting;
   private final MboxChannels channels;
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
 
-  MboxFile(Path path, MboxQuoting quoting, MboxChannels channels, Consumer<String> notices) {
+  MboxFile(Path path, MboxQuoting quoting, MboxChannels channels, Consumer<String> noticePrinter) {
     this.path = path;
     this.quoting = quoting;
     this.channels = channels;
-    this.notices = notices;
+    this.noticePrinter = noticePrinter;
   }
 
   Path path() {
@@ -85,21 +88,23 @@ final class MboxFile {
   }
 
   /**
-   * @param exported what the manifest says of the folder
+   * Lists the file's messages.
+   *
+   * @param manifestEntry the folder's manifest entry, if any
    * @param isTakeout whether Gmail wrote the file, so that a message has its id in the separator
    */
-  Contents scan(Optional<FolderInfo> exported, boolean isTakeout) throws IOException {
-    long uidValidity = exported.map(FolderInfo::uidValidity).orElse(0L);
-    long uidNext = exported.map(FolderInfo::uidNext).orElse(0L);
+  Contents scan(Optional<FolderInfo> manifestEntry, boolean isTakeout) throws IOException {
+    long uidValidity = manifestEntry.map(FolderInfo::uidValidity).orElse(0L);
+    long uidNext = manifestEntry.map(FolderInfo::uidNext).orElse(0L);
     long lastUid = 0;
     long expunged = 0;
     boolean hasFolderData = false;
     List<Message> messages = new ArrayList<>();
-    List<Long> doubts = new ArrayList<>();
+    List<Long> ambiguousOffsets = new ArrayList<>();
     Fingerprints fingerprints = new Fingerprints();
     Interner<Optional<String>> labels = Interners.newStrongInterner();
     FileTime modified = Files.getLastModifiedTime(path);
-    MboxParser parser = MboxParser.open(channels.open(path), quoting, doubts::add);
+    MboxParser parser = MboxParser.open(channels.open(path), quoting, ambiguousOffsets::add);
     for (boolean isFirst = true; parser.hasNext(); isFirst = false) {
       long offset = parser.offset();
       MboxParser.Parsed parsed = parser.next(OutputStream.nullOutputStream());
@@ -112,12 +117,12 @@ final class MboxFile {
           continue;
         }
       }
-      // A sender can forge X-UID, so only those count that the server can have assigned.
+      // A sender can forge X-UID, so only UIDs that the server could have assigned are accepted.
       long uid = status.uid() > lastUid && status.uid() < uidNext ? status.uid() : 0;
       lastUid = Math.max(lastUid, uid);
       long identity = identity(parsed) + (isTakeout ? gmailId(status) : 0);
       long fingerprint = isTakeout ? Fingerprints.of(identity, 1) : fingerprints.next(identity);
-      // A server shows a message whatever Thunderbird once noted in it.
+      // In a server's mbox (one with a UIDVALIDITY), Thunderbird's expunged mark is ignored.
       if (status.isExpunged() && !isTakeout && uidValidity == 0) {
         expunged++;
         continue;
@@ -139,13 +144,13 @@ final class MboxFile {
               original,
               labels.intern(status.labels().filter(any -> isTakeout || status.hasOnlyLabels()))));
     }
-    reportDoubts(doubts);
+    reportAmbiguousLines(ambiguousOffsets);
     Coverage coverage =
         Coverage.COMPLETE
             .withLeftOut(expunged, "marked as deleted or moved by Thunderbird")
             .withLeftOut(hasFolderData ? 1 : 0, "the old server's internal data of the folder");
     if (!Files.getLastModifiedTime(path).equals(modified)) {
-      coverage = coverage.withGaps(List.of(changed()));
+      coverage = coverage.withGaps(List.of(fileChangedMessage()));
     }
     return new Contents(uidValidity, uidNext, messages, coverage);
   }
@@ -159,14 +164,14 @@ final class MboxFile {
     return Hashing.murmur3_128().hashString(status.sender(), ISO_8859_1).asLong();
   }
 
-  private void reportDoubts(List<Long> offsets) {
+  private void reportAmbiguousLines(List<Long> offsets) {
     if (!offsets.isEmpty()) {
-      int more = offsets.size() - MAX_DOUBTS_NAMED;
-      notices.accept(
+      int more = offsets.size() - MAX_AMBIGUOUS_LINES_REPORTED;
+      noticePrinter.accept(
           path
               + ": a 'From ' line that resembles a separator is kept as text of a message, at byte "
               + offsets.stream()
-                  .limit(MAX_DOUBTS_NAMED)
+                  .limit(MAX_AMBIGUOUS_LINES_REPORTED)
                   .map(String::valueOf)
                   .collect(Collectors.joining(", "))
               + (more > 0 ? " and in " + more + " more places" : ""));
@@ -175,7 +180,7 @@ final class MboxFile {
 
   /**
    * Gives messages the fingerprints under which they were imported, where those differ: an equal
-   * message before them was removed since, or release 0.2.0 split the file otherwise.
+   * message before them was removed since, or release 0.2.0 split the file differently.
    */
   List<Message> recognize(List<Message> messages, Set<Long> imported) throws IOException {
     Set<Long> unmatched = new HashSet<>(imported);
@@ -203,7 +208,7 @@ final class MboxFile {
     return recognized;
   }
 
-  /** By offset. */
+  /** The fingerprints that release 0.2.0 computed, by message offset. */
   private Map<Long, Long> legacyFingerprints() throws IOException {
     Map<Long, Long> byOffset = new HashMap<>();
     Fingerprints fingerprints = new Fingerprints();
@@ -239,13 +244,13 @@ final class MboxFile {
             parser.seek(message.offset());
             if (!parser.hasNext()
                 || parser.next(new CrlfOutputStream(out)).hash() != message.hash()) {
-              throw new IOException(file.changed());
+              throw new IOException(file.fileChangedMessage());
             }
           });
     }
   }
 
-  private String changed() {
+  private String fileChangedMessage() {
     return path + " changed during the import; run it again";
   }
 }

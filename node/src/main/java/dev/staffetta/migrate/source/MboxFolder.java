@@ -16,36 +16,38 @@ import java.util.Set;
 /** An mbox file as one folder. Used by one thread. */
 final class MboxFolder implements MailSource.ItemReader {
   private final MboxFile file;
-  private final GmailLabelParser labels;
+  private final GmailLabelParser labelParser;
 
-  /** By location, in the order of the file. */
-  private final Map<String, Message> messages = new LinkedHashMap<>();
+  /** The messages by location, in file order. */
+  private final Map<String, Message> messagesByLocation = new LinkedHashMap<>();
 
-  MboxFolder(MboxFile file, GmailLabelParser labels) {
+  MboxFolder(MboxFile file, GmailLabelParser labelParser) {
     this.file = file;
-    this.labels = labels;
+    this.labelParser = labelParser;
   }
 
   /**
-   * @param exported what the manifest says of the folder
+   * Lists the messages.
+   *
+   * @param manifestEntry the folder's manifest entry, if any
    */
-  MailSource.Listing list(Optional<FolderInfo> exported) throws IOException {
-    MboxFile.Contents contents = file.scan(exported, false);
+  MailSource.Listing list(Optional<FolderInfo> manifestEntry) throws IOException {
+    MboxFile.Contents contents = file.scan(manifestEntry, false);
     List<Item> items = new ArrayList<>();
     for (Message message : contents.messages()) {
       String location = message.location();
-      messages.put(location, message);
+      messagesByLocation.put(location, message);
       Set<String> flags = new HashSet<>(message.original().flags());
       message
           .labels()
-          .map(labels::parse)
-          .ifPresent(some -> flags.addAll(some.flags(labels.isUnreadGiven(), false)));
+          .map(labelParser::parse)
+          .ifPresent(parsed -> flags.addAll(parsed.flags(labelParser.isUnreadGiven(), false)));
       items.add(new Item(message.original().withFlags(flags), location));
     }
     return new MailSource.Listing(
         contents.uidValidity(),
         contents.uidNext(),
-        exported.map(FolderInfo::highestModseq).orElse(0L),
+        manifestEntry.map(FolderInfo::highestModseq).orElse(0L),
         items,
         Optional.of(UidlFormat.DOVECOT),
         this,
@@ -55,7 +57,7 @@ final class MboxFolder implements MailSource.ItemReader {
   @Override
   public List<Item> recognize(List<Item> items, Set<Long> imported) throws IOException {
     Map<String, Long> fingerprints = new HashMap<>();
-    for (Message message : file.recognize(List.copyOf(messages.values()), imported)) {
+    for (Message message : file.recognize(List.copyOf(messagesByLocation.values()), imported)) {
       fingerprints.put(message.location(), message.original().fingerprint());
     }
     return items.stream()
@@ -66,6 +68,6 @@ final class MboxFolder implements MailSource.ItemReader {
   @Override
   public void read(List<Item> items, boolean headerOnly, MailSource.ItemSink sink)
       throws IOException {
-    MboxFile.read(items, messages, sink);
+    MboxFile.read(items, messagesByLocation, sink);
   }
 }

@@ -41,18 +41,22 @@ final class MboxParser {
   private final FileChannel channel;
   private final MboxQuoting quoting;
   private final boolean isLegacy;
-  private final LongConsumer doubts;
-  private final MboxSeparator firstForm;
+  private final LongConsumer ambiguousLineListener;
+  private final MboxSeparator firstSeparatorForm;
 
-  /** Stands at the separator line of the next message. */
+  /** The input, positioned at the separator line of the next message. */
   private LineInput input;
 
   /**
-   * @param doubts takes the offset of each line that stays in a body, but might be a separator
+   * Opens a parser.
+   *
+   * @param ambiguousLineListener receives the offset of each line that stays in a body but might be
+   *     a separator
    */
-  static MboxParser open(FileChannel channel, MboxQuoting quoting, LongConsumer doubts)
+  static MboxParser open(
+      FileChannel channel, MboxQuoting quoting, LongConsumer ambiguousLineListener)
       throws IOException {
-    return new MboxParser(channel, quoting, false, doubts);
+    return new MboxParser(channel, quoting, false, ambiguousLineListener);
   }
 
   /** Splits and hashes as release 0.2.0 did, to recognize what that imported. */
@@ -61,15 +65,18 @@ final class MboxParser {
   }
 
   private MboxParser(
-      FileChannel channel, MboxQuoting quoting, boolean isLegacy, LongConsumer doubts)
+      FileChannel channel,
+      MboxQuoting quoting,
+      boolean isLegacy,
+      LongConsumer ambiguousLineListener)
       throws IOException {
     this.channel = channel;
     this.quoting = quoting;
     this.isLegacy = isLegacy;
-    this.doubts = doubts;
+    this.ambiguousLineListener = ambiguousLineListener;
     String start = peek(0, HEADER_LOOKAHEAD_BYTES);
     this.input = lines(start.length() - start.stripLeading().length());
-    this.firstForm =
+    this.firstSeparatorForm =
         MboxSeparator.of(input.length() < MboxSeparator.MAX_LENGTH ? input.text() : "");
   }
 
@@ -124,9 +131,9 @@ final class MboxParser {
     private boolean isHashed = true;
 
     /** The blank line before a separator is not part of the message. */
-    private String heldBlank = "";
+    private String heldBlankLine = "";
 
-    /** Where the body ends by its Content-Length; 0: not known. */
+    /** The offset where the body ends according to Content-Length; 0 if unknown. */
     private long contentEnd;
 
     private Optional<String> boundary = Optional.empty();
@@ -151,9 +158,9 @@ final class MboxParser {
         if (isLineStart && isSeparator()) {
           return;
         }
-        if (!heldBlank.isEmpty()) {
-          write(heldBlank.getBytes(US_ASCII));
-          heldBlank = "";
+        if (!heldBlankLine.isEmpty()) {
+          write(heldBlankLine.getBytes(US_ASCII));
+          heldBlankLine = "";
         }
         if (isLineStart && input.isBlank()) {
           readBlank();
@@ -190,7 +197,7 @@ final class MboxParser {
         return false;
       }
       String line = input.text();
-      boolean isAfterBlank = !heldBlank.isEmpty();
+      boolean isAfterBlank = !heldBlankLine.isEmpty();
       if (isLegacy) {
         return offset() >= contentEnd
             && (MboxStatus.isDatedSeparator(line)
@@ -203,13 +210,13 @@ final class MboxParser {
       if (isInHeader && form == MboxSeparator.OTHER) {
         return false;
       }
-      int score = followingScore(isAfterBlank && form == firstForm);
-      boolean separates = form.separates(firstForm, score, isAfterBlank);
+      int score = followingScore(isAfterBlank && form == firstSeparatorForm);
+      boolean separates = form.separates(firstSeparatorForm, score, isAfterBlank);
       if (separates && offset() >= contentEnd && !isWithinPart()) {
         return true;
       }
       if (separates || score >= 2 || (form == MboxSeparator.DATED && offset() >= contentEnd)) {
-        doubts.accept(offset());
+        ambiguousLineListener.accept(offset());
       }
       return false;
     }
@@ -280,8 +287,9 @@ final class MboxParser {
               && line.length() - index < MboxSeparator.MAX_LENGTH
               && (" \t\"'".indexOf(line.charAt(index - 1)) < 0)
               && !line.substring(0, index).matches("[> ]+")
-              && (firstForm == MboxSeparator.DATED || firstForm == MboxSeparator.BARE)
-              && MboxSeparator.of(line.substring(index)) == firstForm
+              && (firstSeparatorForm == MboxSeparator.DATED
+                  || firstSeparatorForm == MboxSeparator.BARE)
+              && MboxSeparator.of(line.substring(index)) == firstSeparatorForm
               && HeaderHeuristic.score(following()) == HeaderHeuristic.CERTAIN
               && !isWithinPart();
       return isJoined ? OptionalInt.of(index) : OptionalInt.empty();
@@ -305,11 +313,14 @@ final class MboxParser {
       if (input.position() <= contentEnd) {
         input.writeTo(this, 0);
       } else {
-        heldBlank = input.length() == 1 ? "\n" : "\r\n";
+        heldBlankLine = input.length() == 1 ? "\n" : "\r\n";
       }
     }
 
-    /** 0 unless a separator or the file's end is where the Content-Length leads. */
+    /**
+     * The end of the body according to Content-Length; 0 unless a separator or the end of the file
+     * is there.
+     */
     private long contentEnd() throws IOException {
       long end = input.position() + status.contentLength();
       return status.contentLength() > 0

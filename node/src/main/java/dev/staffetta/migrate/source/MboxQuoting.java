@@ -11,7 +11,7 @@ public enum MboxQuoting {
   /** Lines are unchanged, as in mboxcl2. */
   NONE;
 
-  /** As the command line spells it. */
+  /** The name as it is spelled on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -22,11 +22,14 @@ public final class MboxSource implements MailSource {
   private static final String SUBSCRIPTIONS = ".subscriptions";
   private static final Set<String> CONTROL_FILES = Set.of(SUBSCRIPTIONS, Manifest.FILE);
 
-  /** Such a file is a folder only if it has messages. */
+  /** A file with a matching name counts as a folder only if it has messages. */
   private static final Pattern NOT_A_FOLDER_NAME =
       Pattern.compile("\\..*|.*\\.(msf|dat|lock|json|html|plist)|table_of_contents");
 
-  /** macOS puts the attributes of a file into "._name" on other file systems and in archives. */
+  /**
+   * Matches likely mbox file names. It excludes "._name" files, in which macOS stores attributes on
+   * other file systems and in archives.
+   */
   private static final Pattern MBOX_NAME =
       Pattern.compile("(?i)(?!\\._)([^.]+|.*\\.(mbox|mbx))(\\.gz)?");
 
@@ -36,26 +39,27 @@ public final class MboxSource implements MailSource {
   /**
    * How to read the files.
    *
-   * @param inbox the folder that takes a single file, or Gmail's inbox
-   * @param labels the meanings of Gmail's own labels, beside those that are known
+   * @param inbox the target folder for a single file, or for Gmail's inbox
+   * @param labels meanings of Gmail's own labels, in addition to the built-in ones
    */
   public record Options(MboxQuoting quoting, String inbox, Map<String, GmailLabel> labels) {}
 
   private final Path path;
   private final Options options;
   private final ImportHistory history;
-  private final Consumer<String> notices;
+  private final Consumer<String> noticePrinter;
   private final MboxChannels channels;
-  private final GmailLabelParser labels;
+  private final GmailLabelParser labelParser;
   private final List<String> problems = new ArrayList<>();
 
-  public MboxSource(Path path, Options options, ImportHistory history, Consumer<String> notices) {
+  public MboxSource(
+      Path path, Options options, ImportHistory history, Consumer<String> noticePrinter) {
     this.path = path;
     this.options = options;
     this.history = history;
-    this.notices = notices;
-    this.channels = new MboxChannels(notices);
-    this.labels = new GmailLabelParser(options.labels());
+    this.noticePrinter = noticePrinter;
+    this.channels = new MboxChannels(noticePrinter);
+    this.labelParser = new GmailLabelParser(options.labels());
   }
 
   @Override
@@ -63,7 +67,7 @@ public final class MboxSource implements MailSource {
     Path root = SourceFiles.root(path);
     channels.close();
     problems.clear();
-    TakeoutFolders takeout = new TakeoutFolders(options.inbox(), labels, notices);
+    TakeoutFolders takeout = new TakeoutFolders(options.inbox(), labelParser, noticePrinter);
     List<Folder> folders =
         Files.isDirectory(root) ? foldersOfDirectory(root, takeout) : foldersOfFile(root, takeout);
     problems.addAll(takeout.problems());
@@ -83,7 +87,7 @@ public final class MboxSource implements MailSource {
     if (folders.isEmpty() && takeout.problems().isEmpty()) {
       throw unread.nothingFound(path + " holds no mbox file");
     }
-    unread.report(notices);
+    unread.report(noticePrinter);
     problems.addAll(unread.problems());
     return folders.all();
   }
@@ -135,7 +139,7 @@ public final class MboxSource implements MailSource {
   }
 
   private MboxFile mbox(Path file) {
-    return new MboxFile(file, options.quoting(), channels, notices);
+    return new MboxFile(file, options.quoting(), channels, noticePrinter);
   }
 
   private void add(
@@ -147,7 +151,7 @@ public final class MboxSource implements MailSource {
         levels,
         exported,
         file.attributes().size(),
-        () -> new MboxFolder(mbox(file.path()), labels).list(exported));
+        () -> new MboxFolder(mbox(file.path()), labelParser).list(exported));
   }
 
   /** Finds the mbox files below a directory. */

@@ -31,7 +31,10 @@ final class MboxStatus {
           "From +(?:\"[^\"]*\")?\\S* +[A-Za-z]{3},? ([A-Za-z]{3}) +(\\d\\d?) +(\\d\\d?):(\\d\\d)(?::(\\d\\d))?"
               + "(?: +([+-]\\d{4})| +[A-Z]{2,5})*+ +(\\d{4})(?: +([+-]\\d{4}))?(?: .*)?");
 
-  /** The same date after any sender, such as Mailman's "ben at example.org", or after none. */
+  /**
+   * Matches a separator up to its date, with any sender, such as Mailman's "ben at example.org", or
+   * none.
+   */
   private static final Pattern ANY_SENDER =
       Pattern.compile("^From .*?(?=[A-Za-z]{3},? [A-Za-z]{3} +\\d)");
 
@@ -42,7 +45,7 @@ final class MboxStatus {
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
 
   /** Fields that belong to the file, not to the message. */
-  private static final Set<String> DROPPED =
+  private static final Set<String> DROPPED_FIELDS =
       Set.of(
           "status",
           "x-status",
@@ -55,43 +58,49 @@ final class MboxStatus {
           "x-mozilla-status2",
           "x-mozilla-keys");
 
-  private static final Set<String> READ =
+  private static final Set<String> PARSED_FIELDS =
       Set.of("x-uidl", "x-gmail-labels", "date", "content-type");
 
-  /** Only the case tells getmail's field from Takeout's, whose value has another syntax. */
+  /**
+   * Only capitalization distinguishes getmail's field from Takeout's, whose value has a different
+   * syntax.
+   */
   private static final String GETMAIL_LABELS = "X-GMAIL-LABELS:";
 
-  /** Their programs put them first, so a second one came with the message. */
-  private static final Set<String> FIRST_COUNTS =
+  /**
+   * Fields of which only the first occurrence counts: the writing program puts its own first, so a
+   * second one came with the message.
+   */
+  private static final Set<String> FIRST_OCCURRENCE_FIELDS =
       Set.of("x-gmail-labels", "x-mozilla-status", "x-mozilla-status2");
 
   /** In {@code X-Mozilla-Status}: deleted or moved, and gone at the next compaction. */
   private static final int MOZILLA_EXPUNGED = 0x8;
 
-  /** In {@code X-Mozilla-Status2}. */
+  /** The bit of {@code X-Mozilla-Status2} for IMAP's deleted flag. */
   private static final int MOZILLA_IMAP_DELETED = 0x20_0000;
 
   private static final Map<Integer, String> MOZILLA_FLAGS =
       Map.of(0x1, "\\Seen", 0x2, "\\Answered", 0x4, "\\Flagged", 0x1000, "$Forwarded");
 
-  private static final Splitter WORDS = Splitter.onPattern("[\\s,]+").omitEmptyStrings();
+  private static final Splitter WORD_SPLITTER = Splitter.onPattern("[\\s,]+").omitEmptyStrings();
   private static final int MAX_VALUE_LENGTH = 256 * 1024;
 
-  private final String separator;
+  private final String separatorLine;
   private final Map<String, StringBuilder> fields = new HashMap<>();
-  private Optional<StringBuilder> current = Optional.empty();
+  private Optional<StringBuilder> currentValue = Optional.empty();
   private boolean isCurrentDropped;
   private boolean isInGmailLabels;
   private boolean isFirstLine = true;
 
-  /** How many fields of our own export are still to come; -1: another program wrote the file. */
-  private long exportedFields = -1;
+  /** How many fields of our own export are still to come; -1 if another program wrote the file. */
+  private long remainingExportedFields = -1;
 
-  MboxStatus(String separator) {
-    this.separator = separator;
+  MboxStatus(String separatorLine) {
+    this.separatorLine = separatorLine;
   }
 
-  /** Of the first message of a file that begins with this text. */
+  /** Parses the status of the first message of a file that begins with this text. */
   static MboxStatus ofFirst(String start) {
     List<String> lines = start.stripLeading().lines().takeWhile(line -> !line.isEmpty()).toList();
     MboxStatus status = new MboxStatus(lines.isEmpty() ? "" : lines.get(0));
@@ -107,7 +116,7 @@ final class MboxStatus {
   boolean take(String line) {
     boolean isContinued = line.startsWith(" ") || line.startsWith("\t");
     if (isContinued) {
-      current
+      currentValue
           .filter(value -> value.length() < MAX_VALUE_LENGTH)
           .ifPresent(value -> value.append(line));
       return isCurrentDropped;
@@ -117,20 +126,20 @@ final class MboxStatus {
         line.startsWith(GETMAIL_LABELS)
             ? ""
             : line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
-    current = Optional.empty();
-    isInGmailLabels = name.equals("x-gmail-labels") && exportedFields < 0;
+    currentValue = Optional.empty();
+    isInGmailLabels = name.equals("x-gmail-labels") && remainingExportedFields < 0;
     if (isFirstLine && name.equalsIgnoreCase(MboxFields.COUNT)) {
-      exportedFields = SourceText.number(line.substring(colon + 1).strip());
+      remainingExportedFields = SourceText.number(line.substring(colon + 1).strip());
       isCurrentDropped = true;
-    } else if (exportedFields == 0) {
+    } else if (remainingExportedFields == 0) {
       isCurrentDropped = false;
     } else {
-      isCurrentDropped = exportedFields > 0 || DROPPED.contains(name);
-      exportedFields -= exportedFields > 0 ? 1 : 0;
-      if ((DROPPED.contains(name) || READ.contains(name))
-          && !(FIRST_COUNTS.contains(name) && fields.containsKey(name))) {
-        current = Optional.of(new StringBuilder(line.substring(colon + 1)));
-        fields.put(name, current.get());
+      isCurrentDropped = remainingExportedFields > 0 || DROPPED_FIELDS.contains(name);
+      remainingExportedFields -= remainingExportedFields > 0 ? 1 : 0;
+      if ((DROPPED_FIELDS.contains(name) || PARSED_FIELDS.contains(name))
+          && !(FIRST_OCCURRENCE_FIELDS.contains(name) && fields.containsKey(name))) {
+        currentValue = Optional.of(new StringBuilder(line.substring(colon + 1)));
+        fields.put(name, currentValue.get());
       }
     }
     isFirstLine = false;
@@ -159,7 +168,7 @@ final class MboxStatus {
   }
 
   private long imapBase(int index) {
-    return WORDS
+    return WORD_SPLITTER
         .splitToStream(field(isFolderData() ? "x-imap" : "x-imapbase"))
         .skip(index)
         .findFirst()
@@ -167,7 +176,7 @@ final class MboxStatus {
         .orElse(0L);
   }
 
-  /** Whether it is the pseudo message that holds the UIDVALIDITY of a file. */
+  /** Whether this is the pseudo message that holds the UIDVALIDITY of a file. */
   boolean isFolderData() {
     return fields.containsKey("x-imap");
   }
@@ -183,7 +192,7 @@ final class MboxStatus {
   Set<String> flags() {
     Set<String> flags =
         new HashSet<>(
-            WORDS.splitToList(
+            WORD_SPLITTER.splitToList(
                 SourceText.text(field("x-keywords") + " " + field("x-mozilla-keys"))));
     if (field("status").contains("R")) {
       flags.add("\\Seen");
@@ -224,21 +233,21 @@ final class MboxStatus {
   }
 
   /**
-   * Whether it has Gmail's labels and no flags of another program. A message keeps its labels when
-   * it moves on from Gmail, but they go out of date.
+   * Whether the message has Gmail's labels and no flags of another program. Labels stay in a
+   * message that has left Gmail, but go stale.
    */
   boolean hasOnlyLabels() {
     return labels().isPresent()
         && fields.keySet().stream()
-            .noneMatch(name -> DROPPED.contains(name) && !name.equals("content-length"));
+            .noneMatch(name -> DROPPED_FIELDS.contains(name) && !name.equals("content-length"));
   }
 
   /** The word after "From ". */
   String sender() {
-    return WORDS.splitToStream(separator).skip(1).findFirst().orElse("");
+    return WORD_SPLITTER.splitToStream(separatorLine).skip(1).findFirst().orElse("");
   }
 
-  /** Of a multipart message (RFC 2046 5.1.1). */
+  /** The boundary of a multipart message (RFC 2046 5.1.1). */
   Optional<String> boundary() {
     Matcher boundary = BOUNDARY.matcher(field("content-type"));
     return boundary.lookingAt()
@@ -248,15 +257,15 @@ final class MboxStatus {
 
   /** The separator's date, in UTC unless it names an offset; else that of the Date field. */
   Optional<Instant> date() {
-    return strictDate(separator)
-        .filter(any -> isDatedSeparator(separator))
-        .or(() -> strictDate(ANY_SENDER.matcher(separator).replaceFirst("From - ")))
+    return strictDate(separatorLine)
+        .filter(any -> isDatedSeparator(separatorLine))
+        .or(() -> strictDate(ANY_SENDER.matcher(separatorLine).replaceFirst("From - ")))
         .or(() -> DateFieldParser.instant(field("date")));
   }
 
   /** The date that is part of stored fingerprints, so the rule must never change. */
   Optional<Instant> fingerprintDate() {
-    return strictDate(separator);
+    return strictDate(separatorLine);
   }
 
   private Optional<Instant> strictDate(String line) {

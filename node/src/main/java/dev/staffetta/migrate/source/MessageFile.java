@@ -10,10 +10,10 @@ final class MessageFile {
   private MessageFile() {}
 
   /**
-   * Opens it without the separator line that some programs put before the header.
+   * Opens a message file, skipping the separator line that some programs put before the header.
    *
-   * @param notices takes what was changed in the text
-   * @throws IOException also if it is in another format
+   * @param notices receives a description of any repairs to the text
+   * @throws IOException also if the file is in another format
    */
   static DecodedFile open(Path file, Consumer<String> notices) throws IOException {
     DecodedFile decoded = DecodedFile.open(file);

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 /**
  * The Gmail labels of one message, and the folder and flags that they stand for.
  *
- * @param system Gmail's own
- * @param custom the user's, and those of Gmail's own that are not known
+ * @param system Gmail's own labels
+ * @param custom the user's labels, and unrecognized labels of Gmail's
  * @param keywords categories, and keywords that IMAP clients stored
- * @param isEnglish whether it has a label that only an English export has
+ * @param isEnglish whether the message has a label that only an English export has
  */
 record MessageLabels(
     Set<GmailLabel> system, List<String> custom, List<String> keywords, boolean isEnglish) {
-  /** A message goes to the first of these that it has. */
+  /** A message goes to the folder of the first of these labels that it has. */
   private static final List<Map.Entry<GmailLabel, String>> FOLDERS =
       List.of(
           Map.entry(GmailLabel.TRASH, "Trash"),
@@ -45,7 +45,7 @@ record MessageLabels(
         .orElse(List.of("Archive"));
   }
 
-  /** Whether none of its labels can be an unknown word for "Unread". */
+  /** Whether the labels show the read state: none of them can be an unknown word for "Unread". */
   boolean tellsIfRead() {
     return isEnglish
         || custom.isEmpty()
@@ -54,6 +54,8 @@ record MessageLabels(
   }
 
   /**
+   * The IMAP flags and keywords for these labels.
+   *
    * @param isUnreadKnown whether other messages have shown that the word for "Unread" is known
    * @param isInOwnFolder whether the message goes to {@link #folder}
    */

@@ -44,22 +44,25 @@ final class Pop3Uidls {
       call("STLS", "STLS");
       connection.startTls();
     }
-    String what = "the POP3 login of " + login;
+    String description = "the POP3 login of " + login;
     if (login.isPlainText()) {
-      call("USER " + login.user(), what);
-      call("PASS " + login.password(), what);
+      call("USER " + login.user(), description);
+      call("PASS " + login.password(), description);
     } else {
       boolean offersOauthBearer =
           login.usesToken()
               && capabilities().stream()
                   .anyMatch(line -> line.matches("(?i)SASL.* OAUTHBEARER\\b.*"));
-      authenticate(login.sasl(server, offersOauthBearer), what);
+      authenticate(login.sasl(server, offersOauthBearer), description);
     }
   }
 
-  /** Without an initial response: a token exceeds the length of a command (RFC 5034 4). */
-  private void authenticate(RemoteLogin.Sasl sasl, String what) throws IOException {
-    call("AUTH " + sasl.mechanism(), what);
+  /**
+   * Authenticates without an initial response, since a token exceeds the maximum command length
+   * (RFC 5034 4).
+   */
+  private void authenticate(RemoteLogin.Sasl sasl, String description) throws IOException {
+    call("AUTH " + sasl.mechanism(), description);
     connection.send(sasl.response());
     String reply = connection.readLine();
     if (reply.startsWith("+") && !reply.startsWith("+OK")) {
@@ -67,7 +70,7 @@ final class Pop3Uidls {
       reply = connection.readLine();
     }
     if (!reply.startsWith("+OK")) {
-      throw new IOException(server + " refused " + what + ": " + reply);
+      throw new IOException(server + " refused " + description + ": " + reply);
     }
   }
 
@@ -87,13 +90,13 @@ final class Pop3Uidls {
     readLines(line -> listing.add(Splitter.on(' ').limit(2).trimResults().splitToList(line)));
     listing.removeIf(entry -> entry.size() != 2);
     Map<Long, Deque<String>> uidls = new HashMap<>();
-    for (List<List<String>> some :
+    for (List<List<String>> batch :
         Lists.partition(listing, capabilities.contains("PIPELINING") ? PIPELINE_DEPTH : 1)) {
       connection.send(
-          some.stream()
+          batch.stream()
               .map(entry -> "TOP " + SourceText.number(entry.get(0)) + " 0")
               .collect(Collectors.joining("\r\n")));
-      for (List<String> entry : some) {
+      for (List<String> entry : batch) {
         if (connection.readLine().startsWith("+")) {
           HeaderCapture header = new HeaderCapture();
           readLines(line -> header.write((line + "\n").getBytes(ISO_8859_1), 0, line.length() + 1));
@@ -110,11 +113,11 @@ final class Pop3Uidls {
     return uidls;
   }
 
-  private void call(String command, String what) throws IOException {
+  private void call(String command, String description) throws IOException {
     connection.send(command);
     String reply = connection.readLine();
     if (!reply.startsWith("+")) {
-      throw new IOException(server + " refused " + what + ": " + reply);
+      throw new IOException(server + " refused " + description + ": " + reply);
     }
   }
 

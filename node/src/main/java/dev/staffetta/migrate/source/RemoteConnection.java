@@ -16,11 +16,11 @@ import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** A connection to the old server, for a protocol of lines. Not thread-safe. */
+/** A connection to the old server, for a line-based protocol. Not thread-safe. */
 final class RemoteConnection implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A server may build its index of a large folder before it answers. */
+  /** Long, because a server may build its index of a large folder before it answers. */
   private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
   private final RemoteServer server;
@@ -64,7 +64,7 @@ final class RemoteConnection implements Closeable {
     }
   }
 
-  /** What was received before the handshake is dropped (RFC 9051 6.2.1). */
+  /** Starts TLS, discarding any input that was buffered before the handshake (RFC 9051 6.2.1). */
   void startTls() throws IOException {
     SSLSocket secured =
         (SSLSocket)

@@ -68,7 +68,7 @@ public record RemoteLogin(
         && (user + password).chars().allMatch(c -> c >= ' ' && c < 0x7f);
   }
 
-  /** Without the password. */
+  /** Describes the login without the password. */
   @Override
   public String toString() {
     return user + master.map(name -> " (as " + name + ")").orElse("");

@@ -22,7 +22,7 @@ public record RemoteServer(String host, int port, Tls tls, SSLContext trust) {
     STARTTLS,
     NONE;
 
-    /** As the command line spells it. */
+    /** The name as it is spelled on the command line. */
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);

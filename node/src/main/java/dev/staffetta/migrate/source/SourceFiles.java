@@ -23,19 +23,21 @@ import java.util.List;
  * they could lead to other users' mail or to the system's files.
  */
 final class SourceFiles {
-  /** As deep as folders may be by default. */
+  /** The default limit on folder nesting. */
   static final int MAX_DEPTH = 30;
 
   private static final int MAX_MANIFEST_BYTES = 32 * 1024 * 1024;
 
   /**
-   * @param name a character for each byte
+   * A directory entry.
+   *
+   * @param name one character per byte
    */
   record Entry(Path path, String name, BasicFileAttributes attributes) {}
 
   private SourceFiles() {}
 
-  /** The path that the operator named, which may be a link. */
+  /** Resolves the path that the operator named, which may be a link. */
   static Path root(Path path) throws IOException {
     try {
       return path.toRealPath();
@@ -44,7 +46,7 @@ final class SourceFiles {
     }
   }
 
-  /** All that a directory has, by name. */
+  /** Lists a directory's entries, sorted by name. */
   static List<Entry> list(Path directory) throws IOException {
     List<Entry> entries = new ArrayList<>();
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
@@ -52,7 +54,7 @@ final class SourceFiles {
         try {
           entries.add(entry(path));
         } catch (NoSuchFileException e) {
-          // The old server has just moved it.
+          // The old server has just moved the file.
         }
       }
     } catch (DirectoryIteratorException e) {

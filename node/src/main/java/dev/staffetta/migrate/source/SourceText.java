@@ -17,14 +17,20 @@ import java.util.regex.Pattern;
  * Decodes names and numbers as other servers write them. Text in ISO 8859-1 stands for raw bytes.
  */
 public final class SourceText {
-  /** The delimiter, IMAP's wildcards, and what RFC 9051 5.1 forbids. */
-  private static final Pattern INVALID = Pattern.compile("[/%*\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cs}]");
+  /**
+   * Characters not allowed in a folder name: the delimiter, IMAP's wildcards, and what RFC 9051 5.1
+   * forbids.
+   */
+  private static final Pattern INVALID_CHARACTERS =
+      Pattern.compile("[/%*\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cs}]");
 
   private SourceText() {}
 
   /** A level of a folder's name, with an underscore for what it may not contain here. */
   public static String validLevel(String level) {
-    return level.matches("\\.{0,2}") ? "_" + level : INVALID.matcher(level).replaceAll("_");
+    return level.matches("\\.{0,2}")
+        ? "_" + level
+        : INVALID_CHARACTERS.matcher(level).replaceAll("_");
   }
 
   /** A folder name in modified UTF-7 (RFC 3501 5.1.3), else UTF-8, else ISO 8859-1. */
@@ -32,7 +38,7 @@ public final class SourceText {
     return ModifiedUtf7.decodeTyped(raw.getBytes(ISO_8859_1)).orElseGet(() -> text(raw));
   }
 
-  /** Raw bytes as UTF-8, if they are that. */
+  /** Decodes raw bytes as UTF-8; returns them unchanged if they are not valid UTF-8. */
   static String text(String raw) {
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(raw.getBytes(ISO_8859_1))).toString();

@@ -10,7 +10,7 @@ import java.util.zip.GZIPInputStream;
  * that for the end of the file, which would lose mail that was appended uncompressed.
  */
 final class StrictGzipInputStream extends GZIPInputStream {
-  /** RFC 1952 2.3. */
+  /** The size of a gzip member's trailer (RFC 1952 2.3). */
   private static final int TRAILER_BYTES = 8;
 
   private final Compressed compressed;

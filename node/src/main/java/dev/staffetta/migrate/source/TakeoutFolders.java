@@ -21,14 +21,16 @@ import java.util.stream.Collectors;
 
 /**
  * Sorts the messages of Google Takeout's files into folders by their labels. Each message goes to
- * one folder, however many labels and files have it. One that an earlier import brought stays in
- * that folder, also if its labels have changed since. Used by one thread.
+ * one folder, however many labels and files have it. A message from an earlier import stays in its
+ * folder, even if its labels have changed since. Used by one thread.
  */
 final class TakeoutFolders {
   private static final int MAX_LABELS_NAMED = 50;
 
   /**
-   * @param folder for its messages without labels
+   * A Takeout mbox file.
+   *
+   * @param folder the folder for its messages without labels
    */
   private record File(MboxFile mbox, String folder) {}
 
@@ -36,29 +38,35 @@ final class TakeoutFolders {
   private static final class Target {
     final List<Item> items = new ArrayList<>();
     final Map<String, Message> messages = new HashMap<>();
-    long repeated;
+    long duplicateCount;
   }
 
-  private final String inbox;
-  private final GmailLabelParser labels;
-  private final Consumer<String> notices;
+  private final String inboxFolder;
+  private final GmailLabelParser labelParser;
+  private final Consumer<String> noticePrinter;
   private final List<File> files = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param inbox the folder for Gmail's inbox; unless it is INBOX, the others go below it
+   * Creates an empty set of folders.
+   *
+   * @param inboxFolder the folder for Gmail's inbox; unless it is INBOX, the other folders go below
+   *     it
    */
-  TakeoutFolders(String inbox, GmailLabelParser labels, Consumer<String> notices) {
-    this.inbox = inbox;
-    this.labels = labels;
-    this.notices = notices;
+  TakeoutFolders(String inboxFolder, GmailLabelParser labelParser, Consumer<String> noticePrinter) {
+    this.inboxFolder = inboxFolder;
+    this.labelParser = labelParser;
+    this.noticePrinter = noticePrinter;
   }
 
   /**
-   * @param levels of the folder that is named after the file
+   * Adds a Takeout file.
+   *
+   * @param levels the name of the folder that is named after the file
    */
   void addFile(MboxFile file, List<String> levels) {
-    files.add(new File(file, levels.equals(List.of("INBOX")) ? inbox : FileFolders.name(levels)));
+    files.add(
+        new File(file, levels.equals(List.of("INBOX")) ? inboxFolder : FileFolders.name(levels)));
   }
 
   /** Reads all files, and adds their folders. */
@@ -68,38 +76,40 @@ final class TakeoutFolders {
     }
     Map<Long, String> importedInto = importedInto(history);
     Map<Long, Message> byIdentity = new LinkedHashMap<>();
-    List<Message> repeated = new ArrayList<>();
-    Map<MboxFile, String> homes = new HashMap<>();
+    List<Message> duplicates = new ArrayList<>();
+    Map<MboxFile, String> defaultFolders = new HashMap<>();
     for (File file : files) {
-      homes.put(file.mbox(), file.folder());
+      defaultFolders.put(file.mbox(), file.folder());
       for (Message message : read(file.mbox(), importedInto.keySet())) {
         Optional<Message> first = Optional.ofNullable(byIdentity.get(message.identity()));
         if (first.isEmpty() || importedInto.containsKey(message.original().fingerprint())) {
           byIdentity.put(message.identity(), message);
         }
-        first.ifPresent(repeated::add);
+        first.ifPresent(duplicates::add);
       }
     }
     List<MessageLabels> all =
         byIdentity.values().stream().flatMap(message -> labelsOf(message).stream()).toList();
     boolean isUnreadKnown =
-        labels.isUnreadGiven()
+        labelParser.isUnreadGiven()
             || all.stream()
                 .anyMatch(one -> one.isEnglish() || one.system().contains(GmailLabel.UNREAD));
     explain(all, isUnreadKnown);
 
     Map<String, Target> targets = new TreeMap<>();
     Map<Long, Target> targetOf = new HashMap<>();
-    long staying = 0;
+    long keptInPlace = 0;
     for (Message message : byIdentity.values()) {
-      Optional<MessageLabels> own = labelsOf(message);
-      String wanted = own.map(this::folderOf).orElse(homes.get(message.file()));
-      String folder = importedInto.getOrDefault(message.original().fingerprint(), wanted);
-      staying += folder.equals(wanted) ? 0 : 1;
+      Optional<MessageLabels> messageLabels = labelsOf(message);
+      String labelFolder =
+          messageLabels.map(this::folderOf).orElse(defaultFolders.get(message.file()));
+      String folder = importedInto.getOrDefault(message.original().fingerprint(), labelFolder);
+      keptInPlace += folder.equals(labelFolder) ? 0 : 1;
       Set<String> flags = new HashSet<>(message.original().flags());
-      // A status field in the message is from before Gmail had it.
-      own.ifPresent(some -> flags.removeAll(Set.of("\\Seen", "\\Deleted")));
-      own.ifPresent(some -> flags.addAll(some.flags(isUnreadKnown, folder.equals(wanted))));
+      // Status fields in the message predate Gmail, so the labels decide these flags.
+      messageLabels.ifPresent(parsed -> flags.removeAll(Set.of("\\Seen", "\\Deleted")));
+      messageLabels.ifPresent(
+          parsed -> flags.addAll(parsed.flags(isUnreadKnown, folder.equals(labelFolder))));
       String location =
           message.location() + (files.size() == 1 ? "" : " of " + message.file().path());
       Target target = targets.computeIfAbsent(folder, name -> new Target());
@@ -107,12 +117,12 @@ final class TakeoutFolders {
       target.messages.put(location, message);
       targetOf.put(message.identity(), target);
     }
-    repeated.forEach(message -> targetOf.get(message.identity()).repeated++);
-    if (staying > 0) {
-      notices.accept(
+    duplicates.forEach(message -> targetOf.get(message.identity()).duplicateCount++);
+    if (keptInPlace > 0) {
+      noticePrinter.accept(
           "messages that stay in the folder where an earlier import put them, although their"
               + " labels name another: "
-              + staying);
+              + keptInPlace);
     }
     targets.forEach((name, target) -> add(folders, name, target));
   }
@@ -122,14 +132,17 @@ final class TakeoutFolders {
     return problems;
   }
 
-  /** By fingerprint. With another inbox, the account's own folders do not count. */
+  /**
+   * The folder of each message imported earlier, by fingerprint. If the inbox is not INBOX, the
+   * account's other folders are ignored.
+   */
   private Map<Long, String> importedInto(ImportHistory history) throws IOException {
     Map<Long, String> folders = new HashMap<>();
     new TreeMap<>(history.fingerprints())
         .forEach(
             (name, fingerprints) -> {
-              if (inbox.equals("INBOX")
-                  || (name + "/").startsWith(inbox + "/")
+              if (inboxFolder.equals("INBOX")
+                  || (name + "/").startsWith(inboxFolder + "/")
                   || files.stream().anyMatch(file -> file.folder().equals(name))) {
                 fingerprints.forEach(fingerprint -> folders.putIfAbsent(fingerprint, name));
               }
@@ -149,15 +162,15 @@ final class TakeoutFolders {
   }
 
   private Optional<MessageLabels> labelsOf(Message message) {
-    return message.labels().map(labels::parse);
+    return message.labels().map(labelParser::parse);
   }
 
-  private String folderOf(MessageLabels some) {
-    String name = FileFolders.name(some.folder());
+  private String folderOf(MessageLabels parsed) {
+    String name = FileFolders.name(parsed.folder());
     if (name.equals("INBOX")) {
-      return inbox;
+      return inboxFolder;
     }
-    return inbox.equals("INBOX") ? name : FolderTree.toNfc(inbox + "/" + name);
+    return inboxFolder.equals("INBOX") ? name : FolderTree.toNfc(inboxFolder + "/" + name);
   }
 
   private void explain(List<MessageLabels> all, boolean isUnreadKnown) {
@@ -165,7 +178,7 @@ final class TakeoutFolders {
     all.forEach(one -> custom.addAll(one.custom()));
     if (!custom.isEmpty()) {
       int more = custom.size() - MAX_LABELS_NAMED;
-      notices.accept(
+      noticePrinter.accept(
           "these Gmail labels are taken for the user's own, and become folders and keywords: "
               + custom.stream()
                   .limit(MAX_LABELS_NAMED)
@@ -176,7 +189,7 @@ final class TakeoutFolders {
     }
     long unknown = all.stream().filter(one -> !one.tellsIfRead()).count();
     if (unknown > 0 && !isUnreadKnown) {
-      notices.accept(
+      noticePrinter.accept(
           "messages that are imported as unread, because no known label tells: "
               + unknown
               + ". Run it again with --label NAME=unread");
@@ -185,8 +198,8 @@ final class TakeoutFolders {
 
   private void add(FileFolders folders, String name, Target target) {
     folders.addCounted(
-        name.equals(inbox) ? List.of("INBOX") : Splitter.on('/').splitToList(name),
-        target.items.size() + target.repeated,
+        name.equals(inboxFolder) ? List.of("INBOX") : Splitter.on('/').splitToList(name),
+        target.items.size() + target.duplicateCount,
         () ->
             new MailSource.Listing(
                 0,
@@ -196,6 +209,6 @@ final class TakeoutFolders {
                 Optional.empty(),
                 (items, headerOnly, sink) -> MboxFile.read(items, target.messages, sink),
                 Coverage.COMPLETE.withLeftOut(
-                    target.repeated, "the export has the same message more than once")));
+                    target.duplicateCount, "the export has the same message more than once")));
   }
 }

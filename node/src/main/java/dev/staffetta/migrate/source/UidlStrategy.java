@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Finds the POP3 unique-ids that the old server gave the messages of an INBOX. */
 public interface UidlStrategy {
-  /** Those that the source has stored, else those of the server that it seems to be. */
+  /** Uses the UIDLs that the source has stored, or else the format of the detected server. */
   UidlStrategy DETECT =
       listing ->
           listing.defaultUidl().isEmpty()
@@ -25,13 +25,13 @@ public interface UidlStrategy {
   /** The listing's items with their unique-ids. */
   List<Item> assign(Listing listing) throws IOException;
 
-  /** Those that the source has stored, else by a format. */
+  /** Uses the UIDLs that the source has stored, or else the given format. */
   static UidlStrategy format(UidlFormat format) {
     return listing ->
         withUidls(listing, item -> item.original().uidl().or(() -> format.uidlOf(item)));
   }
 
-  /** From the {@code X-UIDL} header field where a message has one, else as detected. */
+  /** Uses the {@code X-UIDL} header field where a message has one, or else {@link #DETECT}. */
   static UidlStrategy headerField() {
     return listing -> {
       Map<String, String> found = new HashMap<>();

@@ -21,15 +21,15 @@ final class UnreadFiles {
   private static final int MAX_NAMES_IN_A_LINE = 50;
   private static final int MAX_SEARCHED_BYTES = 1024 * 1024;
 
-  /** Indexes and locks of mail programs, and what desktops leave behind. */
-  private static final Pattern INDEX =
+  /** Matches index and lock files of mail software, and metadata files of desktops. */
+  private static final Pattern INDEX_FILE =
       Pattern.compile(
           "dovecot\\.(index|list\\.index|mailbox\\.log).*|dovecot-uidvalidity.*|.*\\.lock"
               + "|dovecot-acl-list|maildirfolder|maildirsize|table_of_contents|Info\\.plist"
               + "|\\.DS_Store|Thumbs\\.db|desktop\\.ini");
 
-  /** Their content can look like an archive or like header fields. */
-  private static final Pattern DOCUMENT =
+  /** Matches documents, whose content can look like an archive or like header fields. */
+  private static final Pattern DOCUMENT_FILE =
       Pattern.compile("(?i).*\\.(msf|html?|json|sieve|svbin|docx?|xlsx?|pptx?|od[tsp])");
 
   private static final Pattern MAIL_FIELD =
@@ -38,7 +38,7 @@ final class UnreadFiles {
   private record Group(Path directory, String reason, boolean isProblem) {}
 
   private final Path root;
-  private final Map<Group, List<String>> names = new LinkedHashMap<>();
+  private final Map<Group, List<String>> fileNamesByGroup = new LinkedHashMap<>();
 
   UnreadFiles(Path root) {
     this.root = root;
@@ -78,21 +78,21 @@ final class UnreadFiles {
 
   /** Whether a file of this name is not expected to hold mail. */
   private static boolean isNamedAsOther(String name) {
-    return INDEX.matcher(name).matches() || DOCUMENT.matcher(name).matches();
+    return INDEX_FILE.matcher(name).matches() || DOCUMENT_FILE.matcher(name).matches();
   }
 
   /**
-   * Accounts for a file by its content.
+   * Classifies an unread file by its content.
    *
-   * @param isExpected whether its name and place are those of mail
+   * @param isExpected whether its name and location suggest mail
    */
   void add(SourceFiles.Entry file, boolean isExpected) {
-    if (INDEX.matcher(file.name()).matches()) {
+    if (INDEX_FILE.matcher(file.name()).matches()) {
       return;
     }
     try {
       Optional<String> reason =
-          DOCUMENT.matcher(file.name()).matches()
+          DOCUMENT_FILE.matcher(file.name()).matches()
               ? Optional.empty()
               : whyUnread(file.path(), isExpected);
       if (reason.isPresent()) {
@@ -105,7 +105,7 @@ final class UnreadFiles {
     }
   }
 
-  /** What a file is that the command does not read; empty if it holds no mail. */
+  /** Explains why a file with mail cannot be read by this command; empty if it holds no mail. */
   static Optional<String> whyUnread(Path file, boolean isExpected) throws IOException {
     try (DecodedFile decoded = DecodedFile.open(file)) {
       String start = decoded.start();
@@ -143,7 +143,7 @@ final class UnreadFiles {
   }
 
   private void add(Path path, String reason, boolean isProblem) {
-    names
+    fileNamesByGroup
         .computeIfAbsent(new Group(path.getParent(), reason, isProblem), group -> new ArrayList<>())
         .add(path.getFileName().toString());
   }
@@ -163,23 +163,26 @@ final class UnreadFiles {
   }
 
   private List<String> lines(boolean isProblem) {
-    return names.entrySet().stream()
+    return fileNamesByGroup.entrySet().stream()
         .filter(entry -> entry.getKey().isProblem() == isProblem)
         .map(entry -> line(entry.getKey(), entry.getValue()))
         .toList();
   }
 
-  private static String line(Group group, List<String> names) {
-    int more = names.size() - MAX_NAMES_IN_A_LINE;
+  private static String line(Group group, List<String> fileNamesByGroup) {
+    int more = fileNamesByGroup.size() - MAX_NAMES_IN_A_LINE;
     return group.directory()
         + "/"
-        + names.get(0)
+        + fileNamesByGroup.get(0)
         + (group.isProblem() ? " is not imported: " : " is left out: ")
         + group.reason()
-        + (names.size() == 1
+        + (fileNamesByGroup.size() == 1
             ? ""
             : ". Likewise "
-                + String.join(", ", names.subList(1, Math.min(names.size(), MAX_NAMES_IN_A_LINE)))
+                + String.join(
+                    ", ",
+                    fileNamesByGroup.subList(
+                        1, Math.min(fileNamesByGroup.size(), MAX_NAMES_IN_A_LINE)))
                 + (more > 0 ? " and " + more + " more" : ""));
   }
 }
