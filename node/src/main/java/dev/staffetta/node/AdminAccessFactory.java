@@ -16,7 +16,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class AdminAccessFactory {
   private AdminAccessFactory() {}
 
-  /** Call it before any service that makes changes is bound, so that all changes are audited. */
+  /**
+   * Binds access control and the auditor. Call this before binding any service that makes changes,
+   * so that all changes are audited.
+   */
   static void bind(
       AdminServices services, ActorSystem<?> system, Settings settings, NodeBackend backend) {
     Store store = backend.store();

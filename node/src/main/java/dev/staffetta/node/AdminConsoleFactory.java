@@ -24,17 +24,17 @@ final class AdminConsoleFactory {
 
   private AdminConsoleFactory() {}
 
-  /** That of a node with this directory, beside which those of its neighbours are. */
+  /** The console of the node with this directory; the other nodes' directories are its siblings. */
   static AdminConsole of(Path directory, ActorSystem<?> system) {
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    Supplier<CompletionStage<List<String>>> neighbours =
-        () -> CompletableFuture.supplyAsync(() -> neighbours(directory), blocking);
+    Supplier<CompletionStage<List<String>>> peerOrigins =
+        () -> CompletableFuture.supplyAsync(() -> listPeerOrigins(directory), blocking);
     return new AdminConsole(
-        StaticAssets.ofThisBuild().route("cluster.html", neighbours), neighbours);
+        StaticAssets.ofThisBuild().route("cluster.html", peerOrigins), peerOrigins);
   }
 
-  /** This node is among them, where its page asks first. */
-  private static List<String> neighbours(Path directory) {
+  /** The console URLs of the running nodes on this machine, including this node. */
+  private static List<String> listPeerOrigins(Path directory) {
     try {
       return NodeDirectory.adminUrls(directory.toAbsolutePath().getParent()).stream()
           .map(url -> AdminConsolePort.url(url.toString()))

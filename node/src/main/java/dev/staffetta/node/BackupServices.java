@@ -15,7 +15,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Starts what a node does for backups: the source and target of the admin API, and the schedule.
+ * Starts a node's backup services: the backup source and restore target of the admin API, and the
+ * scheduler.
  */
 final class BackupServices {
   private BackupServices() {}

@@ -4,7 +4,7 @@ package dev.staffetta.node;
 final class BuildVersion {
   private BuildVersion() {}
 
-  /** The one in the jar's manifest. */
+  /** The version in the jar's manifest, or "development" if there is none. */
   static String text() {
     String version = BuildVersion.class.getPackage().getImplementationVersion();
     return version == null ? "development" : version;

@@ -32,34 +32,40 @@ import java.util.stream.Collectors;
 /**
  * Combines the nodes' own reports into the view that {@code status} shows. Has no side effects.
  *
- * @param members those in the actors' cluster
- * @param records what is wanted of each node; none: nobody can tell now
- * @param lastHeard when this node last heard of each other one, if it ever did
+ * @param members the members of the Pekko cluster
+ * @param records the desired state of each node; empty if it cannot be read now
+ * @param lastHeard when this node last heard from each other node, if it ever did
  */
 record ClusterOverview(
     List<NodeMember> members, List<NodeRecord> records, Map<String, Instant> lastHeard) {
-  /** In Pekko's word's place: the node is in no actors' cluster. */
-  private static final String NO_MEMBER = "none";
+  /** Stands in for Pekko's member status when a node is not in the Pekko cluster. */
+  private static final String NOT_A_MEMBER = "none";
 
-  /** About what is batched for a follower under full load; for leaders that report no more. */
+  /**
+   * About as many entries as are batched for a follower under full load. Used when the leader does
+   * not report whether a follower is in sync.
+   */
   private static final long MAX_LAG_ENTRIES = 256;
 
-  /** A replica must apply what it has before it can serve as the leader. */
+  /**
+   * A replica with more unapplied entries counts as behind, since it must apply them before it can
+   * serve as the leader.
+   */
   private static final long MAX_UNAPPLIED_ENTRIES = 2_000;
 
   /**
-   * What a node knows that has opened its store and waits for its cluster.
+   * The view of a node that has opened its store and is waiting for its cluster.
    *
-   * @param self how it stands
+   * @param self the node's own report
    */
   static ClusterOverview ofWaitingNode(NodeStatusReport self, Map<String, Instant> lastHeard) {
     return new ClusterOverview(
-        List.of(new NodeMember(self.node(), NO_MEMBER, false, Optional.of(self))),
+        List.of(new NodeMember(self.node(), NOT_A_MEMBER, false, Optional.of(self))),
         List.of(),
         lastHeard);
   }
 
-  /** All nodes: members, and those that should be. */
+  /** All nodes: the members, and those that should be members. */
   List<NodeStatus> nodes() {
     Set<String> names = new TreeSet<>();
     members.forEach(member -> names.add(member.node()));
@@ -72,7 +78,10 @@ record ClusterOverview(
     return names.stream().map(name -> node(name, partitions)).toList();
   }
 
-  /** How even they are; a node that is drained or leaves is not to have its share. */
+  /**
+   * How evenly replicas, leadership and data are spread. Only nodes that are up count, not those
+   * being drained or removed.
+   */
   List<BalanceStatus> balance() {
     List<NodeStatus> up = nodes().stream().filter(node -> node.state().equals("up")).toList();
     List<NodeStatus> leaders =
@@ -88,12 +97,12 @@ record ClusterOverview(
   }
 
   private static BalanceStatus balance(
-      String of, List<NodeStatus> nodes, ToLongFunction<NodeStatus> amount) {
-    NodeStatus most = nodes.stream().max(Comparator.comparingLong(amount)).orElseThrow();
+      String resource, List<NodeStatus> nodes, ToLongFunction<NodeStatus> amount) {
+    NodeStatus busiest = nodes.stream().max(Comparator.comparingLong(amount)).orElseThrow();
     double mean = nodes.stream().mapToLong(amount).average().orElseThrow();
-    long highest = amount.applyAsLong(most);
+    long highest = amount.applyAsLong(busiest);
     double overMean = mean == 0 ? 0 : Math.round((highest / mean - 1) * 1_000) / 10.0;
-    return new BalanceStatus(of, highest, most.name(), mean, overMean);
+    return new BalanceStatus(resource, highest, busiest.name(), mean, overMean);
   }
 
   private NodeStatus node(
@@ -105,7 +114,7 @@ record ClusterOverview(
         report.map(NodeStatusReport::partitions).orElse(List.of()).stream()
             .filter(PartitionStatus::hasReplica)
             .toList();
-    Set<Integer> counted =
+    Set<Integer> replicatedPartitions =
         partitions.stream()
             .filter(p -> p.replicas().stream().anyMatch(r -> r.node().equals(name)))
             .map(dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus::number)
@@ -113,14 +122,14 @@ record ClusterOverview(
     return new NodeStatus(
         name,
         state(member, report, record),
-        record.map(r -> word(r.state())).orElse("unknown"),
-        member.map(NodeMember::status).orElse(NO_MEMBER),
+        record.map(r -> lowerCaseName(r.state())).orElse("unknown"),
+        member.map(NodeMember::status).orElse(NOT_A_MEMBER),
         member.filter(NodeMember::isReachable).isPresent(),
         report.map(NodeStatusReport::version).orElse(""),
         report.map(NodeStatusReport::pid).orElse(0L),
         report.map(NodeStatusReport::uptimeSeconds).orElse(0L),
         (int) replicas.stream().filter(PartitionStatus::leads).count(),
-        counted.size(),
+        replicatedPartitions.size(),
         replicas.stream().mapToLong(PartitionStatus::diskBytes).sum(),
         report.map(r -> r.space().freeBytes()).orElse(0L),
         report.map(r -> r.space().totalBytes()).orElse(0L),
@@ -147,9 +156,9 @@ record ClusterOverview(
 
   private static String state(
       Optional<NodeMember> member, Optional<NodeStatusReport> report, Optional<NodeRecord> record) {
-    DesiredNodeState wanted = record.map(NodeRecord::state).orElse(DesiredNodeState.JOINED);
+    DesiredNodeState desired = record.map(NodeRecord::state).orElse(DesiredNodeState.JOINED);
     if (member.isEmpty()) {
-      return wanted == DesiredNodeState.REMOVED ? "removed" : "down";
+      return desired == DesiredNodeState.REMOVED ? "removed" : "down";
     }
     if (report.isEmpty()) {
       return member.get().isReachable() ? "silent" : "unreachable";
@@ -157,20 +166,20 @@ record ClusterOverview(
     if (report.get().isStopping()) {
       return "stopping";
     }
-    if (member.get().status().equals(NO_MEMBER)) {
+    if (member.get().status().equals(NOT_A_MEMBER)) {
       return "starting";
     }
     if (!report.get().disk().equals("roomy")) {
       return "disk " + report.get().disk();
     }
-    return wanted == DesiredNodeState.JOINED ? "up" : word(wanted);
+    return desired == DesiredNodeState.JOINED ? "up" : lowerCaseName(desired);
   }
 
-  private static String word(DesiredNodeState state) {
+  private static String lowerCaseName(DesiredNodeState state) {
     return state.name().toLowerCase(Locale.ROOT);
   }
 
-  /** All partitions, each as its leader says, or whoever knows most of it. */
+  /** All partitions, each as reported by its leader, or else by its most up-to-date replica. */
   List<dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus> partitions() {
     int count = partitionCount();
     List<dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus> all = new ArrayList<>();
@@ -186,7 +195,7 @@ record ClusterOverview(
     reports().stream()
         .filter(report -> number < report.partitions().size())
         .forEach(report -> byNode.put(report.node(), report.partitions().get(number)));
-    String teller =
+    String reportingNode =
         byNode.entrySet().stream()
             .max(
                 Comparator.<Map.Entry<String, PartitionStatus>>comparingLong(
@@ -196,49 +205,55 @@ record ClusterOverview(
                     .thenComparing(Map.Entry::getKey))
             .map(Map.Entry::getKey)
             .orElseThrow();
-    PartitionStatus told = byNode.get(teller);
+    PartitionStatus reported = byNode.get(reportingNode);
     List<ReplicaStatus> replicas =
-        told.peers().stream()
+        reported.peers().stream()
             .map(StorePeer::node)
             .sorted()
-            .map(node -> replica(node, told, teller, byNode))
+            .map(node -> replica(node, reported, reportingNode, byNode))
             .toList();
-    Optional<String> leader = told.leads() ? Optional.of(teller) : told.leader();
+    Optional<String> leader = reported.leads() ? Optional.of(reportingNode) : reported.leader();
     boolean isReady =
         leader.isPresent()
-            && (byNode.containsKey(leader.get()) ? byNode.get(leader.get()).leads() : told.leads());
+            && (byNode.containsKey(leader.get())
+                ? byNode.get(leader.get()).leads()
+                : reported.leads());
     return new dev.staffetta.admin.cluster.ClusterStatus.PartitionStatus(
         number,
         leader.orElse("none"),
         leader.isEmpty() ? "no leader" : isReady ? "ready" : "changing leader",
-        told.term(),
-        told.appliedIndex(),
+        reported.term(),
+        reported.appliedIndex(),
         replicas.stream().mapToLong(ReplicaStatus::lag).max().orElse(0),
-        told.diskBytes(),
+        reported.diskBytes(),
         replicas);
   }
 
   private ReplicaStatus replica(
-      String node, PartitionStatus told, String teller, Map<String, PartitionStatus> byNode) {
-    Optional<PartitionStatus> own = Optional.ofNullable(byNode.get(node));
+      String node,
+      PartitionStatus reported,
+      String reportingNode,
+      Map<String, PartitionStatus> byNode) {
+    Optional<PartitionStatus> selfReport = Optional.ofNullable(byNode.get(node));
     long lag =
-        node.equals(teller)
-            ? told.lag()
-            : told.followers().stream()
+        node.equals(reportingNode)
+            ? reported.lag()
+            : reported.followers().stream()
                 .filter(follower -> follower.node().equals(node))
                 .mapToLong(PartitionStatus.Follower::lag)
                 .findFirst()
                 .orElse(-1);
     String state =
-        own.map(replica -> state(node, replica, told))
+        selfReport
+            .map(replica -> state(node, replica, reported))
             .orElseGet(() -> hasReported(node) ? "behind" : "no answer");
     return new ReplicaStatus(
         node,
         state,
-        own.map(PartitionStatus::appliedIndex).orElse(0L),
+        selfReport.map(PartitionStatus::appliedIndex).orElse(0L),
         lag,
-        own.map(PartitionStatus::diskBytes).orElse(0L),
-        own.flatMap(PartitionStatus::verification).map(ClusterOverview::verification));
+        selfReport.map(PartitionStatus::diskBytes).orElse(0L),
+        selfReport.flatMap(PartitionStatus::verification).map(ClusterOverview::verification));
   }
 
   private boolean hasReported(String node) {
@@ -258,25 +273,28 @@ record ClusterOverview(
         found.isMetadataDamaged());
   }
 
-  /** Ready means that the partition could count on this replica if another one stopped now. */
-  private static String state(String node, PartitionStatus own, PartitionStatus told) {
-    if (own.ailment().isPresent()) {
-      return own.ailment().get();
+  /**
+   * A replica's state. Ready means that the partition could rely on this replica if another one
+   * stopped now.
+   */
+  private static String state(String node, PartitionStatus selfReport, PartitionStatus reported) {
+    if (selfReport.ailment().isPresent()) {
+      return selfReport.ailment().get();
     }
-    if (!own.hasReplica()) {
-      return own.awaitsSplit() ? "behind" : "lost";
+    if (!selfReport.hasReplica()) {
+      return selfReport.awaitsSplit() ? "behind" : "lost";
     }
-    if (own.transfer().isPresent()) {
+    if (selfReport.transfer().isPresent()) {
       return "copying";
     }
-    if (own.peers().stream().noneMatch(peer -> peer.node().equals(node))) {
+    if (selfReport.peers().stream().noneMatch(peer -> peer.node().equals(node))) {
       return "joining";
     }
     boolean lacksEntries =
-        told.leads()
-            && !own.leads()
-            && told.followers().stream().noneMatch(f -> f.node().equals(node) && isInSync(f));
-    return lacksEntries || own.lag() > MAX_UNAPPLIED_ENTRIES ? "behind" : "ready";
+        reported.leads()
+            && !selfReport.leads()
+            && reported.followers().stream().noneMatch(f -> f.node().equals(node) && isInSync(f));
+    return lacksEntries || selfReport.lag() > MAX_UNAPPLIED_ENTRIES ? "behind" : "ready";
   }
 
   private static boolean isInSync(PartitionStatus.Follower follower) {
@@ -284,13 +302,14 @@ record ClusterOverview(
   }
 
   /**
-   * How far the splitting of partitions is; empty if none is pending or cleaning up.
+   * The progress of splitting partitions; empty if no split is pending or cleaning up.
    *
-   * @param known the layout as this node knows it
-   * @param target the number of partitions that was asked for; 0: not known
+   * @param localLayout the layout as this node knows it
+   * @param target the requested number of partitions; 0 if unknown
    */
-  Optional<SplitStatus> split(PartitionLayout known, int target) {
-    PartitionLayout layout = known.withCount(Math.max(known.initial(), partitionCount()));
+  Optional<SplitStatus> split(PartitionLayout localLayout, int target) {
+    PartitionLayout layout =
+        localLayout.withCount(Math.max(localLayout.initial(), partitionCount()));
     List<Integer> cleaningUp =
         reports().stream()
             .flatMap(report -> report.partitions().stream())
@@ -306,7 +325,7 @@ record ClusterOverview(
         : Optional.of(new SplitStatus(Math.max(target, layout.count()), next, cleaningUp));
   }
 
-  /** What is being done and copied. */
+  /** The placement steps and replica copies in progress. */
   List<MoveStatus> moves() {
     List<MoveStatus> moves = new ArrayList<>();
     for (NodeStatusReport report : reports()) {

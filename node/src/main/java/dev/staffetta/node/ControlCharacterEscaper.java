@@ -10,22 +10,22 @@ import java.util.Locale;
 public final class ControlCharacterEscaper {
   private ControlCharacterEscaper() {}
 
-  /** One line, or a part of one. */
+  /** Escapes text for use within one line; line breaks are escaped too. */
   public static String escape(String text) {
     return escape(text, false);
   }
 
-  /** Whole lines, whose ends stay. */
+  /** Escapes text of several lines, keeping its line feeds. */
   public static String escapeLines(String text) {
     return escape(text, true);
   }
 
-  private static String escape(String text, boolean hasLines) {
+  private static String escape(String text, boolean keepsLineFeeds) {
     StringBuilder visible = new StringBuilder(text.length());
     text.codePoints()
         .forEach(
             c -> {
-              if ((c == '\n' && hasLines) || isHarmless(c)) {
+              if ((c == '\n' && keepsLineFeeds) || isHarmless(c)) {
                 visible.appendCodePoint(c);
               } else {
                 for (char unit : Character.toChars(c)) {
@@ -48,8 +48,8 @@ public final class ControlCharacterEscaper {
           Character.PRIVATE_USE,
           Character.UNASSIGNED ->
           false;
-      // Some scripts and many emoji need the joiners; all others are marks of direction and the
-      // like.
+      // Some scripts and many emoji need the zero-width joiner and non-joiner; the other format
+      // characters are direction marks and the like.
       case Character.FORMAT -> c == 0x200c || c == 0x200d;
       default -> true;
     };

@@ -23,39 +23,41 @@ import org.slf4j.LoggerFactory;
 public final class DemoDomain {
   public static final String NAME = "example.com";
 
-  private static final String EXPECTED = "first-accounts-to-be-made";
+  private static final String MARKER_FILE = "first-accounts-to-be-made";
 
   private static final Logger LOG = LoggerFactory.getLogger(DemoDomain.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
   private DemoDomain() {}
 
-  /** Notes that a new data directory is to get it. */
-  public static void markPending(Path data) throws IOException {
-    Files.createDirectories(data);
-    Files.writeString(data.resolve(EXPECTED), "");
+  /** Marks a new data directory as still needing the demo domain. */
+  public static void markPending(Path dataDirectory) throws IOException {
+    Files.createDirectories(dataDirectory);
+    Files.writeString(dataDirectory.resolve(MARKER_FILE), "");
   }
 
-  public static boolean isPending(Path data) {
-    return Files.exists(data.resolve(EXPECTED));
+  public static boolean isPending(Path dataDirectory) {
+    return Files.exists(dataDirectory.resolve(MARKER_FILE));
   }
 
-  /** Notes that it is there, with its accounts. */
-  public static void markComplete(Path data) throws IOException {
-    Files.deleteIfExists(data.resolve(EXPECTED));
+  /** Records that the demo domain and its accounts exist. */
+  public static void markComplete(Path dataDirectory) throws IOException {
+    Files.deleteIfExists(dataDirectory.resolve(MARKER_FILE));
   }
 
   /**
-   * Makes it if it is expected; it may be there, made by another node. Returns when it is there,
-   * however long that takes: nodes that start together, or a slow disk, may not take a write yet.
+   * Creates the domain if it is pending and no other node has created it. Retries until it exists,
+   * since nodes that start together, or a slow disk, may not accept writes yet.
    *
-   * @param over completes when nobody waits for it any more
+   * @param cancellation completes to cancel the wait
    */
-  static void createIfPending(Path data, Directory directory, CompletableFuture<?> over)
+  static void createIfPending(
+      Path dataDirectory, Directory directory, CompletableFuture<?> cancellation)
       throws NodeStartException, InterruptedException {
-    while (isPending(data) && !over.isDone()) {
+    while (isPending(dataDirectory) && !cancellation.isDone()) {
       try {
-        CompletableFuture.anyOf(over, directory.addDomain(NAME).toCompletableFuture()).get();
+        CompletableFuture.anyOf(cancellation, directory.addDomain(NAME).toCompletableFuture())
+            .get();
         return;
       } catch (ExecutionException e) {
         Refusal refusal = Refusal.of(e.getCause());
@@ -68,13 +70,13 @@ public final class DemoDomain {
         }
         LOG.debug("cannot create {} yet", NAME, refusal);
       }
-      pause(over);
+      pause(cancellation);
     }
   }
 
-  private static void pause(CompletableFuture<?> over) throws InterruptedException {
+  private static void pause(CompletableFuture<?> cancellation) throws InterruptedException {
     try {
-      over.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+      cancellation.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       LOG.trace("Retrying", e);
     }

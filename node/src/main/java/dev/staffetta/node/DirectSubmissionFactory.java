@@ -16,7 +16,7 @@ import org.apache.pekko.stream.Materializer;
 final class DirectSubmissionFactory {
   private DirectSubmissionFactory() {}
 
-  /** By the settings of submission, over these ports. */
+  /** Creates the service with the same settings and ports as SMTP submission. */
   static DirectSubmission of(
       Settings settings,
       MailSystem mail,

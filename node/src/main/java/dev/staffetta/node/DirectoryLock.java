@@ -16,10 +16,13 @@ import java.util.concurrent.locks.LockSupport;
  * the node runs, also from another container. Thread-safe.
  */
 final class DirectoryLock implements AutoCloseable {
-  private static final String FILE = "lock";
+  private static final String LOCK_FILE_NAME = "lock";
 
-  /** Another process that only looks ({@link #isHeld}) has the lock for an instant. */
-  private static final int ATTEMPTS = 10;
+  /**
+   * How often to try the lock: a process that only probes it ({@link #isHeld}) holds it for an
+   * instant.
+   */
+  private static final int MAX_LOCK_ATTEMPTS = 10;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
@@ -27,48 +30,49 @@ final class DirectoryLock implements AutoCloseable {
    * The directories that this process has locked; guarded by the class. Their files must not be
    * opened again: closing any descriptor of a file releases the process's lock on it.
    */
-  private static final Set<Path> HELD = new HashSet<>();
+  private static final Set<Path> LOCKED_DIRECTORIES = new HashSet<>();
 
   private final Path directory;
-  private final FileChannel file;
+  private final FileChannel lockChannel;
 
-  private DirectoryLock(Path directory, FileChannel file) {
+  private DirectoryLock(Path directory, FileChannel lockChannel) {
     this.directory = directory;
-    this.file = file;
+    this.lockChannel = lockChannel;
   }
 
   /** Locks a directory; empty if it is locked already. */
   static synchronized Optional<DirectoryLock> acquire(Path path) throws IOException {
     Path directory = path.toRealPath();
-    if (HELD.contains(directory)) {
+    if (LOCKED_DIRECTORIES.contains(directory)) {
       return Optional.empty();
     }
-    FileChannel file =
+    FileChannel lockChannel =
         FileChannel.open(
-            directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            directory.resolve(LOCK_FILE_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-        if (file.tryLock() != null) {
-          HELD.add(directory);
-          return Optional.of(new DirectoryLock(directory, file));
+      for (int attempt = 0; attempt < MAX_LOCK_ATTEMPTS; attempt++) {
+        if (lockChannel.tryLock() != null) {
+          LOCKED_DIRECTORIES.add(directory);
+          return Optional.of(new DirectoryLock(directory, lockChannel));
         }
         LockSupport.parkNanos(RETRY_DELAY.toNanos());
       }
       return Optional.empty();
     } finally {
-      if (!HELD.contains(directory)) {
-        file.close();
+      if (!LOCKED_DIRECTORIES.contains(directory)) {
+        lockChannel.close();
       }
     }
   }
 
   /** Whether any process has locked a directory. */
   static synchronized boolean isHeld(Path directory) throws IOException {
-    if (HELD.contains(directory.toRealPath())) {
+    if (LOCKED_DIRECTORIES.contains(directory.toRealPath())) {
       return true;
     }
-    try (FileChannel file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.READ)) {
-      return file.tryLock(0, Long.MAX_VALUE, true) == null;
+    try (FileChannel lockChannel =
+        FileChannel.open(directory.resolve(LOCK_FILE_NAME), StandardOpenOption.READ)) {
+      return lockChannel.tryLock(0, Long.MAX_VALUE, true) == null;
     } catch (NoSuchFileException e) {
       return false;
     }
@@ -77,9 +81,9 @@ final class DirectoryLock implements AutoCloseable {
   @Override
   public void close() throws IOException {
     synchronized (DirectoryLock.class) {
-      if (file.isOpen()) {
-        HELD.remove(directory);
-        file.close();
+      if (lockChannel.isOpen()) {
+        LOCKED_DIRECTORIES.remove(directory);
+        lockChannel.close();
       }
     }
   }

@@ -24,23 +24,23 @@ final class DrainableListeners {
   private static final Duration ACCEPT_WHILE_OUTSIDE = Duration.ofSeconds(10);
   private static final Duration KEEP_SESSIONS_WHILE_OUTSIDE = Duration.ofMinutes(3);
 
-  private final Supplier<CompletionStage<Listeners>> opening;
+  private final Supplier<CompletionStage<Listeners>> listenerFactory;
   private final Duration drainDeadline;
 
-  /** What there is; changed only by what {@link #changes} runs. */
-  private volatile Optional<Listeners> open = Optional.empty();
+  /** The open listeners, if any; changed only by the steps chained on {@link #lastChange}. */
+  private volatile Optional<Listeners> openListeners = Optional.empty();
 
-  /** The last change that was wanted; guarded by this. */
-  private CompletionStage<Done> changes = CompletableFuture.completedStage(Done.getInstance());
+  /** Completes when the last requested change has been applied. Guarded by this. */
+  private CompletionStage<Done> lastChange = CompletableFuture.completedStage(Done.getInstance());
 
-  // Guarded by this.
+  // Whether the listeners have been stopped for good. Guarded by this.
   private boolean isStopped;
   private boolean isDrained;
-  private Mode limit = Mode.OPEN;
-  private Mode applied = Mode.OPEN;
+  private Mode modeWhileOutside = Mode.OPEN;
+  private Mode appliedMode = Mode.OPEN;
 
-  /** Changes when the node leaves or rejoins its cluster, which voids the timers of before. */
-  private long absences;
+  /** Incremented when the node leaves or rejoins its cluster, which invalidates earlier timers. */
+  private long absenceGeneration;
 
   private enum Mode {
     OPEN,
@@ -49,76 +49,80 @@ final class DrainableListeners {
   }
 
   /**
-   * None is open yet.
+   * Creates the wrapper without opening any listener.
    *
-   * @param opening opens all of them
+   * @param listenerFactory opens all listeners
    * @param drainDeadline how long a session of a drained node may take to end by itself
    */
-  DrainableListeners(Supplier<CompletionStage<Listeners>> opening, Duration drainDeadline) {
-    this.opening = opening;
+  DrainableListeners(Supplier<CompletionStage<Listeners>> listenerFactory, Duration drainDeadline) {
+    this.listenerFactory = listenerFactory;
     this.drainDeadline = drainDeadline;
   }
 
-  /** Opens them. */
+  /** Opens the listeners. */
   synchronized CompletionStage<Done> start() {
-    changes = changes.exceptionally(before -> Done.getInstance()).thenCompose(done -> openNow());
-    return changes;
+    lastChange =
+        lastChange
+            .exceptionally(earlierFailure -> Done.getInstance())
+            .thenCompose(done -> openNow());
+    return lastChange;
   }
 
-  /** Closes or opens them, as the state of the node wants it. */
+  /** Closes or opens the listeners according to the node's desired state. */
   synchronized void applyState(DesiredNodeState state) {
     isDrained = state != DesiredNodeState.JOINED;
     apply();
   }
 
   /**
-   * For a node that is outside its cluster and can serve nobody. A short absence changes nothing;
-   * in a longer one, first new clients and then the open sessions are sent to the other nodes.
+   * Winds down the listeners of a node that is outside its cluster and cannot serve clients. A
+   * short absence changes nothing; in a longer one, first new connections are refused and then open
+   * sessions are closed, so that clients move to other nodes.
    *
    * @return to be run when the node has rejoined
    */
   synchronized Runnable windDown(ActorSystem<?> system) {
-    long absence = ++absences;
+    long generation = ++absenceGeneration;
     system
         .scheduler()
         .scheduleOnce(
             ACCEPT_WHILE_OUTSIDE,
-            () -> limit(absence, Mode.NOT_ACCEPTING),
+            () -> restrict(generation, Mode.NOT_ACCEPTING),
             system.executionContext());
     system
         .scheduler()
         .scheduleOnce(
             KEEP_SESSIONS_WHILE_OUTSIDE,
-            () -> limit(absence, Mode.CLOSED),
+            () -> restrict(generation, Mode.CLOSED),
             system.executionContext());
     return this::resume;
   }
 
-  private synchronized void limit(long absence, Mode mode) {
-    if (absence == absences) {
+  private synchronized void restrict(long generation, Mode mode) {
+    if (generation == absenceGeneration) {
       LOG.warn(
           "Still outside the cluster: {}",
           mode == Mode.CLOSED ? "closing the sessions" : "accepting no more connections");
-      limit = mode;
+      modeWhileOutside = mode;
       apply();
     }
   }
 
   private synchronized void resume() {
-    absences++;
-    limit = Mode.OPEN;
+    absenceGeneration++;
+    modeWhileOutside = Mode.OPEN;
     apply();
   }
 
   private void apply() {
-    Mode wanted = isDrained ? Mode.CLOSED : limit;
-    if (isStopped || wanted == applied) {
+    Mode wanted = isDrained ? Mode.CLOSED : modeWhileOutside;
+    if (isStopped || wanted == appliedMode) {
       return;
     }
-    applied = wanted;
-    changes =
-        changes
-            .exceptionally(before -> Done.getInstance())
+    appliedMode = wanted;
+    lastChange =
+        lastChange
+            .exceptionally(earlierFailure -> Done.getInstance())
             .thenCompose(
                 done ->
                     switch (wanted) {
@@ -127,7 +131,7 @@ final class DrainableListeners {
                       case CLOSED -> closeNow(drainDeadline);
                     });
     var unused =
-        changes.whenComplete(
+        lastChange.whenComplete(
             (done, failure) -> {
               if (failure != null) {
                 LOG.error("the listeners cannot be opened again", failure);
@@ -135,43 +139,45 @@ final class DrainableListeners {
             });
   }
 
-  /** Takes no new connections any more; those that are open go on. */
+  /** Stops accepting connections; open sessions continue. */
   synchronized CompletionStage<Done> unbind() {
     isStopped = true;
     return unbindNow();
   }
 
   private CompletionStage<Done> unbindNow() {
-    return open.map(Listeners::unbind)
+    return openListeners
+        .map(Listeners::unbind)
         .orElseGet(() -> CompletableFuture.completedStage(Done.getInstance()));
   }
 
-  /** Closes them for good. */
+  /** Closes the listeners permanently. */
   synchronized CompletionStage<Done> stop(Duration deadline) {
     isStopped = true;
-    // Also while a drain waits for its sessions, which are told their farewell already.
+    // Do not queue behind a drain that is waiting for its sessions; they have already been told to
+    // close.
     return closeNow(deadline);
   }
 
   List<Listeners.Status> status() {
-    return open.map(Listeners::status).orElse(List.of());
+    return openListeners.map(Listeners::status).orElse(List.of());
   }
 
   private CompletionStage<Done> openNow() {
-    if (open.isPresent()) {
-      return open.get().bindAll();
+    if (openListeners.isPresent()) {
+      return openListeners.get().bindAll();
     }
-    return opening
+    return listenerFactory
         .get()
         .thenApply(
             listeners -> {
-              open = Optional.of(listeners);
+              openListeners = Optional.of(listeners);
               return Done.getInstance();
             });
   }
 
   private CompletionStage<Done> closeNow(Duration deadline) {
-    Optional<Listeners> closing = open;
+    Optional<Listeners> closing = openListeners;
     if (closing.isEmpty()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
@@ -180,7 +186,7 @@ final class DrainableListeners {
         .stop(deadline)
         .thenApply(
             done -> {
-              open = Optional.empty();
+              openListeners = Optional.empty();
               return done;
             });
   }

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class HostName {
   private HostName() {}
 
-  /** What the settings say, else what the operating system says, else {@code localhost}. */
+  /** The configured host name, else the operating system's, else {@code localhost}. */
   static String of(NodeSettings settings) {
     return settings.hostName().orElseGet(HostName::ofMachine);
   }

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param <P> the port, whose every method returns a stage or another such port
  */
 final class LateBoundPort<P> {
-  private final AtomicReference<Optional<P>> there = new AtomicReference<>(Optional.empty());
+  private final AtomicReference<Optional<P>> implementation =
+      new AtomicReference<>(Optional.empty());
   private final P port;
 
   LateBoundPort(Class<P> type) {
@@ -25,23 +26,23 @@ final class LateBoundPort<P> {
             Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> ask(method, arguments)));
+                (proxy, method, arguments) -> dispatch(method, arguments)));
   }
 
-  /** To be asked at any time. */
+  /** A proxy for the port, which can be called at any time. */
   P port() {
     return port;
   }
 
-  /** From now on it answers. */
-  void bind(P answering) {
-    there.set(Optional.of(answering));
+  /** Binds the implementation, which serves all calls from now on. */
+  void bind(P target) {
+    implementation.set(Optional.of(target));
   }
 
-  private Object ask(Method method, Object[] arguments) throws Throwable {
-    boolean isQuestion = method.getDeclaringClass() != Object.class;
-    Optional<P> answering = there.get();
-    if (isQuestion && answering.isEmpty()) {
+  private Object dispatch(Method method, Object[] arguments) throws Throwable {
+    boolean isPortMethod = method.getDeclaringClass() != Object.class;
+    Optional<P> target = implementation.get();
+    if (isPortMethod && target.isEmpty()) {
       if (method.getReturnType() != CompletionStage.class) {
         return new LateBoundPort<>(method.getReturnType()).port();
       }
@@ -50,7 +51,7 @@ final class LateBoundPort<P> {
               Refusal.Code.UNAVAILABLE, "this node is not in its cluster yet, try again later"));
     }
     try {
-      return method.invoke(isQuestion ? answering.get() : this, arguments);
+      return method.invoke(isPortMethod ? target.get() : this, arguments);
     } catch (InvocationTargetException thrown) {
       throw thrown.getCause();
     }

@@ -36,15 +36,16 @@ record NodeBackend(Store store, MailSystem mail) {
   private static final String STORE_DISPATCHER = "dev.staffetta.store-dispatcher";
 
   /**
-   * Starts it.
+   * Opens the store, joins the cluster and starts the mail system.
    *
-   * @param tls with other nodes; empty: none
-   * @param membership in no cluster yet
-   * @param directory of the node
-   * @param steps get what has to be stopped again
-   * @param onFailure hears, perhaps more than once, why the node cannot go on
-   * @param hasStore hears when the store is open, which may be long before all else is
-   * @param metering where is told what is done
+   * @param tls the TLS settings between nodes; empty for none
+   * @param membership not yet joined to a cluster
+   * @param directory the node's directory
+   * @param steps receives the shutdown steps of what is started
+   * @param onFailure called, possibly more than once, with the reason why the node cannot continue
+   * @param onStoreOpened called when the store is open, which may be long before the rest has
+   *     started
+   * @param metering records metrics
    */
   static NodeBackend start(
       Settings settings,
@@ -54,7 +55,7 @@ record NodeBackend(Store store, MailSystem mail) {
       Path directory,
       ShutdownSteps steps,
       Consumer<String> onFailure,
-      Consumer<Store> hasStore,
+      Consumer<Store> onStoreOpened,
       ShardedRelayQueues.Metering metering)
       throws NodeStartException {
 
@@ -62,7 +63,7 @@ record NodeBackend(Store store, MailSystem mail) {
 
     try {
 
-      StoreOpener opening =
+      StoreOpener opener =
           new StoreOpener(
               settings,
               tls,
@@ -71,12 +72,12 @@ record NodeBackend(Store store, MailSystem mail) {
               PartitionLeaderRegistry.of(system).listening(onFailure::accept));
       store =
           StoreOpener.hasData(directory)
-              ? opening.open()
-              : opening.create(membership.determineRole());
+              ? opener.open()
+              : opener.create(membership.determineRole());
       steps.addClosing("store", store::close);
 
-      hasStore.accept(store);
-      // Not later: a node without its majority never gets any further.
+      onStoreOpened.accept(store);
+      // Register the metrics before joining: a node without a quorum never gets past that.
       new StoreMeters(store).bindTo(metering.registry());
 
       StoreExtension.of(system).install(store, settings.store());

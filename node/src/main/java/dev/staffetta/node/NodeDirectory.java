@@ -37,7 +37,7 @@ public final class NodeDirectory implements AutoCloseable {
     this.isNew = isNew;
   }
 
-  /** Makes the directory if it is missing and locks it. */
+  /** Creates the directory if it is missing, and locks it. */
   public static NodeDirectory open(Path path) throws NodeStartException {
     boolean isNew = !Files.exists(path);
     try {
@@ -60,7 +60,9 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Others on the machine have no business with people's mail. */
+  /**
+   * Creates the directory with owner-only permissions, so that other local users cannot read mail.
+   */
   private static void createPrivate(Path path) throws IOException {
     Path parent = path.toAbsolutePath().getParent();
     if (parent != null) {
@@ -89,20 +91,18 @@ public final class NodeDirectory implements AutoCloseable {
     return e.getClass().getSimpleName().replace("Exception", "") + " (" + e.getMessage() + ")";
   }
 
-  /** Where it is. */
   public Path path() {
     return path;
   }
 
-  /** Whether it was made by this start. */
+  /** Whether this start created the directory. */
   public boolean isNew() {
     return isNew;
   }
 
   /**
-   * Where the admin APIs of the nodes listen that run on a data directory, by the nodes' names. A
-   * file that a killed node left does not count: whoever has bound its port would be sent the
-   * token.
+   * The admin URLs of the nodes running on a data directory, ordered by node name. A file left by a
+   * killed node is ignored: whoever has since bound its port would be sent the token.
    */
   public static List<URI> adminUrls(Path data) throws IOException {
     try (Stream<Path> nodes = Files.list(data)) {
@@ -117,12 +117,12 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Tells those who look where the admin API listens. */
+  /** Records where the admin API listens, for other processes. */
   public void writeAdminUrl(String url) throws IOException {
     write(ADMIN_URL, url);
   }
 
-  /** To be called before the admin API gives up its port. */
+  /** Must be called before the admin API releases its port. */
   void removeAdminUrl() throws IOException {
     Files.deleteIfExists(path.resolve(ADMIN_URL));
   }
@@ -136,7 +136,7 @@ public final class NodeDirectory implements AutoCloseable {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Removes what told of the process, and the lock. */
+  /** Removes the pid and admin-url files, and releases the lock. */
   @Override
   public void close() throws IOException {
     removeAdminUrl();

@@ -7,7 +7,7 @@ import dev.staffetta.warmup.NodeLoad;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Tells the warm-up how much the node has to do. For one thread. */
+/** Reports the node's load to the warm-up. Not thread-safe. */
 final class NodeLoadProbe implements Supplier<NodeLoad> {
   /** A replica that is this many entries behind is catching up. */
   private static final long MAX_LAG = 1_000;

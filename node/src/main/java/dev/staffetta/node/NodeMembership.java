@@ -42,18 +42,18 @@ final class NodeMembership {
   private final Settings settings;
   private final Optional<PeerTls> tls;
   private final ActorSystem<Void> system;
-  private final KnownMembersFile known;
-  private final CompletionStage<?> interruption;
+  private final KnownMembersFile knownMembers;
+  private final CompletionStage<?> stopRequested;
 
-  /** Empty until it is open. */
+  /** Empty until the store is open. */
   private volatile Optional<Store> store = Optional.empty();
 
   private Attempt attempt;
 
   /**
-   * One member system.
+   * One attempt at membership, with its own actor system.
    *
-   * @param lost completes with the reason when it cannot be a member any more
+   * @param lost completes with the reason when that system can no longer be a member
    */
   private record Attempt(
       ActorSystem<Void> member, ClusterJoiner joiner, CompletableFuture<String> lost) {}
@@ -61,20 +61,20 @@ final class NodeMembership {
   /**
    * Starts the first member system, which answers other nodes but is in no cluster yet.
    *
-   * @param interruption completes when the node is to stop
+   * @param stopRequested completes when the node is to stop
    */
   NodeMembership(
       Settings settings,
       Optional<PeerTls> tls,
       ActorSystem<Void> system,
       Path directory,
-      CompletionStage<?> interruption)
+      CompletionStage<?> stopRequested)
       throws CannotJoinException {
     this.settings = settings;
     this.tls = tls;
     this.system = system;
-    this.known = KnownMembersFile.load(directory);
-    this.interruption = interruption;
+    this.knownMembers = KnownMembersFile.load(directory);
+    this.stopRequested = stopRequested;
     this.attempt = begin();
     ClusterMembership.of(system).replace(attempt.member());
   }
@@ -90,7 +90,9 @@ final class NodeMembership {
     attempt.joiner().markHasData(opened.cluster(), opened.initialPartitions(), opened::partitions);
     attempt
         .joiner()
-        .join(() -> leadsFirstPartition(opened), () -> handOver().toCompletableFuture().join());
+        .join(
+            () -> leadsFirstPartition(opened),
+            () -> transferLeadership().toCompletableFuture().join());
   }
 
   /** Starts to watch the other members, and this node's own place among them. */
@@ -103,7 +105,7 @@ final class NodeMembership {
             store.orElseThrow()::hasHeardFrom);
   }
 
-  /** Completes with the reason when the present membership is over. */
+  /** Completes with the reason when the current membership ends. */
   CompletableFuture<String> lost() {
     return attempt.lost();
   }
@@ -116,7 +118,7 @@ final class NodeMembership {
   /** Replaces a lost membership. Returns when the node is up again, however long that takes. */
   void rejoin() throws CannotJoinException, InterruptedException {
     // Entities run on their partition's leader, which must be a member.
-    handOver();
+    transferLeadership();
     while (true) {
       awaitTermination();
       attempt = begin();
@@ -139,7 +141,7 @@ final class NodeMembership {
     }
   }
 
-  /** Leaves the cluster in order, and terminates the member system. */
+  /** Leaves the cluster gracefully, and terminates the member system. */
   CompletionStage<Done> leave() {
     return terminate(attempt.member());
   }
@@ -163,9 +165,9 @@ final class NodeMembership {
               tls,
               settings,
               BuildVersion.text(),
-              known,
+              knownMembers,
               this::leaderOfFirstPartition,
-              interruption),
+              stopRequested),
           lost);
     } catch (CannotJoinException | RuntimeException e) {
       terminate(member).toCompletableFuture().join();
@@ -173,7 +175,7 @@ final class NodeMembership {
     }
   }
 
-  /** The next member system needs the port. */
+  /** Waits for the member system to terminate, since the next one needs its port. */
   private void awaitTermination() throws InterruptedException {
     leave();
     // Pekko waits for its connections to close, which over a broken link they never do.
@@ -204,7 +206,7 @@ final class NodeMembership {
     return CoordinatedShutdown.get(member).runAll(CoordinatedShutdown.actorSystemTerminateReason());
   }
 
-  private CompletionStage<Void> handOver() {
+  private CompletionStage<Void> transferLeadership() {
     return LeadershipHandover.transferAll(store.orElseThrow(), HANDOVER_TIMEOUT);
   }
 
@@ -214,7 +216,7 @@ final class NodeMembership {
         .flatMap(partition -> partition.leader());
   }
 
-  /** Whether it leads partition 0, and a quorum has just confirmed that. */
+  /** Whether this node leads partition 0, as just confirmed by a quorum. */
   private static boolean leadsFirstPartition(Store store) {
     if (!store.leads(0)) {
       return false;

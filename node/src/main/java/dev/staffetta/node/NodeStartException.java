@@ -4,27 +4,32 @@ package dev.staffetta.node;
 public final class NodeStartException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean isWorthAnother;
+  private final boolean isRetryable;
 
-  public NodeStartException(String sentence) {
-    super(sentence);
-    this.isWorthAnother = false;
+  public NodeStartException(String message) {
+    super(message);
+    this.isRetryable = false;
   }
 
-  public NodeStartException(String sentence, Throwable cause) {
-    this(sentence, cause, false);
+  public NodeStartException(String message, Throwable cause) {
+    this(message, cause, false);
   }
 
   /**
-   * @param isWorthAnother whether it may start if it begins again in the same process
+   * Creates the exception.
+   *
+   * @param isRetryable whether another start in the same process may succeed
    */
-  NodeStartException(String sentence, Throwable cause, boolean isWorthAnother) {
-    super(sentence, cause);
-    this.isWorthAnother = isWorthAnother;
+  NodeStartException(String message, Throwable cause, boolean isRetryable) {
+    super(message, cause);
+    this.isRetryable = isRetryable;
   }
 
-  /** Whether nothing is wrong but that its cluster lost sight of it, and nothing of it is open. */
+  /**
+   * Whether another start may succeed: the node only lost its membership, and nothing was left
+   * open.
+   */
   boolean isRetryable() {
-    return isWorthAnother;
+    return isRetryable;
   }
 }

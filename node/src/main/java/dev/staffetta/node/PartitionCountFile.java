@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The most partitions that this node has heard of, to check {@code store.partitions} before it can
- * ask its cluster. The store's identity counts only the splits that its own replicas took part in.
+ * The highest partition count that this node has seen, used to check {@code store.partitions}
+ * before it can ask its cluster. The store's identity counts only the splits that its own replicas
+ * took part in.
  */
 final class PartitionCountFile {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCountFile.class);
@@ -27,7 +28,7 @@ final class PartitionCountFile {
     this.file = storeDirectory.resolve("known-partitions");
   }
 
-  /** 0 if the file is missing or damaged. */
+  /** The recorded count; 0 if the file is missing or damaged. */
   synchronized int read() throws IOException {
     return Files.exists(file)
         ? Optional.ofNullable(Ints.tryParse(new String(Files.readAllBytes(file), UTF_8).strip()))

@@ -37,13 +37,13 @@ import org.apache.pekko.stream.SystemMaterializer;
 
 /**
  * The warm-up's server: an actor system, a store and a mail system of its own. It has no listeners
- * and no way out, and of the operator's settings it takes only the choice of LevelDB.
+ * and no network access, and of the operator's settings it takes only the choice of LevelDB.
  */
 final class ScratchNode implements ScratchServer {
   private static final String HOST_NAME = "warm-up.invalid";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Mailboxes leave memory at once and few headers are cached, so that cold paths run too. */
+  /** Mailboxes are passivated at once and few headers are cached, so that cold paths run too. */
   private static final String SETTINGS =
       """
       staffetta {
@@ -56,30 +56,31 @@ final class ScratchNode implements ScratchServer {
       """;
 
   private final ActorSystem<Void> system;
-  private final ShutdownSteps steps;
+  private final ShutdownSteps shutdownSteps;
   private final MailSystem mail;
-  private final Map<ListenerService, SessionFactory> sessions;
+  private final Map<ListenerService, SessionFactory> sessionFactories;
 
-  private ScratchNode(Settings settings, Path directory, ShutdownSteps steps) throws IOException {
-    this.steps = steps;
+  private ScratchNode(Settings settings, Path directory, ShutdownSteps shutdownSteps)
+      throws IOException {
+    this.shutdownSteps = shutdownSteps;
     this.system = ActorSystemFactory.startSocketless(WarmUp.NAME, settings);
     CompletableFuture<Void> up = new CompletableFuture<>();
-    steps.add("warm-up actors", left -> terminate(system));
+    shutdownSteps.add("warm-up actors", remaining -> terminate(system));
     Cluster cluster = Cluster.get(system);
     cluster.registerOnMemberUp(() -> up.complete(null));
     cluster.join(cluster.selfAddress());
     Store store =
         Store.at(directory.resolve("store"), settings.store(), NodeBackend.readers(system))
             .node(settings.node().name())
-            .listener(PartitionLeaderRegistry.of(system).listening(why -> {}))
+            .listener(PartitionLeaderRegistry.of(system).listening(reason -> {}))
             .open();
-    steps.addClosing("warm-up store", store::close);
+    shutdownSteps.addClosing("warm-up store", store::close);
     store.enableVolumes();
     store.setAcceptsCompressedChunks(true);
     StoreExtension.of(system).install(store, settings.store());
     up.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     MeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    steps.addClosing("warm-up metrics", meters::close);
+    shutdownSteps.addClosing("warm-up metrics", meters::close);
     this.mail =
         MailSystem.start(
             system,
@@ -89,8 +90,8 @@ final class ScratchNode implements ScratchServer {
             directory.resolve("spool"),
             noNetwork(),
             new ShardedRelayQueues.Metering(meters, 1));
-    steps.addClosing("warm-up mail system", mail::close);
-    this.sessions =
+    shutdownSteps.addClosing("warm-up mail system", mail::close);
+    this.sessionFactories =
         SessionFactories.ofMailProtocols(
             settings, HOST_NAME, mail, QuotaAdministration.NONE, system, meters);
   }
@@ -107,11 +108,11 @@ final class ScratchNode implements ScratchServer {
             SETTINGS.formatted(
                 ConfigUtil.quoteString(directory.toString()),
                 node.store().levelDb().nativeLibrary()));
-    ShutdownSteps steps = new ShutdownSteps();
+    ShutdownSteps shutdownSteps = new ShutdownSteps();
     try {
-      return new ScratchNode(settings, directory, steps);
+      return new ScratchNode(settings, directory, shutdownSteps);
     } catch (IOException | RuntimeException | LinkageError e) {
-      steps.run(TIMEOUT);
+      shutdownSteps.run(TIMEOUT);
       throw e;
     }
   }
@@ -123,7 +124,7 @@ final class ScratchNode implements ScratchServer {
 
   @Override
   public SessionFactory sessions(ListenerService service) {
-    return sessions.get(service);
+    return sessionFactories.get(service);
   }
 
   @Override
@@ -133,7 +134,7 @@ final class ScratchNode implements ScratchServer {
 
   @Override
   public void close() {
-    steps.run(TIMEOUT);
+    shutdownSteps.run(TIMEOUT);
   }
 
   private static CompletionStage<?> terminate(ActorSystem<Void> system) {
@@ -142,11 +143,11 @@ final class ScratchNode implements ScratchServer {
   }
 
   private static MailSystem.ExternalServices noNetwork() {
-    String why = "the warm-up sends no mail";
+    String reason = "the warm-up sends no mail";
     return new MailSystem.ExternalServices(
         (domain, tls) ->
-            CompletableFuture.completedStage(new Route.None(new RemoteReply(0, "4.4.4", why))),
-        hop -> CompletableFuture.failedStage(new IOException(why)),
+            CompletableFuture.completedStage(new Route.None(new RemoteReply(0, "4.4.4", reason))),
+        hop -> CompletableFuture.failedStage(new IOException(reason)),
         new SyntheticDns(),
         Clock.systemUTC());
   }

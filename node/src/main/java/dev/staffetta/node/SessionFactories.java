@@ -50,16 +50,16 @@ final class SessionFactories {
   private SessionFactories() {}
 
   /**
-   * A factory a service.
+   * Creates the session factory of every listener service.
    *
-   * @param hostName in greetings and trace fields
-   * @param meters where is counted what they do
+   * @param hostName used in greetings and trace fields
+   * @param meters records protocol metrics
    */
   static Map<ListenerService, SessionFactory> of(
       Settings settings,
       String hostName,
       MailSystem mail,
-      PublicServices desk,
+      PublicServices publicServices,
       AdminServer admin,
       ActorSystem<?> system,
       MeterRegistry meters) {
@@ -67,7 +67,7 @@ final class SessionFactories {
         admin.quotaAdministration(SystemMaterializer.get(system).materializer());
     Map<ListenerService, SessionFactory> all =
         ofMailProtocols(settings, hostName, mail, quotas, system, meters);
-    WebContext web = web(settings, mail, desk, system, meters);
+    WebContext web = web(settings, mail, publicServices, system, meters);
     Route adminApi = admin.httpsRoute();
     for (ListenerService service : List.of(ListenerService.WEB, ListenerService.HTTP)) {
       all.put(service, WebService.of(service, web, adminApi));
@@ -75,7 +75,7 @@ final class SessionFactories {
     return all;
   }
 
-  /** The same without the web services. */
+  /** Creates the session factories of the mail protocols, without the web services. */
   static Map<ListenerService, SessionFactory> ofMailProtocols(
       Settings settings,
       String hostName,
@@ -87,7 +87,8 @@ final class SessionFactories {
     ProtocolFactory receive = smtp(SmtpRole.RECEIVE, settings, hostName, mail, "smtp", meters);
     ProtocolFactory submission =
         smtp(SmtpRole.SUBMISSION, settings, hostName, mail, "submission", meters);
-    Accounts pop3Accounts = new MeteredAccounts(limited(mail, MailProtocol.POP3), "pop3", meters);
+    Accounts pop3Accounts =
+        new MeteredAccounts(withSessionLimit(mail, MailProtocol.POP3), "pop3", meters);
     ProtocolFactory pop3 =
         factory(
             mail,
@@ -101,7 +102,7 @@ final class SessionFactories {
                     mail.imports()::uidls));
     ImapPorts imapPorts =
         new ImapPorts(
-            new MeteredAccounts(limited(mail, MailProtocol.IMAP), "imap", meters),
+            new MeteredAccounts(withSessionLimit(mail, MailProtocol.IMAP), "imap", meters),
             mail.folders(),
             mail.sharing(),
             mail.directory(),
@@ -117,8 +118,9 @@ final class SessionFactories {
             mail,
             "* BYE [UNAVAILABLE] no more connections now, try again later\r\n",
             connection -> new ImapProtocol(settings.imap(), imapPorts, materializer));
-    // Whoever may read mail by IMAP may sort it.
-    Accounts sieveAccounts = new MeteredAccounts(limited(mail, MailProtocol.IMAP), "sieve", meters);
+    // ManageSieve accepts the same credentials as IMAP.
+    Accounts sieveAccounts =
+        new MeteredAccounts(withSessionLimit(mail, MailProtocol.IMAP), "sieve", meters);
     ProtocolFactory sieve =
         factory(
             mail,
@@ -137,15 +139,18 @@ final class SessionFactories {
     return all;
   }
 
-  /** Not for HTTP, where a login lasts for a request; its push connections count themselves. */
-  private static Accounts limited(MailSystem mail, MailProtocol protocol) {
+  /**
+   * Applies the per-account session limit. Not used for HTTP, where a login lasts for one request
+   * and push connections are counted separately.
+   */
+  private static Accounts withSessionLimit(MailSystem mail, MailProtocol protocol) {
     return new SessionLimitedAccounts(mail.accounts(protocol), mail.admission());
   }
 
   private static WebContext web(
       Settings settings,
       MailSystem mail,
-      PublicServices desk,
+      PublicServices publicServices,
       ActorSystem<?> system,
       MeterRegistry meters) {
     Accounts accounts = new MeteredAccounts(mail.accounts(MailProtocol.JMAP), "web", meters);
@@ -181,7 +186,7 @@ final class SessionFactories {
             mail.undelete().mail(),
             mail.singleSignOn(),
             ConsoleCookie::of),
-        desk,
+        publicServices,
         VapidKeyProvider.of(system, mail.certificateStore()),
         mail.imports()::uidls);
   }
@@ -198,12 +203,12 @@ final class SessionFactories {
             role,
             hostName,
             settings.smtp(),
-            new MeteredAccounts(limited(mail, MailProtocol.SMTP), name, meters),
+            new MeteredAccounts(withSessionLimit(mail, MailProtocol.SMTP), name, meters),
             new MeteredDeliveryService(mail.deliveries(), name, meters),
             mail.spool(),
             mail.directory(),
             mail.signatures(),
-            // By LMTP the client is the MTA in front, which has checked the real sender.
+            // With LMTP the client is the upstream MTA, which has already checked the real sender.
             mail.inboundChecker().filter(checker -> role != SmtpRole.LMTP),
             mail.sendAs());
     SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
@@ -215,9 +220,9 @@ final class SessionFactories {
 
   private static ProtocolFactory factory(
       MailSystem mail,
-      String tooMany,
+      String tooManyConnectionsReply,
       Function<ConnectionInfo, SessionProtocol<?, ?, ?, ?, ?>> open) {
-    ByteString refusal = ByteString.fromString(tooMany);
+    ByteString refusal = ByteString.fromString(tooManyConnectionsReply);
     return new ProtocolFactory() {
       @Override
       public SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection) {
@@ -226,9 +231,9 @@ final class SessionFactories {
 
       @Override
       public Flow<ByteString, ByteString, RunningSession> session(
-          ConnectionFlow terms, ConnectionInfo connection) {
+          ConnectionFlow flow, ConnectionInfo connection) {
         return ProtocolFactory.super.session(
-            terms, connection.withOAuth(mail.singleSignOn().isOffered()));
+            flow, connection.withOAuth(mail.singleSignOn().isOffered()));
       }
 
       @Override

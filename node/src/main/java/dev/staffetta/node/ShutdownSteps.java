@@ -22,52 +22,58 @@ import org.slf4j.LoggerFactory;
 final class ShutdownSteps {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSteps.class);
 
-  /** How long a step may take when the time is over. */
+  /** The time that a step still gets after the deadline has passed. */
   private static final Duration MIN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The same for what has to be closed: files are left as a kill leaves them otherwise. */
+  /**
+   * The time that a closing step still gets after the deadline; otherwise files are left as after a
+   * kill.
+   */
   private static final Duration MIN_CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
-  private final Duration leastForClosing;
+  private final Duration minCloseTimeout;
   private final Deque<Step> steps = new ArrayDeque<>();
 
-  /** How something is stopped. */
+  /** An asynchronous stop action. */
   interface Stop {
     /**
-     * Starts to stop it.
+     * Begins the stop.
      *
-     * @param left of the deadline
+     * @param remaining the time remaining until the deadline
      */
-    CompletionStage<?> within(Duration left) throws Exception;
+    CompletionStage<?> within(Duration remaining) throws Exception;
   }
 
-  /** A stop that is done when the call returns. */
+  /** A blocking close action. */
   interface Close {
     void close() throws Exception;
   }
 
-  private record Step(String what, Stop stop, Duration least, boolean isClosing) {}
+  private record Step(String name, Stop stop, Duration minTimeout, boolean isClosing) {}
 
   ShutdownSteps() {
     this(MIN_CLOSE_TIMEOUT);
   }
 
-  /** With another timeout for closing. */
-  ShutdownSteps(Duration leastForClosing) {
-    this.leastForClosing = leastForClosing;
+  /** Creates the steps with a custom minimum timeout for closing. */
+  ShutdownSteps(Duration minCloseTimeout) {
+    this.minCloseTimeout = minCloseTimeout;
   }
 
-  /** Something was started; it will be stopped before what was added earlier. */
-  void add(String what, Stop stop) {
-    steps.push(new Step(what, stop, MIN_STEP_TIMEOUT, false));
+  /** Adds a stop action, which runs before those added earlier. */
+  void add(String name, Stop stop) {
+    steps.push(new Step(name, stop, MIN_STEP_TIMEOUT, false));
   }
 
-  /** Something was opened that closes at once, if nothing is wrong with it. */
-  void addClosing(String what, Close close) {
-    steps.push(new Step(what, left -> closing(what, close), leastForClosing, true));
+  /**
+   * Adds a resource that normally closes at once; it is closed on a thread of its own, in case it
+   * hangs.
+   */
+  void addClosing(String name, Close close) {
+    steps.push(new Step(name, remaining -> closeAsync(name, close), minCloseTimeout, true));
   }
 
-  private static CompletionStage<?> closing(String what, Close close) {
+  private static CompletionStage<?> closeAsync(String name, Close close) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     Thread thread =
         new Thread(
@@ -79,59 +85,60 @@ final class ShutdownSteps {
                 closed.completeExceptionally(e);
               }
             },
-            threadName(what));
+            threadName(name));
     thread.setDaemon(true);
     thread.start();
     return closed;
   }
 
-  private static String threadName(String what) {
-    return "close " + what;
+  private static String threadName(String name) {
+    return "close " + name;
   }
 
-  private static Throwable whereItHangs(String what) {
-    Throwable place = new TimeoutException(threadName(what));
+  private static Throwable stackTraceOfHungStep(String name) {
+    Throwable trace = new TimeoutException(threadName(name));
     Thread.getAllStackTraces()
         .forEach(
             (thread, stack) -> {
-              if (thread.getName().equals(threadName(what))) {
-                place.setStackTrace(stack);
+              if (thread.getName().equals(threadName(name))) {
+                trace.setStackTrace(stack);
               }
             });
-    return place;
+    return trace;
   }
 
   /**
-   * Stops all.
+   * Runs all steps.
    *
-   * @return what did not close: it may still have its files and ports
+   * @return the names of the resources that did not close, and may still hold files and ports
    */
   List<String> run(Duration deadline) {
     long end = System.nanoTime() + deadline.toNanos();
-    List<String> open = new ArrayList<>();
+    List<String> unclosed = new ArrayList<>();
     while (!steps.isEmpty()) {
       Step step = steps.pop();
-      long left = Math.max(0, end - System.nanoTime());
+      long remaining = Math.max(0, end - System.nanoTime());
       try {
         step.stop()
-            .within(Duration.ofNanos(left))
+            .within(Duration.ofNanos(remaining))
             .toCompletableFuture()
-            .get(Math.max(left, step.least().toNanos()), TimeUnit.NANOSECONDS);
+            .get(Math.max(remaining, step.minTimeout().toNanos()), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        LOG.warn("{}: not stopped within the deadline", step.what());
+        LOG.warn("{}: not stopped within the deadline", step.name());
         if (step.isClosing()) {
-          open.add(step.what());
-          LOG.warn("{}: stack trace of the hung step", step.what(), whereItHangs(step.what()));
+          unclosed.add(step.name());
+          LOG.warn(
+              "{}: stack trace of the hung step", step.name(), stackTraceOfHungStep(step.name()));
         }
       } catch (ExecutionException e) {
-        LOG.warn("{}: did not stop cleanly", step.what(), e.getCause());
+        LOG.warn("{}: did not stop cleanly", step.name(), e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return open;
+        return unclosed;
       } catch (Exception e) {
-        LOG.warn("{}: did not stop cleanly", step.what(), e);
+        LOG.warn("{}: did not stop cleanly", step.name(), e);
       }
     }
-    return open;
+    return unclosed;
   }
 }

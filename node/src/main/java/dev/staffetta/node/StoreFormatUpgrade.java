@@ -25,7 +25,7 @@ final class StoreFormatUpgrade {
   /**
    * Checks periodically until it is cancelled.
    *
-   * @param blocking where a file may be written
+   * @param blocking an executor that may block on file writes
    */
   static Cancellable start(ActorSystem<?> system, Store store, Executor blocking) {
     RollingUpgradeGate gate = new RollingUpgradeGate(system);

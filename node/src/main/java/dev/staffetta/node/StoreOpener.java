@@ -20,82 +20,86 @@ import java.util.concurrent.Executor;
 /** Opens or creates a node's store according to its settings and its role in the cluster. */
 final class StoreOpener {
   private final Settings settings;
-  private final Optional<? extends TransportSecurity> security;
-  private final Path directory;
-  private final Executor readers;
+  private final Optional<? extends TransportSecurity> transportSecurity;
+  private final Path storeDirectory;
+  private final Executor storeExecutor;
   private final StoreListener listener;
 
   /**
-   * @param security between stores; empty: none
-   * @param node its directory
+   * Creates an opener.
+   *
+   * @param transportSecurity the transport security between stores; empty for none
+   * @param nodeDirectory the node's directory
    */
   StoreOpener(
       Settings settings,
-      Optional<? extends TransportSecurity> security,
-      Path node,
-      Executor readers,
+      Optional<? extends TransportSecurity> transportSecurity,
+      Path nodeDirectory,
+      Executor storeExecutor,
       StoreListener listener) {
     this.settings = settings;
-    this.security = security;
-    this.directory = node.resolve("store");
-    this.readers = readers;
+    this.transportSecurity = transportSecurity;
+    this.storeDirectory = nodeDirectory.resolve("store");
+    this.storeExecutor = storeExecutor;
     this.listener = listener;
   }
 
-  /** Whether it has been decided whose data the node of a directory has. */
-  static boolean hasData(Path node) {
-    return Files.exists(node.resolve("store/founding"));
+  /** Whether a node's directory already holds a store that belongs to a cluster. */
+  static boolean hasData(Path nodeDirectory) {
+    return Files.exists(nodeDirectory.resolve("store/founding"));
   }
 
-  /** Opens what there is. */
+  /** Opens the existing store. */
   Store open() throws NodeStartException {
-    PartitionLayout found;
+    PartitionLayout layout;
     try {
-      PartitionLayout own = StoreIdentity.existing(directory).layout();
-      found = own.withCount(Math.max(own.count(), new PartitionCountFile(directory).read()));
+      PartitionLayout stored = StoreIdentity.existing(storeDirectory).layout();
+      layout =
+          stored.withCount(Math.max(stored.count(), new PartitionCountFile(storeDirectory).read()));
     } catch (IOException | StoreException e) {
       throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
     }
-    // Any number that the cluster has had will do, so that a split makes no setting wrong.
-    int configured = settings.store().configuredPartitions().orElse(found.initial());
-    if (configured < found.initial() || configured > found.count()) {
+    // Any partition count that the cluster has had is accepted, so that a split does not invalidate
+    // the setting.
+    int configured = settings.store().configuredPartitions().orElse(layout.initial());
+    if (configured < layout.initial() || configured > layout.count()) {
       throw new NodeStartException(
           "cannot open the store: %s was made with store.partitions = %d%s, the setting says %d; remove the setting, and use 'staffetta store split' for more partitions"
               .formatted(
-                  directory,
-                  found.initial(),
-                  found.isSplit() ? " and has " + found.count() + " partitions now" : "",
+                  storeDirectory,
+                  layout.initial(),
+                  layout.isSplit() ? " and has " + layout.count() + " partitions now" : "",
                   configured));
     }
-    return open(builder(found.initial()));
+    return open(builder(layout.initial()));
   }
 
-  /** Makes a new one. */
-  Store create(ClusterJoiner.BootstrapRole place) throws NodeStartException {
-    Path unfinished = directory.resolveSibling(ClusterRestorer.UNFINISHED);
+  /** Creates a new store, to found a cluster or to join one. */
+  Store create(ClusterJoiner.BootstrapRole role) throws NodeStartException {
+    Path unfinished = storeDirectory.resolveSibling(ClusterRestorer.UNFINISHED);
     if (Files.exists(unfinished)) {
       throw new NodeStartException(
           "a restore was interrupted; run 'staffetta restore' again, or delete " + unfinished);
     }
-    StoreBuilder builder = builder(place.partitions());
-    return place instanceof ClusterJoiner.BootstrapRole.Joiner newcomer
-        ? open(builder.cluster(newcomer.cluster()).bootstrap(false))
+    StoreBuilder builder = builder(role.partitions());
+    return role instanceof ClusterJoiner.BootstrapRole.Joiner joiner
+        ? open(builder.cluster(joiner.cluster()).bootstrap(false))
         : open(builder.bootstrap(true));
   }
 
   private StoreBuilder builder(int initialPartitions) {
     StoreBuilder builder =
-        Store.at(directory, settings.store().withPartitions(initialPartitions), readers)
+        Store.at(storeDirectory, settings.store().withPartitions(initialPartitions), storeExecutor)
             .node(settings.node().name())
             .listener(listener);
-    security.ifPresent(builder::transport);
+    transportSecurity.ifPresent(builder::transport);
     return builder;
   }
 
   private Store open(StoreBuilder builder) throws NodeStartException {
     try {
       Store store = builder.open();
-      new PartitionCountFile(directory).follow(store, readers);
+      new PartitionCountFile(storeDirectory).follow(store, storeExecutor);
       return store;
     } catch (StoreException | Refusal e) {
       throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
