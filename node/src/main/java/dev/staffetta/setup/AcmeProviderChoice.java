@@ -5,11 +5,11 @@ import com.typesafe.config.ConfigUtil;
 /**
  * The ACME CA from which certificates are ordered.
  *
- * @param directory by which it is found (RFC 8555 7.1.1)
- * @param contact address that it may write to; may be empty
+ * @param directory the CA's directory URL (RFC 8555 7.1.1)
+ * @param contact the contact address given to the CA; may be empty
  */
 public record AcmeProviderChoice(String directory, String contact) {
-  /** The one that asks for nothing but an address. */
+  /** Chooses Let's Encrypt, which needs only a contact address. */
   public static AcmeProviderChoice letsEncrypt(String contact) {
     if (!contact.matches("[^@\\s]+@[^@\\s]+\\.[^@\\s]+")) {
       throw new IllegalArgumentException(
@@ -18,7 +18,7 @@ public record AcmeProviderChoice(String directory, String contact) {
     return new AcmeProviderChoice("https://acme-v02.api.letsencrypt.org/directory", contact);
   }
 
-  /** As {@code tls.acme} has it. */
+  /** This choice as the HOCON value of {@code tls.acme}. */
   public String text() {
     return "{ directory = %s, contact = %s }"
         .formatted(ConfigUtil.quoteString(directory), ConfigUtil.quoteString(contact));

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
     implements ReservedNodeNames {
-  /** A name follows. */
+  /** The prefix of a store key; the node's name follows it. */
   private static final String ENTRY_PREFIX = "new-node/";
 
   @Override
@@ -24,15 +24,16 @@ record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
     return nodes
         .records()
         .thenApply(known -> known.stream().map(NodeRecord::node).collect(Collectors.toSet()))
-        .thenCombine(papers.names(), this::together);
+        .thenCombine(papers.names(), this::merge);
   }
 
-  private Set<String> together(Set<String> known, List<String> names) {
-    Set<String> all = new HashSet<>(known);
-    for (String paper : names) {
-      if (paper.startsWith(ENTRY_PREFIX) && !all.add(paper.substring(ENTRY_PREFIX.length()))) {
-        // Where that fails, the next one who asks does it.
-        papers.remove(paper);
+  private Set<String> merge(Set<String> clusterNodes, List<String> entryNames) {
+    Set<String> all = new HashSet<>(clusterNodes);
+    for (String entryName : entryNames) {
+      if (entryName.startsWith(ENTRY_PREFIX)
+          && !all.add(entryName.substring(ENTRY_PREFIX.length()))) {
+        // The cluster now knows this node. If the removal fails, the next call repeats it.
+        papers.remove(entryName);
       }
     }
     return all;

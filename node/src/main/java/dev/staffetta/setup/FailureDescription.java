@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class FailureDescription {
   private FailureDescription() {}
 
-  /** A few words, without what was to be done. */
+  /** A short reason, which does not name the operation that failed. */
   public static String of(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied, run it as root or as the owner";
@@ -22,10 +22,10 @@ public final class FailureDescription {
     if (failure instanceof FileAlreadyExistsException) {
       return failure.getMessage() + " is a file";
     }
-    Optional<String> said =
+    Optional<String> reason =
         failure instanceof FileSystemException file
             ? Optional.ofNullable(file.getReason())
             : Optional.ofNullable(failure.getMessage());
-    return said.orElseGet(() -> failure.getClass().getSimpleName());
+    return reason.orElseGet(() -> failure.getClass().getSimpleName());
   }
 }

@@ -24,17 +24,23 @@ import java.util.regex.Pattern;
 
 /** Inspects the machine that is to become a node: its name, addresses, disk space and ports. */
 public final class HostInspector {
-  /** What a node wants before it takes mail ({@code store.disk.refuse-below-bytes}), and some. */
+  /**
+   * The free space that a node needs to accept mail ({@code store.disk.refuse-below-bytes}), plus a
+   * margin.
+   */
   private static final long MIN_FREE_BYTES = 1280L << 20;
 
-  /** Names that others' DNS does not have (RFC 6762 appendix G, RFC 8375), as clouds give them. */
+  /**
+   * Matches names that are not in public DNS (RFC 6762 appendix G, RFC 8375), such as cloud
+   * providers assign.
+   */
   private static final Pattern PRIVATE_NAME =
       Pattern.compile(
           "\\.(localdomain|local|localhost|internal|intranet|private|corp|home|lan|home\\.arpa)$");
 
   private HostInspector() {}
 
-  /** What it calls itself, where that is a name that others could know it by. */
+  /** The machine's fully qualified host name, if it looks like a public one. */
   public static Optional<String> fullName() {
     try {
       return Optional.of(InetAddress.getLocalHost().getCanonicalHostName().toLowerCase(Locale.ROOT))
@@ -46,9 +52,9 @@ public final class HostInspector {
   }
 
   /**
-   * Its addresses that others could reach, the likeliest for other nodes first: of a network of
-   * one's own before a public one, and IPv4 before IPv6. Those of bridges are last, behind which
-   * mostly are containers of this machine alone.
+   * The machine's non-loopback addresses, those likeliest to be reachable by other nodes first:
+   * IPv4 before IPv6, and private before public. Bridge addresses come last, since they usually
+   * serve only local containers.
    */
   static List<InetAddress> addresses() {
     try {
@@ -57,7 +63,7 @@ public final class HostInspector {
           .flatMap(NetworkInterface::inetAddresses)
           .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
           .sorted(
-              Comparator.comparing(HostInspector::isOfBridge)
+              Comparator.comparing(HostInspector::isBridgeAddress)
                   .thenComparing(address -> !(address instanceof Inet4Address))
                   .thenComparing(address -> !address.isSiteLocalAddress()))
           .toList();
@@ -66,37 +72,42 @@ public final class HostInspector {
     }
   }
 
-  private static boolean isUp(NetworkInterface one) {
+  private static boolean isUp(NetworkInterface networkInterface) {
     try {
-      return one.isUp();
+      return networkInterface.isUp();
     } catch (SocketException e) {
       return false;
     }
   }
 
-  private static boolean isOfBridge(InetAddress address) {
+  private static boolean isBridgeAddress(InetAddress address) {
     try {
-      NetworkInterface one = NetworkInterface.getByInetAddress(address);
-      return one != null && Files.exists(Path.of("/sys/class/net", one.getName(), "bridge"));
+      NetworkInterface networkInterface = NetworkInterface.getByInetAddress(address);
+      return networkInterface != null
+          && Files.exists(Path.of("/sys/class/net", networkInterface.getName(), "bridge"));
     } catch (SocketException e) {
       return false;
     }
   }
 
-  /** Whether the world may know this machine by an address that it has itself. */
+  /** Whether one of this machine's interfaces has a public address. */
   public static boolean hasPublicAddress() {
     return addresses().stream().anyMatch(HostInspector::isPublic);
   }
 
-  /** Not of a private network (RFC 1918, RFC 4193), nor of a provider's own (RFC 6598). */
+  /**
+   * Whether an address is neither private (RFC 1918, RFC 4193) nor carrier-grade NAT (RFC 6598).
+   */
   static boolean isPublic(InetAddress address) {
     byte[] bytes = address.getAddress();
-    boolean isOfProvider = bytes.length == 4 && bytes[0] == 100 && (bytes[1] & 0xc0) == 0x40;
+    boolean isCarrierGradeNat = bytes.length == 4 && bytes[0] == 100 && (bytes[1] & 0xc0) == 0x40;
     boolean isUniqueLocal = bytes.length == 16 && (bytes[0] & 0xfe) == 0xfc;
-    return !address.isSiteLocalAddress() && !isOfProvider && !isUniqueLocal;
+    return !address.isSiteLocalAddress() && !isCarrierGradeNat && !isUniqueLocal;
   }
 
-  /** Under which other nodes would reach it; loopback where it is alone. */
+  /**
+   * The address at which other nodes most likely reach this machine; loopback if it has no other.
+   */
   public static String likeliestAddress() {
     return addresses().stream()
         .findFirst()
@@ -105,14 +116,17 @@ public final class HostInspector {
         .replaceFirst("%.*", "");
   }
 
-  /** Whether a name or an address leads here without translation on the way. */
-  public static boolean isLocal(String place) throws SetupException {
+  /**
+   * Whether a name or address belongs to one of this machine's interfaces, so that no NAT is
+   * involved.
+   */
+  public static boolean isLocal(String host) throws SetupException {
     try {
-      return NetworkInterface.getByInetAddress(InetAddress.getByName(place)) != null;
+      return NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
     } catch (UnknownHostException e) {
       throw new SetupException(
           "cannot resolve "
-              + place
+              + host
               + "; add it to DNS or the hosts file, or give an IP address instead",
           e);
     } catch (SocketException e) {
@@ -120,26 +134,29 @@ public final class HostInspector {
     }
   }
 
-  /** Fails where the data would have no place. Nothing is made: setting up may still be refused. */
-  static void requireDiskSpace(Path data) throws SetupException {
-    Path there = nearestExisting(data);
-    if (!Files.isDirectory(there)) {
+  /**
+   * Fails if the data directory is unusable or its disk is too full. Creates nothing, since setup
+   * may still be refused.
+   */
+  static void requireDiskSpace(Path dataDirectory) throws SetupException {
+    Path existing = nearestExisting(dataDirectory);
+    if (!Files.isDirectory(existing)) {
       throw new SetupException(
-          there + " is not a directory; move it away, or choose another place with --data");
+          existing + " is not a directory; move it away, or choose another place with --data");
     }
-    if (!Files.isWritable(there) || !Files.isExecutable(there)) {
+    if (!Files.isWritable(existing) || !Files.isExecutable(existing)) {
       throw new SetupException(
           "cannot write to "
-              + there
+              + existing
               + "; run the command again as root or as its owner, or choose another place"
               + " with --data");
     }
     try {
-      requireDiskSpace(data, Files.getFileStore(there).getUsableSpace());
+      requireDiskSpace(dataDirectory, Files.getFileStore(existing).getUsableSpace());
     } catch (IOException e) {
       throw new SetupException(
           "cannot use "
-              + data
+              + dataDirectory
               + ": "
               + FailureDescription.of(e)
               + "; or choose another with --data",
@@ -147,41 +164,45 @@ public final class HostInspector {
     }
   }
 
-  /** A path, or the first above it that is there. */
+  /** The path itself if it exists, or else its nearest existing ancestor. */
   static Path nearestExisting(Path path) {
-    Path there = path;
-    while (!Files.exists(there, LinkOption.NOFOLLOW_LINKS) && there.getParent() != null) {
-      there = there.getParent();
+    Path existing = path;
+    while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+      existing = existing.getParent();
     }
-    return there;
+    return existing;
   }
 
-  static void requireDiskSpace(Path data, long free) throws SetupException {
-    if (free < MIN_FREE_BYTES) {
+  static void requireDiskSpace(Path dataDirectory, long freeBytes) throws SetupException {
+    if (freeBytes < MIN_FREE_BYTES) {
       throw new SetupException(
           ("the disk of %s has %d MiB left, and a node needs %d; free some space or"
                   + " choose another with --data")
-              .formatted(data, free >> 20, MIN_FREE_BYTES >> 20));
+              .formatted(dataDirectory, freeBytes >> 20, MIN_FREE_BYTES >> 20));
     }
   }
 
-  /** Fails where the data is of nodes that the first one of a new cluster would wait for. */
-  public static void requireFounderData(Path data) throws SetupException {
-    if (Files.exists(data.resolve(JoiningMachineId.FILE))) {
+  /**
+   * Fails if the data directory belongs to another cluster, whose nodes a founding node would wait
+   * for.
+   */
+  public static void requireFounderData(Path dataDirectory) throws SetupException {
+    if (Files.exists(dataDirectory.resolve(JoiningMachineId.FILE))) {
       throw new SetupException(
-          data
+          dataDirectory
               + " belongs to a machine that joined, or was set up to join, another cluster;"
               + " move it away, or choose another place with --data");
     }
-    if (Files.isDirectory(data.resolve("node1")) && Files.isDirectory(data.resolve("node2"))) {
+    if (Files.isDirectory(dataDirectory.resolve("node1"))
+        && Files.isDirectory(dataDirectory.resolve("node2"))) {
       throw new SetupException(
-          data
+          dataDirectory
               + " has the mail of a cluster that 'staffetta cluster' runs; choose another place"
               + " with --data, or move it away");
     }
   }
 
-  /** Fails where another program has a port that the node would need. */
+  /** Fails if another program listens on a port that the node needs. */
   static void requireFreePorts(Collection<Integer> ports) throws SetupException {
     List<Integer> taken = ports.stream().sorted().filter(HostInspector::isTaken).toList();
     if (!taken.isEmpty()) {
@@ -194,7 +215,7 @@ public final class HostInspector {
     }
   }
 
-  private static boolean answers(int port) {
+  private static boolean acceptsConnections(int port) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 500);
       return true;
@@ -203,14 +224,17 @@ public final class HostInspector {
     }
   }
 
-  /** A port that only the administrator may open is taken only if somebody answers there. */
+  /**
+   * Whether a port is in use. A privileged port that cannot be bound counts only if something
+   * accepts connections on it.
+   */
   private static boolean isTaken(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(port));
       return false;
     } catch (BindException e) {
-      return String.valueOf(e.getMessage()).contains("in use") || answers(port);
+      return String.valueOf(e.getMessage()).contains("in use") || acceptsConnections(port);
     } catch (IOException e) {
       return false;
     }

@@ -5,8 +5,8 @@ import dev.staffetta.config.NodeAddress;
 /**
  * The invitation that an operator copies to a new machine: {@code 192.0.2.1:443/…}.
  *
- * @param inviter where the node that gave it answers
- * @param secret that it is known by
+ * @param inviter the address of the node that issued it
+ * @param secret the secret that authenticates the new machine
  */
 public record Invitation(NodeAddress inviter, String secret) {
   /** Reads what {@link #text} wrote. */
@@ -18,7 +18,7 @@ public record Invitation(NodeAddress inviter, String secret) {
         return new Invitation(
             NodeAddress.parse(text.substring(0, slash)), text.substring(slash + 1));
       } catch (IllegalArgumentException e) {
-        // Said below.
+        // Reported below.
       }
     }
     throw new SetupException(
@@ -28,12 +28,12 @@ public record Invitation(NodeAddress inviter, String secret) {
             + " printed");
   }
 
-  /** To be copied. */
+  /** The text for the operator to copy. */
   public String text() {
     return inviter + "/" + secret;
   }
 
-  /** Without the secret. */
+  /** Describes the invitation without its secret. */
   @Override
   public String toString() {
     return "Invitation[" + inviter + "]";

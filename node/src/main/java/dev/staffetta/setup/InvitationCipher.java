@@ -23,7 +23,10 @@ record InvitationCipher(String secret) {
   private static final int TAG_BITS = 128;
   private static final int ID_LENGTH = 16;
 
-  /** Which way a letter goes: none can be sent back to who wrote it. */
+  /**
+   * The direction of a message. Each has its own key, so a message cannot be reflected to its
+   * sender.
+   */
   enum Direction {
     REQUEST,
     ANSWER
@@ -35,28 +38,29 @@ record InvitationCipher(String secret) {
     return new InvitationCipher(Base64.getUrlEncoder().withoutPadding().encodeToString(random));
   }
 
-  /** Names the invitation, and tells nothing of the secret. */
+  /** The invitation's id, which reveals nothing about the secret. */
   String id() {
-    return HexFormat.of().formatHex(derived("id")).substring(0, ID_LENGTH);
+    return HexFormat.of().formatHex(deriveKey("id")).substring(0, ID_LENGTH);
   }
 
-  private byte[] derived(String use) {
+  private byte[] deriveKey(String purpose) {
     try {
       return MessageDigest.getInstance("SHA-256")
-          .digest(("staffetta " + use + " " + secret).getBytes(StandardCharsets.US_ASCII));
+          .digest(("staffetta " + purpose + " " + secret).getBytes(StandardCharsets.US_ASCII));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  byte[] encrypt(Direction way, String text) {
+  byte[] encrypt(Direction direction, String text) {
     byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     try {
-      byte[] closed =
-          cipher(Cipher.ENCRYPT_MODE, way, nonce).doFinal(text.getBytes(StandardCharsets.UTF_8));
-      byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + closed.length);
-      System.arraycopy(closed, 0, all, NONCE_BYTES, closed.length);
+      byte[] ciphertext =
+          cipher(Cipher.ENCRYPT_MODE, direction, nonce)
+              .doFinal(text.getBytes(StandardCharsets.UTF_8));
+      byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + ciphertext.length);
+      System.arraycopy(ciphertext, 0, all, NONCE_BYTES, ciphertext.length);
       return all;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
@@ -64,33 +68,36 @@ record InvitationCipher(String secret) {
   }
 
   /**
-   * What was written.
+   * Decrypts a message.
    *
-   * @throws IllegalArgumentException by somebody else, or changed on its way
+   * @throws IllegalArgumentException if it was encrypted with another secret, or altered in transit
    */
-  String decrypt(Direction way, byte[] letter) {
-    if (letter.length <= NONCE_BYTES) {
+  String decrypt(Direction direction, byte[] encrypted) {
+    if (encrypted.length <= NONCE_BYTES) {
       throw new IllegalArgumentException("the message does not belong to this invitation");
     }
     try {
-      byte[] nonce = Arrays.copyOf(letter, NONCE_BYTES);
+      byte[] nonce = Arrays.copyOf(encrypted, NONCE_BYTES);
       byte[] text =
-          cipher(Cipher.DECRYPT_MODE, way, nonce)
-              .doFinal(letter, NONCE_BYTES, letter.length - NONCE_BYTES);
+          cipher(Cipher.DECRYPT_MODE, direction, nonce)
+              .doFinal(encrypted, NONCE_BYTES, encrypted.length - NONCE_BYTES);
       return new String(text, StandardCharsets.UTF_8);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("the message does not belong to this invitation", e);
     }
   }
 
-  private Cipher cipher(int mode, Direction way, byte[] nonce) throws GeneralSecurityException {
+  private Cipher cipher(int mode, Direction direction, byte[] nonce)
+      throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
-        mode, new SecretKeySpec(derived(way.name()), "AES"), new GCMParameterSpec(TAG_BITS, nonce));
+        mode,
+        new SecretKeySpec(deriveKey(direction.name()), "AES"),
+        new GCMParameterSpec(TAG_BITS, nonce));
     return cipher;
   }
 
-  /** Without the secret. */
+  /** Describes the cipher without its secret. */
   @Override
   public String toString() {
     return "Seal[" + id() + "]";

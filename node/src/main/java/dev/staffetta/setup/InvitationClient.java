@@ -36,15 +36,18 @@ import javax.net.ssl.TrustManager;
  * settings, so a machine that has settings has everything.
  */
 public final class InvitationClient {
-  /** Where nodes answer: the invitation's id follows. */
+  /** The URL path at which nodes redeem invitations; the invitation's id follows it. */
   public static final String PATH = "/.well-known/staffetta/join/";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** One that is further off has signatures and certificates that others do not believe yet. */
+  /**
+   * With a larger skew, other machines would reject this one's signatures and certificates as not
+   * yet valid.
+   */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
-  /** For one node to take a connection. */
+  /** How long one node may take to accept a connection. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private final Invitation invitation;
@@ -53,16 +56,16 @@ public final class InvitationClient {
     this.invitation = invitation;
   }
 
-  /** The address of this machine that the inviter sees, under which other nodes reach it too. */
+  /** The local address from which this machine reaches the inviter; other nodes will use it too. */
   public String ownAddress() throws SetupException {
     NodeAddress inviter = invitation.inviter();
-    InetSocketAddress there = new InetSocketAddress(inviter.host(), inviter.port());
-    if (there.isUnresolved()) {
+    InetSocketAddress inviterAddress = new InetSocketAddress(inviter.host(), inviter.port());
+    if (inviterAddress.isUnresolved()) {
       throw new SetupException(
           "cannot resolve " + inviter.host() + ", which invited this machine; add it to DNS");
     }
     try (Socket socket = new Socket()) {
-      socket.connect(there, (int) TIMEOUT.toMillis());
+      socket.connect(inviterAddress, (int) TIMEOUT.toMillis());
       return socket.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
     } catch (IOException e) {
       throw new SetupException(
@@ -72,17 +75,17 @@ public final class InvitationClient {
     }
   }
 
-  /** Asks for what a node needs, and writes what is secret of it into the data directory. */
+  /** Fetches the node's configuration, and writes its secrets into the data directory. */
   public NodeSetupOptions join(NodeSetupOptions machine) throws SetupException {
     try {
-      InviterResponse answer = ask(JoiningMachineId.of(machine.data()));
+      InviterResponse answer = redeem(JoiningMachineId.of(machine.data()));
       checkClockSkew(answer.date(), Instant.now());
-      JoinConfiguration welcome = answer.welcome();
-      requireReachable(welcome.seeds().stream().map(NodeAddress::parse).toList());
-      write(machine.data().resolve(PeerCertificateProvider.SHARED_KEY), welcome.clusterKey());
-      write(machine.data().resolve("admin-token"), welcome.adminToken());
-      write(machine.data().resolve("metrics-token"), welcome.metricsToken());
-      return machine.withCluster(welcome);
+      JoinConfiguration configuration = answer.configuration();
+      requireReachable(configuration.seeds().stream().map(NodeAddress::parse).toList());
+      write(machine.data().resolve(PeerCertificateProvider.SHARED_KEY), configuration.clusterKey());
+      write(machine.data().resolve("admin-token"), configuration.adminToken());
+      write(machine.data().resolve("metrics-token"), configuration.metricsToken());
+      return machine.withCluster(configuration);
     } catch (IOException e) {
       throw new SetupException(
           "cannot join: " + FailureDescription.of(e) + "; fix it and run the command again", e);
@@ -101,42 +104,42 @@ public final class InvitationClient {
   }
 
   /**
-   * What the inviter says.
+   * The inviter's response.
    *
-   * @param date by its clock (RFC 9110 6.6.1)
+   * @param date the inviter's Date header (RFC 9110 6.6.1)
    */
-  private record InviterResponse(Optional<String> date, JoinConfiguration welcome) {}
+  private record InviterResponse(Optional<String> date, JoinConfiguration configuration) {}
 
   /**
-   * Asks, and forgets the machine's name only where nobody can have noted it: whatever else went
-   * wrong, the invitation may be this machine's by now, and good for no other name.
+   * Redeems the invitation. The machine id is deleted only if the inviter cannot have recorded it:
+   * after any other failure, the invitation may already be bound to this id.
    */
-  private InviterResponse ask(JoiningMachineId machine) throws IOException, SetupException {
-    InvitationCipher seal = new InvitationCipher(invitation.secret());
-    URI there = URI.create("https://" + invitation.inviter() + PATH + seal.id());
+  private InviterResponse redeem(JoiningMachineId machineId) throws IOException, SetupException {
+    InvitationCipher cipher = new InvitationCipher(invitation.secret());
+    URI url = URI.create("https://" + invitation.inviter() + PATH + cipher.id());
     HttpRequest request =
-        HttpRequest.newBuilder(there)
+        HttpRequest.newBuilder(url)
             .timeout(TIMEOUT)
             .POST(
                 BodyPublishers.ofByteArray(
-                    seal.encrypt(InvitationCipher.Direction.REQUEST, machine.name())))
+                    cipher.encrypt(InvitationCipher.Direction.REQUEST, machineId.name())))
             .build();
     try {
       HttpResponse<byte[]> response = client().send(request, BodyHandlers.ofByteArray());
       if (response.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-        machine.delete();
+        machineId.delete();
       }
-      requireWelcome(response.statusCode());
+      requireSuccess(response.statusCode());
       return new InviterResponse(
           response.headers().firstValue("date"),
           AdminJson.read(
-              seal.decrypt(InvitationCipher.Direction.ANSWER, response.body()),
+              cipher.decrypt(InvitationCipher.Direction.ANSWER, response.body()),
               JoinConfiguration.class));
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      machine.delete();
+      machineId.delete();
       throw e;
     } catch (SSLHandshakeException e) {
-      machine.delete();
+      machineId.delete();
       throw anotherProgram(e);
     } catch (IllegalArgumentException | SSLException e) {
       throw anotherProgram(e);
@@ -154,7 +157,7 @@ public final class InvitationClient {
         cause);
   }
 
-  private void requireWelcome(int status) throws SetupException {
+  private void requireSuccess(int status) throws SetupException {
     if (status == HttpURLConnection.HTTP_NOT_FOUND) {
       throw new SetupException(
           "the invitation is no longer valid: it is for one machine, for an hour, and"
@@ -169,29 +172,32 @@ public final class InvitationClient {
   }
 
   /**
-   * Fails where the clocks differ by more than mail bears.
+   * Fails if the clocks differ by more than {@code MAX_CLOCK_SKEW}.
    *
-   * @param there as the inviter says it (RFC 9110 6.6.1)
+   * @param inviterDate the inviter's Date header (RFC 9110 6.6.1)
    */
-  static void checkClockSkew(Optional<String> there, Instant here) throws SetupException {
-    Optional<Instant> said;
+  static void checkClockSkew(Optional<String> inviterDate, Instant localTime)
+      throws SetupException {
+    Optional<Instant> inviterTime;
     try {
-      said = there.map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date)));
+      inviterTime =
+          inviterDate.map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date)));
     } catch (DateTimeException e) {
-      return; // It says nothing that could be compared.
+      return; // The date cannot be parsed, so there is nothing to compare.
     }
-    if (said.filter(time -> Duration.between(time, here).abs().compareTo(MAX_CLOCK_SKEW) > 0)
+    if (inviterTime
+        .filter(time -> Duration.between(time, localTime).abs().compareTo(MAX_CLOCK_SKEW) > 0)
         .isPresent()) {
       throw new SetupException(
           ("it is %s here and %s at the node that invited this machine; set the clock"
                   + " that is wrong ('timedatectl set-ntp true') and run the command again")
-              .formatted(here.truncatedTo(ChronoUnit.SECONDS), said.get()));
+              .formatted(localTime.truncatedTo(ChronoUnit.SECONDS), inviterTime.get()));
     }
   }
 
-  /** Fails where no node can be reached at the port that nodes have for each other. */
+  /** Fails if no seed node accepts a connection on its cluster port. */
   private static void requireReachable(List<NodeAddress> seeds) throws SetupException {
-    if (seeds.stream().noneMatch(InvitationClient::isReached)) {
+    if (seeds.stream().noneMatch(InvitationClient::isReachable)) {
       throw new SetupException(
           ("cannot reach %s; open this port and the next one between the machines of the"
                   + " cluster, and run the command again")
@@ -199,7 +205,7 @@ public final class InvitationClient {
     }
   }
 
-  private static boolean isReached(NodeAddress node) {
+  private static boolean isReachable(NodeAddress node) {
     try (Socket socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(node.host(), node.port()),
@@ -211,8 +217,9 @@ public final class InvitationClient {
   }
 
   /**
-   * TLS with whomever: the inviter may have a certificate that nobody vouches for, and that it is
-   * the inviter, its answer shows. TLS keeps a recorded answer from who finds the invitation later.
+   * A client that accepts any certificate: the inviter's may be self-signed, and the encrypted
+   * response authenticates it. TLS still protects a recorded response from someone who obtains the
+   * invitation later.
    */
   private static HttpClient client() {
     try {

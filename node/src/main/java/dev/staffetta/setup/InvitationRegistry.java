@@ -25,63 +25,67 @@ import org.apache.pekko.util.ByteString;
  * <p>Thread-safe; guarded by this object.
  */
 final class InvitationRegistry {
-  /** How long each is good. */
+  /** How long an invitation is valid. */
   static final Duration VALIDITY = Duration.ofHours(1);
 
   private static final int MAX_INVITATIONS = 100;
 
   private final InstantSource clock;
-  private final Map<String, IssuedInvitation> byId = new TreeMap<>();
+  private final Map<String, IssuedInvitation> invitationsById = new TreeMap<>();
 
   /**
-   * An invitation that was given.
+   * An issued invitation.
    *
-   * @param wanted name of the new node; empty: the first that is free when it joins
-   * @param newcomer who used it; empty: nobody yet
+   * @param requestedName the new node's name; empty for the first name that is free when it joins
+   * @param redeemedBy the machine that redeemed it, if any
    */
   private record IssuedInvitation(
-      InvitationCipher seal,
-      Optional<String> wanted,
-      Instant end,
-      Optional<JoinedMachine> newcomer) {
+      InvitationCipher cipher,
+      Optional<String> requestedName,
+      Instant expiresAt,
+      Optional<JoinedMachine> redeemedBy) {
     Optional<String> node() {
-      return newcomer.map(JoinedMachine::node).or(() -> wanted);
+      return redeemedBy.map(JoinedMachine::node).or(() -> requestedName);
     }
 
     boolean isOpenToAny() {
       return node().isEmpty();
     }
 
-    /** Who wrote a letter; empty: nobody who has this invitation, or not the one who used it. */
-    Optional<String> machine(byte[] letter) {
+    /**
+     * The id of the machine that sent a request; empty if it lacks this invitation's secret, or
+     * another machine has redeemed it.
+     */
+    Optional<String> machine(byte[] encryptedRequest) {
       try {
-        return Optional.of(seal.decrypt(InvitationCipher.Direction.REQUEST, letter))
-            .filter(machine -> newcomer.filter(one -> !one.machine().equals(machine)).isEmpty());
+        return Optional.of(cipher.decrypt(InvitationCipher.Direction.REQUEST, encryptedRequest))
+            .filter(
+                machine -> redeemedBy.filter(one -> !one.machineId().equals(machine)).isEmpty());
       } catch (IllegalArgumentException somebodyElse) {
         return Optional.empty();
       }
     }
   }
 
-  /** A machine that joined, and what its node is called. */
-  private record JoinedMachine(String machine, String node) {}
+  /** A machine that joined: its machine id and its node name. */
+  private record JoinedMachine(String machineId, String node) {}
 
   /**
-   * An invitation.
+   * A newly issued invitation.
    *
-   * @param secret that lets one machine in
-   * @param node what it will be called, if none of the others joins before
-   * @param others that are open, and for nodes of any name
+   * @param secret admits one machine
+   * @param node the name that the node will get, unless another invited machine joins first
+   * @param others the number of other open invitations that name no node
    */
   record Ticket(String secret, String node, int others) {
-    /** Without the secret. */
+    /** Describes the ticket without its secret. */
     @Override
     public String toString() {
       return "Ticket[" + node + "]";
     }
   }
 
-  /** What a machine is told, sealed, whose node is called so. */
+  /** The encrypted response for a joining machine, and the node name that it was given. */
   record EncryptedReply(String node, ByteString letter) {}
 
   InvitationRegistry(InstantSource clock) {
@@ -91,42 +95,47 @@ final class InvitationRegistry {
   /**
    * Invites a machine.
    *
-   * @param wanted name of the new node, for which an earlier invitation is not good any more;
-   *     empty: the first of node1, node2 … that is free
-   * @param taken names that nodes have
+   * @param requestedName the new node's name, which cancels any earlier invitation for it; empty
+   *     for the first free one of node1, node2 …
+   * @param takenNames the node names in use
    */
-  synchronized Ticket invite(Optional<String> wanted, Collection<String> taken) {
+  synchronized Ticket invite(Optional<String> requestedName, Collection<String> takenNames) {
     Instant now = clock.instant();
-    byId.values().removeIf(given -> !given.end().isAfter(now));
-    wanted.ifPresent(name -> withdraw(name, taken));
-    if (byId.size() >= MAX_INVITATIONS) {
+    invitationsById.values().removeIf(invitation -> !invitation.expiresAt().isAfter(now));
+    requestedName.ifPresent(name -> withdraw(name, takenNames));
+    if (invitationsById.size() >= MAX_INVITATIONS) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "there are " + MAX_INVITATIONS + " invitations already; use them, or wait");
     }
-    int others = (int) byId.values().stream().filter(IssuedInvitation::isOpenToAny).count();
-    String name = wanted.orElseGet(() -> free(taken));
-    InvitationCipher seal = InvitationCipher.random();
-    byId.put(seal.id(), new IssuedInvitation(seal, wanted, now.plus(VALIDITY), Optional.empty()));
-    return new Ticket(seal.secret(), name, wanted.isPresent() ? 0 : others);
+    int others =
+        (int) invitationsById.values().stream().filter(IssuedInvitation::isOpenToAny).count();
+    String name = requestedName.orElseGet(() -> firstFreeName(takenNames));
+    InvitationCipher cipher = InvitationCipher.random();
+    invitationsById.put(
+        cipher.id(),
+        new IssuedInvitation(cipher, requestedName, now.plus(VALIDITY), Optional.empty()));
+    return new Ticket(cipher.secret(), name, requestedName.isPresent() ? 0 : others);
   }
 
-  /** Makes a name free again that nobody has joined by; fails where somebody has. */
-  private void withdraw(String name, Collection<String> taken) {
-    if (taken.contains(name)
-        || byId.values().stream()
-            .flatMap(given -> given.newcomer().stream())
-            .anyMatch(newcomer -> newcomer.node().equals(name))) {
+  /** Cancels the open invitations for a name; fails if a machine has already joined under it. */
+  private void withdraw(String name, Collection<String> takenNames) {
+    if (takenNames.contains(name)
+        || invitationsById.values().stream()
+            .flatMap(invitation -> invitation.redeemedBy().stream())
+            .anyMatch(redeemedBy -> redeemedBy.node().equals(name))) {
       throw new Refusal(
           Refusal.Code.ALREADYEXISTS,
           "there is a node " + name + ", or a machine that joined as one; choose another name");
     }
-    byId.values().removeIf(given -> given.wanted().filter(name::equals).isPresent());
+    invitationsById
+        .values()
+        .removeIf(invitation -> invitation.requestedName().filter(name::equals).isPresent());
   }
 
-  private String free(Collection<String> taken) {
-    Set<String> all = new HashSet<>(taken);
-    byId.values().forEach(given -> given.node().ifPresent(all::add));
+  private String firstFreeName(Collection<String> takenNames) {
+    Set<String> all = new HashSet<>(takenNames);
+    invitationsById.values().forEach(invitation -> invitation.node().ifPresent(all::add));
     return IntStream.iterate(1, n -> n + 1)
         .mapToObj(n -> "node" + n)
         .filter(name -> !all.contains(name))
@@ -134,37 +143,49 @@ final class InvitationRegistry {
         .orElseThrow();
   }
 
-  private Optional<IssuedInvitation> good(String id) {
-    return Optional.ofNullable(byId.get(id)).filter(given -> given.end().isAfter(clock.instant()));
+  private Optional<IssuedInvitation> findValid(String id) {
+    return Optional.ofNullable(invitationsById.get(id))
+        .filter(invitation -> invitation.expiresAt().isAfter(clock.instant()));
   }
 
-  /** Whether a letter is of a machine that may join. */
-  synchronized boolean mayJoin(String id, byte[] letter) {
-    return good(id).flatMap(given -> given.machine(letter)).isPresent();
+  /** Whether a request comes from a machine that may redeem this invitation. */
+  synchronized boolean mayJoin(String id, byte[] encryptedRequest) {
+    return findValid(id).flatMap(invitation -> invitation.machine(encryptedRequest)).isPresent();
   }
 
   /**
-   * Answers a machine that uses an invitation.
+   * Redeems an invitation.
    *
-   * @param id of the invitation
-   * @param letter sealed
-   * @param taken names that nodes have
-   * @param welcome what the node of this name gets, as text
-   * @return empty: there is no such invitation, or another machine has used it
+   * @param id the invitation's id
+   * @param encryptedRequest the encrypted request
+   * @param takenNames the node names in use
+   * @param configurationFor returns the configuration text for a node name
+   * @return empty if there is no such invitation, or another machine has used it
    */
   synchronized Optional<EncryptedReply> redeem(
-      String id, byte[] letter, Collection<String> taken, Function<String, String> welcome) {
-    Optional<IssuedInvitation> found = good(id);
-    Optional<String> machine = found.flatMap(given -> given.machine(letter));
+      String id,
+      byte[] encryptedRequest,
+      Collection<String> takenNames,
+      Function<String, String> configurationFor) {
+    Optional<IssuedInvitation> found = findValid(id);
+    Optional<String> machine = found.flatMap(invitation -> invitation.machine(encryptedRequest));
     if (machine.isEmpty()) {
       return Optional.empty();
     }
-    IssuedInvitation given = found.orElseThrow();
-    String node = given.node().orElseGet(() -> free(taken));
-    byte[] answer = given.seal().encrypt(InvitationCipher.Direction.ANSWER, welcome.apply(node));
-    JoinedMachine newcomer = new JoinedMachine(machine.get(), node);
-    byId.put(
-        id, new IssuedInvitation(given.seal(), given.wanted(), given.end(), Optional.of(newcomer)));
+    IssuedInvitation invitation = found.orElseThrow();
+    String node = invitation.node().orElseGet(() -> firstFreeName(takenNames));
+    byte[] answer =
+        invitation
+            .cipher()
+            .encrypt(InvitationCipher.Direction.ANSWER, configurationFor.apply(node));
+    JoinedMachine redeemedBy = new JoinedMachine(machine.get(), node);
+    invitationsById.put(
+        id,
+        new IssuedInvitation(
+            invitation.cipher(),
+            invitation.requestedName(),
+            invitation.expiresAt(),
+            Optional.of(redeemedBy)));
     return Optional.of(new EncryptedReply(node, ByteString.fromArrayUnsafe(answer)));
   }
 }

@@ -27,34 +27,39 @@ import java.util.stream.Stream;
 public final class InvitationService {
   private final Settings settings;
   private final String hostName;
-  private final ReservedNodeNames names;
-  private final Executor blocking;
+  private final ReservedNodeNames reservedNames;
+  private final Executor blockingExecutor;
   private final InvitationRegistry invitations = new InvitationRegistry(InstantSource.system());
 
   /**
-   * @param hostName of this node
-   * @param blocking where files are read
+   * Creates the service.
+   *
+   * @param hostName this node's host name
+   * @param blockingExecutor the executor for reading files
    */
   InvitationService(
-      Settings settings, String hostName, ReservedNodeNames names, Executor blocking) {
+      Settings settings,
+      String hostName,
+      ReservedNodeNames reservedNames,
+      Executor blockingExecutor) {
     this.settings = settings;
     this.hostName = hostName;
-    this.names = names;
-    this.blocking = blocking;
+    this.reservedNames = reservedNames;
+    this.blockingExecutor = blockingExecutor;
   }
 
-  /** Invites a machine; fails with a refusal that says why that cannot be. */
-  public CompletionStage<NodeInvitation> invite(Optional<String> wanted) {
-    Optional<String> obstacle = obstacle(wanted);
-    if (obstacle.isPresent()) {
-      return CompletableFuture.failedStage(new Refusal(Refusal.Code.CANNOT, obstacle.get()));
+  /** Invites a machine; fails with a refusal that gives the reason if that is not possible. */
+  public CompletionStage<NodeInvitation> invite(Optional<String> requestedName) {
+    Optional<String> reason = refusalReason(requestedName);
+    if (reason.isPresent()) {
+      return CompletableFuture.failedStage(new Refusal(Refusal.Code.CANNOT, reason.get()));
     }
-    return names.all().thenApply(taken -> invite(wanted, taken));
+    return reservedNames.all().thenApply(takenNames -> invite(requestedName, takenNames));
   }
 
-  private Optional<String> obstacle(Optional<String> wanted) {
+  private Optional<String> refusalReason(Optional<String> requestedName) {
     try {
-      wanted.ifPresent(NodeSettings::requireName);
+      requestedName.ifPresent(NodeSettings::requireName);
     } catch (IllegalArgumentException e) {
       return Optional.of("the name of a node " + e.getMessage());
     }
@@ -72,42 +77,49 @@ public final class InvitationService {
     return settings.listeners().services().get(ListenerService.WEB);
   }
 
-  private NodeInvitation invite(Optional<String> wanted, Collection<String> taken) {
-    InvitationRegistry.Ticket ticket = invitations.invite(wanted, taken);
-    NodeAddress here = new NodeAddress(settings.cluster().actors().host(), web().port());
+  private NodeInvitation invite(Optional<String> requestedName, Collection<String> takenNames) {
+    InvitationRegistry.Ticket ticket = invitations.invite(requestedName, takenNames);
+    NodeAddress inviterAddress = new NodeAddress(settings.cluster().actors().host(), web().port());
     return new NodeInvitation(
         ticket.node(),
-        new Invitation(here, ticket.secret()).text(),
+        new Invitation(inviterAddress, ticket.secret()).text(),
         InvitationRegistry.VALIDITY.toMinutes(),
         Optional.of(ticket.others()));
   }
 
-  /** Answers a machine that has an invitation; empty: it has none that is good. */
-  public CompletionStage<Optional<byte[]>> redeem(String id, byte[] letter) {
-    // Unauthenticated clients cost the cluster nothing.
-    return invitations.mayJoin(id, letter)
-        ? names.all().thenComposeAsync(taken -> admit(id, letter, taken), blocking)
+  /**
+   * Returns the encrypted configuration for an invited machine; empty if its invitation is not
+   * valid.
+   */
+  public CompletionStage<Optional<byte[]>> redeem(String id, byte[] encryptedRequest) {
+    // Check locally first, so that unauthenticated clients cause no cluster queries.
+    return invitations.mayJoin(id, encryptedRequest)
+        ? reservedNames
+            .all()
+            .thenComposeAsync(
+                takenNames -> admit(id, encryptedRequest, takenNames), blockingExecutor)
         : CompletableFuture.completedStage(Optional.empty());
   }
 
   private CompletionStage<Optional<byte[]>> admit(
-      String id, byte[] letter, Collection<String> taken) {
-    Optional<InvitationRegistry.EncryptedReply> admission =
-        invitations.redeem(id, letter, taken, node -> AdminJson.write(welcome(node)));
-    return admission.isEmpty()
+      String id, byte[] encryptedRequest, Collection<String> takenNames) {
+    Optional<InvitationRegistry.EncryptedReply> reply =
+        invitations.redeem(
+            id, encryptedRequest, takenNames, node -> AdminJson.write(joinConfiguration(node)));
+    return reply.isEmpty()
         ? CompletableFuture.completedStage(Optional.empty())
-        : names
-            .add(admission.get().node())
-            .thenApply(done -> Optional.of(admission.get().letter().toArrayUnsafe()));
+        : reservedNames
+            .add(reply.get().node())
+            .thenApply(done -> Optional.of(reply.get().letter().toArrayUnsafe()));
   }
 
-  private JoinConfiguration welcome(String node) {
+  private JoinConfiguration joinConfiguration(String node) {
     ClusterSettings cluster = settings.cluster();
-    NodeAddress own = new NodeAddress(cluster.actors().host(), cluster.actors().port());
+    NodeAddress selfAddress = new NodeAddress(cluster.actors().host(), cluster.actors().port());
     Path data = settings.node().dataDirectory();
     return new JoinConfiguration(
         node,
-        Stream.concat(cluster.seedNodes().stream(), Stream.of(own))
+        Stream.concat(cluster.seedNodes().stream(), Stream.of(selfAddress))
             .distinct()
             .map(NodeAddress::toString)
             .toList(),
@@ -119,9 +131,9 @@ public final class InvitationService {
             .acme()
             .directory()
             .map(
-                there ->
+                directoryUrl ->
                     new AcmeProviderChoice(
-                        there.toString(), settings.acme().contact().orElse(""))));
+                        directoryUrl.toString(), settings.acme().contact().orElse(""))));
   }
 
   private static String read(Path file) {

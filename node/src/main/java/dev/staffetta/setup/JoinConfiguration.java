@@ -6,13 +6,13 @@ import java.util.Optional;
 /**
  * The configuration and secrets that a new node receives from its cluster.
  *
- * @param name of its own, which no other node has
- * @param seeds the actors of nodes that it may ask, the founder's first
- * @param clientHost that people's mail programs connect to
- * @param clusterKey what the nodes know each other by
- * @param adminToken of the admin API, so that one is good for all nodes
- * @param metricsToken of its metrics
- * @param authority that the cluster gets its certificates of, if it does
+ * @param name the node's unique name
+ * @param seeds the actor addresses of the seed nodes, the founder's first
+ * @param clientHost the host name that mail clients connect to
+ * @param clusterKey the shared key by which nodes authenticate each other
+ * @param adminToken the admin API's token, the same on all nodes
+ * @param metricsToken the metrics endpoint's token
+ * @param authority the ACME CA that issues the cluster's certificates, if any
  */
 public record JoinConfiguration(
     String name,
@@ -26,7 +26,7 @@ public record JoinConfiguration(
     seeds = List.copyOf(seeds);
   }
 
-  /** Without the secrets. */
+  /** Describes the configuration without its secrets. */
   @Override
   public String toString() {
     return "Welcome[" + name + ", " + seeds + "]";

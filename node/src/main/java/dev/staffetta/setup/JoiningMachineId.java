@@ -15,43 +15,45 @@ final class JoiningMachineId {
   static final String FILE = "joining";
 
   private final Path file;
-  private final Path there;
+  private final Path existingAncestor;
   private final boolean isNew;
-  private final String name;
+  private final String id;
 
   /**
-   * @param there the directory, of those above the file, that was there before
-   * @param isNew whether nobody can have been told of it yet
+   * Wraps an id file.
+   *
+   * @param existingAncestor the file's nearest ancestor directory that existed before
+   * @param isNew whether the id was just created, so that no node can know it yet
    */
-  private JoiningMachineId(Path file, Path there, boolean isNew, String name) {
+  private JoiningMachineId(Path file, Path existingAncestor, boolean isNew, String id) {
     this.file = file;
-    this.there = there;
+    this.existingAncestor = existingAncestor;
     this.isNew = isNew;
-    this.name = name;
+    this.id = id;
   }
 
-  /** The one of a data directory, which is made with it. */
+  /** Reads the id in a data directory, creating both if necessary. */
   static JoiningMachineId of(Path data) throws IOException {
-    Path there = HostInspector.nearestExisting(data);
+    Path existingAncestor = HostInspector.nearestExisting(data);
     Path file = data.resolve(FILE);
     boolean isNew = Files.notExists(file);
-    String name = UUID.randomUUID().toString();
+    String id = UUID.randomUUID().toString();
     try {
-      OwnerOnlyFile.createIfMissing(file, name);
+      OwnerOnlyFile.createIfMissing(file, id);
     } catch (IOException e) {
-      new JoiningMachineId(file, there, isNew, name).delete();
+      new JoiningMachineId(file, existingAncestor, isNew, id).delete();
       throw e;
     }
-    return new JoiningMachineId(file, there, isNew, Files.readString(file));
+    return new JoiningMachineId(file, existingAncestor, isNew, Files.readString(file));
   }
 
   String name() {
-    return name;
+    return id;
   }
 
   /**
-   * Leaves nothing of what was made for it: for who is sure that no node has noted the name. One
-   * that was there before somebody may have noted then.
+   * Deletes a new id and the directories created for it. Call only if no node can have recorded the
+   * id. An id from an earlier attempt is kept, since a node may have recorded it then.
    */
   void delete() throws IOException {
     if (!isNew) {
@@ -59,11 +61,13 @@ final class JoiningMachineId {
     }
     Files.deleteIfExists(file);
     try {
-      for (Path made = file.getParent(); !made.equals(there); made = made.getParent()) {
-        Files.deleteIfExists(made);
+      for (Path directory = file.getParent();
+          !directory.equals(existingAncestor);
+          directory = directory.getParent()) {
+        Files.deleteIfExists(directory);
       }
     } catch (DirectoryNotEmptyException e) {
-      // Somebody else has put something there.
+      // The directory has other files by now, so it stays.
     }
   }
 }

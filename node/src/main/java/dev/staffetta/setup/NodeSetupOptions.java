@@ -15,16 +15,17 @@ import java.util.stream.Stream;
 /**
  * The values chosen at setup that distinguish a node from other nodes and other clusters.
  *
- * @param name of the node
- * @param data directory of its data, absolute
- * @param hostName that other servers know it by
- * @param clientHost that people's mail programs connect to
- * @param addresses that the world reaches it under; none: those of the machine that are public
- * @param place name or address under which other nodes reach it
- * @param isBehindTranslation whether that is not one of the machine's own
- * @param portOffset what its ports are above the well-known ones
- * @param seeds the actors of nodes that it asks for its cluster; none: its own
- * @param authority that certificates are asked of; empty: nodes make their own
+ * @param name the node's name
+ * @param data the absolute path of its data directory
+ * @param hostName the name that other mail servers know it by
+ * @param clientHost the host name that mail clients connect to
+ * @param addresses its public addresses; empty to use those of the machine's interfaces
+ * @param place the name or address at which other nodes reach it
+ * @param isBehindTranslation whether that address is behind NAT, and so not one of the machine's
+ *     own
+ * @param portOffset added to all standard ports
+ * @param seeds the actor addresses of the seed nodes; empty if it is its own seed
+ * @param authority the ACME CA to order certificates from; empty for self-signed ones
  */
 public record NodeSetupOptions(
     String name,
@@ -37,7 +38,7 @@ public record NodeSetupOptions(
     int portOffset,
     List<NodeAddress> seeds,
     Optional<AcmeProviderChoice> authority) {
-  private static final Map<ListenerService, Integer> WELL_KNOWN =
+  private static final Map<ListenerService, Integer> STANDARD_PORTS =
       new TreeMap<>(
           Map.of(
               ListenerService.SMTP, 25,
@@ -54,7 +55,7 @@ public record NodeSetupOptions(
   private static final int ACTORS_PORT = 10_071;
   private static final int RAFT_PORT = 10_072;
 
-  /** Of the admin API, with an offset of 0. */
+  /** The admin API's port, before the port offset is added. */
   public static final int ADMIN_PORT = 10_080;
 
   private static final int MAX_OFFSET = 65_535 - ADMIN_PORT;
@@ -75,11 +76,11 @@ public record NodeSetupOptions(
   /** Ports that clients and other servers connect to. */
   private static Map<ListenerService, Integer> publicPorts(int offset) {
     Map<ListenerService, Integer> ports = new TreeMap<>();
-    WELL_KNOWN.forEach((service, port) -> ports.put(service, port + offset));
+    STANDARD_PORTS.forEach((service, port) -> ports.put(service, port + offset));
     return ports;
   }
 
-  /** A settings file with nothing but them. */
+  /** These options as the text of a settings file. */
   String text() {
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -104,9 +105,10 @@ public record NodeSetupOptions(
       lines.add("  cluster.actors.bind-address = \"0.0.0.0\"");
       lines.add("  store.raft.bind-address = \"0.0.0.0\"");
     }
-    List<NodeAddress> asked =
+    List<NodeAddress> seedNodes =
         seeds.isEmpty() ? List.of(new NodeAddress(place, ACTORS_PORT + portOffset)) : seeds;
-    lines.add("  cluster.seed-nodes = " + list(asked.stream().map(NodeAddress::toString).toList()));
+    lines.add(
+        "  cluster.seed-nodes = " + list(seedNodes.stream().map(NodeAddress::toString).toList()));
     lines.add("}");
     return String.join("\n", lines) + "\n";
   }
@@ -120,36 +122,36 @@ public record NodeSetupOptions(
   }
 
   /**
-   * Fails with what is in the way of a node here, whatever else is chosen.
+   * Fails if a node cannot run on this machine, whatever the other options are.
    *
-   * @param data directory of its data, absolute
+   * @param data the absolute path of the data directory
    */
   public static void validate(Path data, int portOffset) throws SetupException {
     requireOffset(portOffset);
     HostInspector.requireDiskSpace(data);
     List<Integer> ports = new ArrayList<>(publicPorts(portOffset).values());
-    // For other nodes, and for who administers.
+    // The cluster and admin ports.
     Stream.of(ACTORS_PORT, RAFT_PORT, ADMIN_PORT).forEach(port -> ports.add(port + portOffset));
     HostInspector.requireFreePorts(ports);
   }
 
-  /** The same machine in a cluster that there is. */
-  NodeSetupOptions withCluster(JoinConfiguration welcome) {
-    List<NodeAddress> others = welcome.seeds().stream().map(NodeAddress::parse).toList();
+  /** These options, adapted to join an existing cluster. */
+  NodeSetupOptions withCluster(JoinConfiguration configuration) {
+    List<NodeAddress> others = configuration.seeds().stream().map(NodeAddress::parse).toList();
     return new NodeSetupOptions(
-        welcome.name(),
+        configuration.name(),
         data,
         hostName,
-        welcome.clientHost(),
+        configuration.clientHost(),
         addresses,
         place,
         isBehindTranslation,
         portOffset,
         others,
-        welcome.authority());
+        configuration.authority());
   }
 
-  /** With what other servers and mail programs know it by. */
+  /** A copy with the given public host names and addresses. */
   public NodeSetupOptions withPublicNames(
       String newHostName, String newClientHost, List<String> newAddresses) {
     return new NodeSetupOptions(

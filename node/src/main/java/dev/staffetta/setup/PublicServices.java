@@ -29,16 +29,16 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * The services that a node offers to parties outside the cluster: domain records and policies,
  * invitations, and ACME challenge responses.
  *
- * @param domains what DNS and the web should say of them
- * @param newNodes machines that are to join
- * @param papers with the answers to an authority's challenges
+ * @param domains the domains' DNS records and MTA-STS policy
+ * @param newNodes invites and admits new machines
+ * @param papers holds the responses to ACME challenges
  */
 public record PublicServices(
     DomainDnsAdvisor domains, InvitationService newNodes, CertificateStore papers) {
   /**
-   * Opens it, and lets the other nodes know how this one is seen.
+   * Starts the services, and publishes this node's public name and addresses to the other nodes.
    *
-   * @param hostName of this node
+   * @param hostName this node's host name
    */
   public static PublicServices open(
       ActorSystem<?> system,
@@ -61,12 +61,12 @@ public record PublicServices(
     nodes.advertise(host);
     MailHostRegistry registry = new MailHostRegistry(mail.certificateStore());
     registry.keepPublished(system, settings.node().name(), host);
-    DomainDnsChecker check =
+    DomainDnsChecker dnsChecker =
         new DomainDnsChecker(system, settings, hostName, mail.directory(), nodes, registry);
     DomainDnsMonitor.start(
         system,
         settings.domains().checkInterval(),
-        check,
+        dnsChecker,
         mail.directory().listing()::domains,
         () -> store.leads(0),
         meters);
@@ -74,7 +74,7 @@ public record PublicServices(
       CertificateNameFinder names =
           new CertificateNameFinder(clientHost, mail.directory(), nodes, registry, dns);
       RollingUpgradeGate upgrade = new RollingUpgradeGate(system);
-      AcmeCertificateManager common =
+      AcmeCertificateManager certificateManager =
           AcmeCertificateManager.start(
               settings.acme(),
               mail.certificateStore(),
@@ -86,10 +86,10 @@ public record PublicServices(
                   names::find,
                   () -> upgrade.isOpenAndUp(Feature.DOMAIN_CERTIFICATES)),
               () -> store.leads(0));
-      system.getWhenTerminated().thenRun(common::close);
+      system.getWhenTerminated().thenRun(certificateManager::close);
     }
     return new PublicServices(
-        check,
+        dnsChecker,
         new InvitationService(
             settings,
             hostName,
@@ -98,7 +98,7 @@ public record PublicServices(
         mail.certificateStore());
   }
 
-  /** What an authority is shown that asks for a token; empty: there is no such challenge. */
+  /** The response to an ACME challenge token; empty if there is no such challenge. */
   public CompletionStage<Optional<String>> challengeResponse(String token) {
     return AcmeCertificateManager.challengeResponse(papers, token);
   }

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 /** The names that a new node may not use. */
 interface ReservedNodeNames {
-  /** All of them. */
+  /** Lists all reserved names. */
   CompletionStage<? extends Collection<String>> all();
 
-  /** A machine has joined, and gets this name. */
+  /** Reserves the name of a machine that has joined. */
   CompletionStage<?> add(String node);
 }

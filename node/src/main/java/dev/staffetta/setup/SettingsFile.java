@@ -15,16 +15,18 @@ import java.util.regex.Pattern;
  * the first includes and which holds the choices made at setup. Both are written once.
  */
 public final class SettingsFile {
-  /** Beside the operator's file. */
+  /** The name of the generated file, which lies next to the operator's. */
   public static final String SETUP_FILE = "setup.conf";
 
-  private static final Pattern INCLUDES =
+  private static final Pattern INCLUDE_LINE =
       Pattern.compile("(?m)^\\s*include\\b.*\\b" + Pattern.quote(SETUP_FILE) + "\\b");
 
   private final Path file;
 
   /**
-   * @param file the operator's
+   * Locates the settings files.
+   *
+   * @param file the operator's settings file
    */
   public SettingsFile(Path file) {
     this.file = file.toAbsolutePath().normalize();
@@ -34,20 +36,20 @@ public final class SettingsFile {
     return file;
   }
 
-  private Path chosen() {
+  private Path setupFile() {
     return file.resolveSibling(SETUP_FILE);
   }
 
-  /** Whether the node was made before. */
+  /** Whether the node has already been set up. */
   public boolean exists() {
-    return Files.exists(chosen());
+    return Files.exists(setupFile());
   }
 
-  /** Fails where the operator's file is there and knows nothing of the other one. */
+  /** Fails if the operator's file is unreadable, or exists without including {@code setup.conf}. */
   public void requireUsable() throws SetupException {
     Path directory = file.getParent();
     OwnerOnlyFile.deleteStaleTempFiles(file);
-    OwnerOnlyFile.deleteStaleTempFiles(chosen());
+    OwnerOnlyFile.deleteStaleTempFiles(setupFile());
     if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
       throw new SetupException(
           "cannot read the directory "
@@ -55,7 +57,7 @@ public final class SettingsFile {
               + "; run the command again as root, or choose another place with --config");
     }
     try {
-      if (Files.exists(file) && !INCLUDES.matcher(Files.readString(file)).find()) {
+      if (Files.exists(file) && !INCLUDE_LINE.matcher(Files.readString(file)).find()) {
         throw new SetupException(
             file
                 + " exists and would ignore the new settings: add the line 'include \""
@@ -68,24 +70,24 @@ public final class SettingsFile {
   }
 
   /**
-   * Writes what was chosen, unless somebody was quicker, whose choice counts. What no node would
-   * start with is told, and not written.
+   * Writes the chosen settings, unless a concurrent setup wrote its own first. Invalid settings are
+   * reported and not written.
    */
-  public void write(NodeSetupOptions choices) throws SetupException {
+  public void write(NodeSetupOptions options) throws SetupException {
     requireUsable();
-    requireValid(choices);
+    requireValid(options);
     try {
       if (!Files.exists(file)) {
         OwnerOnlyFile.createIfMissing(
             file,
             "# Settings of this node; conf/reference.conf explains all there are.\n"
-                // Who starts a node before setting up has ended hears of it.
+                // "required" makes a node fail visibly if it is started before setup has finished.
                 + "include required(\""
                 + SETUP_FILE
                 + "\")\n");
       }
-      permitFounding(choices);
-      OwnerOnlyFile.createIfMissing(chosen(), choices.text());
+      permitFounding(options);
+      OwnerOnlyFile.createIfMissing(setupFile(), options.text());
     } catch (IOException e) {
       throw new SetupException(
           "cannot write to %s: %s; fix that or choose another place with --config"
@@ -94,11 +96,14 @@ public final class SettingsFile {
     }
   }
 
-  /** Before the settings, so that a setup that is interrupted can be finished. */
-  private static void permitFounding(NodeSetupOptions choices) throws SetupException {
-    Path permit = choices.data().resolve(FoundingPolicy.PERMIT);
+  /**
+   * Creates or removes the founding permit. This precedes the settings, so that an interrupted
+   * setup can be finished.
+   */
+  private static void permitFounding(NodeSetupOptions options) throws SetupException {
+    Path permit = options.data().resolve(FoundingPolicy.PERMIT);
     try {
-      if (choices.seeds().isEmpty()) {
+      if (options.seeds().isEmpty()) {
         OwnerOnlyFile.createIfMissing(
             permit, "The next start founds a cluster and deletes this.\n");
       } else {
@@ -107,14 +112,14 @@ public final class SettingsFile {
     } catch (IOException e) {
       throw new SetupException(
           "cannot write to %s: %s; fix that or choose another place with --data"
-              .formatted(choices.data(), FailureDescription.of(e)),
+              .formatted(options.data(), FailureDescription.of(e)),
           e);
     }
   }
 
-  private static void requireValid(NodeSetupOptions choices) throws SetupException {
+  private static void requireValid(NodeSetupOptions options) throws SetupException {
     try {
-      SettingsLoader.parse(choices.text());
+      SettingsLoader.parse(options.text());
     } catch (InvalidSettingsException e) {
       throw new SetupException(
           "these settings would not be valid; nothing was written. Correct the options:\n"
@@ -123,7 +128,7 @@ public final class SettingsFile {
     }
   }
 
-  /** All settings of the node. */
+  /** Loads all settings of the node. */
   public Settings load() throws SetupException {
     try {
       return SettingsLoader.load(file);

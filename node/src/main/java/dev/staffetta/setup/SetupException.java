@@ -7,11 +7,11 @@ package dev.staffetta.setup;
 public final class SetupException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  public SetupException(String sentence) {
-    super(sentence);
+  public SetupException(String message) {
+    super(message);
   }
 
-  public SetupException(String sentence, Throwable cause) {
-    super(sentence, cause);
+  public SetupException(String message, Throwable cause) {
+    super(message, cause);
   }
 }
