@@ -20,14 +20,14 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The client's end of one session: sends a command and waits for the last line of its reply. It
- * parses nothing else, so that the CPU time goes into the server's code. For one thread.
+ * parses nothing else, so that the CPU time goes into the server's code. Not thread-safe.
  */
 final class Dialogue {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Pattern SMTP_REFUSAL = Pattern.compile("[45]\\d\\d [45]\\.");
 
-  /** More than the last line of any reply. */
+  /** How much of a reply is kept; more than the last line of any reply. */
   private static final int TAIL_BYTES = 300;
 
   private final Pacer pacer;
@@ -74,7 +74,7 @@ final class Dialogue {
     expect(expected);
   }
 
-  /** Waits for a line that the server sends unasked. */
+  /** Waits for a reply whose last line begins as expected, without sending anything. */
   void expect(String expected) throws IOException {
     String last = awaitLastLine(line -> line.startsWith(expected) || isRefusal(line));
     if (!last.startsWith(expected)) {

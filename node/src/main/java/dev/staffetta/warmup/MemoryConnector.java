@@ -27,8 +27,8 @@ final class MemoryConnector {
 
   private final ScratchServer server;
   private final Pacer pacer;
-  private final ConnectionFlow serverSide;
-  private final ConnectionFlow clientSide;
+  private final ConnectionFlow serverFlow;
+  private final ConnectionFlow clientFlow;
 
   MemoryConnector(ScratchServer server, ServerCertificateProvider certificates, Pacer pacer)
       throws GeneralSecurityException, IOException {
@@ -36,14 +36,14 @@ final class MemoryConnector {
     this.pacer = pacer;
     Executor handshakes = server.materializer().executionContext();
     SSLContext trust = trusting(certificates.certificate());
-    this.serverSide = new ConnectionFlow(certificates::engine, handshakes, LIMITS);
-    this.clientSide = new ConnectionFlow(() -> clientEngine(trust), handshakes, LIMITS);
+    this.serverFlow = new ConnectionFlow(certificates::engine, handshakes, LIMITS);
+    this.clientFlow = new ConnectionFlow(() -> clientEngine(trust), handshakes, LIMITS);
   }
 
   /**
    * Opens a session.
    *
-   * @param client the address that the session is told; nothing is sent to it
+   * @param client the remote address that the session sees; nothing is sent to it
    */
   Dialogue connect(ListenerService service, InetAddress client) {
     ConnectionInfo connection =
@@ -57,15 +57,15 @@ final class MemoryConnector {
         pacer,
         text -> {
           Flow<ByteString, ByteString, Runnable> stream = text.mapMaterializedValue(this::noEnd);
-          clientSide
+          clientFlow
               .bytes(connection, stream)
-              .join(server.sessions(service).session(serverSide, connection))
+              .join(server.sessions(service).session(serverFlow, connection))
               .run(server.materializer());
         },
         server.materializer());
   }
 
-  /** A client ends by logging out, or with the scratch server. */
+  /** A no-op close action: a client ends by logging out, or with the scratch server. */
   private Runnable noEnd(NotUsed unused) {
     return () -> {};
   }

@@ -5,32 +5,36 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides between two steps of the warm-up whether it pauses or ends. It runs at full speed on an
- * idle node, a part of the time on a busy one, and not at all during a failover. For one thread.
+ * Decides between two steps of the warm-up whether it pauses or ends. The warm-up runs at full
+ * speed on an idle node, part of the time on a busy one, and not at all during a failover. Not
+ * thread-safe.
  */
 final class Pacer {
-  /** By then real clients have warmed up whatever they use. */
+  /**
+   * The warm-up ends after this time, pauses included; by then real clients have warmed up whatever
+   * they use.
+   */
   static final Duration TIME_LIMIT = Duration.ofMinutes(2);
 
   /** The node's load is checked after this much work. */
-  private static final Duration SLICE = Duration.ofMillis(50);
+  private static final Duration WORK_SLICE = Duration.ofMillis(50);
 
   private static final Duration RECOVERY_PAUSE = Duration.ofSeconds(1);
 
   /** On a busy node, a pause is this many times as long as the work before it. */
   private static final int BUSY_PAUSE_FACTOR = 3;
 
-  /** Waits. */
+  /** Pauses the warm-up's thread. */
   @FunctionalInterface
   interface Sleeper {
-    /** Fails if the warm-up is to end. */
+    /** Sleeps, or throws if the warm-up is to end. */
     void sleep(Duration pause) throws EndedException;
   }
 
   /** The warm-up ends early, which is not a failure. */
   static final class EndedException extends Exception {
-    EndedException(String why) {
-      super(why);
+    EndedException(String reason) {
+      super(reason);
     }
   }
 
@@ -38,9 +42,9 @@ final class Pacer {
   private final Duration workLimit;
   private final LongSupplier nanoClock;
   private final Sleeper sleeper;
-  private final long start;
-  private long sliceStart;
-  private Duration worked = Duration.ZERO;
+  private final long startNanos;
+  private long sliceStartNanos;
+  private Duration workTime = Duration.ZERO;
 
   /** Ends the warm-up after {@code workLimit}, not counting pauses. */
   Pacer(Supplier<NodeLoad> load, Duration workLimit, LongSupplier nanoClock, Sleeper sleeper) {
@@ -48,18 +52,18 @@ final class Pacer {
     this.workLimit = workLimit;
     this.nanoClock = nanoClock;
     this.sleeper = sleeper;
-    this.start = nanoClock.getAsLong();
-    this.sliceStart = start;
+    this.startNanos = nanoClock.getAsLong();
+    this.sliceStartNanos = startNanos;
   }
 
   /** Returns when the next step may run. */
   void awaitTurn() throws EndedException {
-    Duration slice = since(sliceStart);
-    if (slice.compareTo(SLICE) < 0) {
+    Duration slice = since(sliceStartNanos);
+    if (slice.compareTo(WORK_SLICE) < 0) {
       return;
     }
-    worked = worked.plus(slice);
-    if (worked.compareTo(workLimit) > 0) {
+    workTime = workTime.plus(slice);
+    if (workTime.compareTo(workLimit) > 0) {
       throw new EndedException("its time is used up");
     }
     sleeper.sleep(
@@ -69,9 +73,9 @@ final class Pacer {
 
   /** Returns when the node is not recovering. */
   void awaitRecovery() throws EndedException {
-    while (since(start).compareTo(TIME_LIMIT) <= 0) {
+    while (since(startNanos).compareTo(TIME_LIMIT) <= 0) {
       if (load.get() != NodeLoad.RECOVERING) {
-        sliceStart = nanoClock.getAsLong();
+        sliceStartNanos = nanoClock.getAsLong();
         return;
       }
       sleeper.sleep(RECOVERY_PAUSE);

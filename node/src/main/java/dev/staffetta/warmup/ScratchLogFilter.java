@@ -14,7 +14,7 @@ import org.slf4j.Marker;
  * the warm-up's thread, except the JDK's shared ones.
  */
 final class ScratchLogFilter extends TurboFilter implements AutoCloseable {
-  /** One for the process, as Java 17 never collects a thread group. */
+  /** One group for the whole process, as Java 17 never collects a thread group. */
   static final ThreadGroup THREADS = new ThreadGroup(WarmUp.NAME);
 
   private ScratchLogFilter() {}
@@ -33,7 +33,7 @@ final class ScratchLogFilter extends TurboFilter implements AutoCloseable {
       String format,
       Object[] arguments,
       Throwable thrown) {
-    // Most calls are for debug lines that nobody wants.
+    // Check the level first: most calls are for disabled debug lines.
     return level.isGreaterOrEqual(logger.getEffectiveLevel()) && isScratch(Thread.currentThread())
         ? FilterReply.DENY
         : FilterReply.NEUTRAL;

@@ -8,25 +8,25 @@ import org.apache.pekko.stream.Materializer;
 
 /** An empty mail server that runs the node's code, but shares no data with it and has no socket. */
 public interface ScratchServer extends AutoCloseable {
-  /** Starts one. */
+  /** Starts a scratch server. */
   @FunctionalInterface
   interface Starter {
     /**
-     * Blocks until it accepts mail; on failure nothing is left running.
+     * Blocks until the server accepts mail; on failure nothing is left running.
      *
-     * @param directory for all of its files
+     * @param directory holds all of the server's files
      */
     ScratchServer start(Path directory) throws Exception;
   }
 
   Directory directory();
 
-  /** The sessions of a mail protocol. */
+  /** The session factory of a mail protocol. */
   SessionFactory sessions(ListenerService service);
 
   Materializer materializer();
 
-  /** Blocks until its threads have stopped and its files are closed. */
+  /** Blocks until the server's threads have stopped and its files are closed. */
   @Override
   void close();
 }

@@ -22,7 +22,7 @@ final class SyntheticMail {
               .split(" "));
 
   private static final int LINE_LENGTH = 70;
-  private static final int LARGE_MESSAGE = 9;
+  private static final int LARGE_MESSAGE_NUMBER = 9;
   private static final int LARGE_ATTACHMENT_BYTES = 300_000;
 
   private final int number;
@@ -111,7 +111,11 @@ final class SyntheticMail {
         line("--outer\nContent-Type: application/pdf; name=\"report.pdf\"");
         line("Content-Disposition: attachment; filename=\"report.pdf\"");
         line("Content-Transfer-Encoding: base64\n");
-        line(base64(number == LARGE_MESSAGE ? LARGE_ATTACHMENT_BYTES : random.nextInt(5_000) + 1));
+        line(
+            base64(
+                number == LARGE_MESSAGE_NUMBER
+                    ? LARGE_ATTACHMENT_BYTES
+                    : random.nextInt(5_000) + 1));
         line("--outer--");
       }
     }

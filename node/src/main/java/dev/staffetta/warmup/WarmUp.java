@@ -21,16 +21,19 @@ import org.slf4j.LoggerFactory;
  * against it, stops it and deletes its files. It logs one line, at its end. Thread-safe.
  */
 public final class WarmUp {
-  /** Of the scratch directory in the node's, of the thread, and of the scratch actor system. */
+  /**
+   * The name of the scratch directory within the node's directory, of the thread, and of the
+   * scratch actor system.
+   */
   public static final String NAME = "warm-up";
 
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-  private final Path directory;
+  private final Path scratchDirectory;
   private final ScratchServer.Starter starter;
   private final ServerCertificateProvider certificates;
   private final Pacer pacer;
-  private final CountDownLatch stopAsked = new CountDownLatch(1);
+  private final CountDownLatch stopRequested = new CountDownLatch(1);
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   private WarmUp(
@@ -39,18 +42,19 @@ public final class WarmUp {
       ServerCertificateProvider certificates,
       Supplier<NodeLoad> load,
       Duration workLimit) {
-    this.directory = nodeDirectory.resolve(NAME);
+    this.scratchDirectory = nodeDirectory.resolve(NAME);
     this.starter = starter;
     this.certificates = certificates;
     this.pacer = new Pacer(load, workLimit, System::nanoTime, this::sleep);
   }
 
   /**
-   * Starts it and returns at once.
+   * Starts the warm-up and returns at once.
    *
-   * @param certificates the node's, so that TLS runs with the keys that clients will meet
-   * @param load of the node; asked by one thread
-   * @param workLimit after which it ends, however far it got; pauses do not count
+   * @param certificates the node's, so that TLS runs with the keys that clients will use
+   * @param load reports the node's load; called by one thread
+   * @param workLimit the working time after which the warm-up ends, however far it got; pauses do
+   *     not count
    */
   public static WarmUp start(
       Path nodeDirectory,
@@ -74,14 +78,14 @@ public final class WarmUp {
     }
   }
 
-  /** Completes when nothing of it is left, with whether the whole workload ran. Never fails. */
+  /** Completes after cleanup, with whether the whole workload ran. Never fails. */
   public CompletionStage<Boolean> ended() {
     return ended;
   }
 
-  /** Has it end after its current step. */
+  /** Makes the warm-up end after its current step. */
   public void stop() {
-    stopAsked.countDown();
+    stopRequested.countDown();
   }
 
   private void runAndReport() {
@@ -104,21 +108,21 @@ public final class WarmUp {
   private void run() throws Exception {
     pacer.awaitRecovery();
     try (ScratchLogFilter quiet = ScratchLogFilter.install();
-        AutoCloseable files = () -> delete(directory);
-        ScratchServer server = starter.start(directory)) {
+        AutoCloseable files = () -> delete(scratchDirectory);
+        ScratchServer server = starter.start(scratchDirectory)) {
       new Workload(server.directory(), new MemoryConnector(server, certificates, pacer)).run();
     }
   }
 
   private void sleep(Duration pause) throws Pacer.EndedException {
-    if (Uninterruptibles.awaitUninterruptibly(stopAsked, pause)) {
+    if (Uninterruptibles.awaitUninterruptibly(stopRequested, pause)) {
       throw new Pacer.EndedException("the node is stopping");
     }
   }
 
-  private static void delete(Path directory) throws IOException {
-    if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+  private static void delete(Path scratchDirectory) throws IOException {
+    if (Files.exists(scratchDirectory, LinkOption.NOFOLLOW_LINKS)) {
+      MoreFiles.deleteRecursively(scratchDirectory, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 }

@@ -21,14 +21,14 @@ final class Workload {
   private static final String USER = "user@" + DOMAIN;
   private static final String FOLDER = "Projects";
   private static final String PASSWORD = "only-in-this-process";
-  private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private static final int FIRST_MESSAGES = 6;
-  private static final int DELIVERED = 30;
-  private static final int APPENDED = 300;
+  private static final int DELIVERED_MESSAGES = 30;
+  private static final int APPENDED_MESSAGES = 300;
   private static final int ROUNDS = 12;
 
-  /** What clients ask about every message of a folder. */
+  /** The commands with which clients synchronize a whole folder. */
   private static final List<String> FOLDER_COMMANDS =
       List.of(
           "UID FETCH 1:* (FLAGS)",
@@ -40,7 +40,7 @@ final class Workload {
           "UID SEARCH UNSEEN UNDELETED",
           "FETCH 1:* (UID FLAGS)");
 
-  /** What they ask about a few. */
+  /** The commands that clients run on a few messages. */
   private static final List<String> MESSAGE_COMMANDS =
       List.of(
           "FETCH 1:5 (BODYSTRUCTURE BODY.PEEK[HEADER])",
@@ -51,7 +51,7 @@ final class Workload {
           "UID SEARCH 1:5 FROM anna",
           "NOOP");
 
-  private static final List<String> CHANGES =
+  private static final List<String> CHANGE_COMMANDS =
       List.of(
           "ENABLE CONDSTORE",
           "SELECT " + FOLDER,
@@ -60,13 +60,16 @@ final class Workload {
           "STORE 1 +FLAGS (\\Deleted)",
           "EXPUNGE");
 
-  /** Only a folder of some thousand messages opens before they are loaded. */
-  private static final int DOUBLINGS = 4;
+  /**
+   * How often the folder is doubled: only a folder of several thousand messages is opened before
+   * they are all loaded.
+   */
+  private static final int FOLDER_DOUBLINGS = 4;
 
   /** Enough changes for the scratch server to write a snapshot. */
   private static final int CHANGES_FOR_SNAPSHOT = 5;
 
-  private static final List<String> OPEN_LARGE =
+  private static final List<String> OPEN_LARGE_FOLDER_COMMANDS =
       List.of("SELECT " + FOLDER, "UID FETCH 1:* (FLAGS)", "FETCH 1:* (FLAGS)");
 
   private final Directory directory;
@@ -89,32 +92,32 @@ final class Workload {
         .thenCompose(added -> directory.addAccount(new AccountId(USER), PASSWORD))
         .toCompletableFuture()
         .get(20, TimeUnit.SECONDS);
-    deliver(LOCAL, 0, FIRST_MESSAGES);
+    deliver(LOOPBACK, 0, FIRST_MESSAGES);
     synchronize(ListenerService.IMAP, "INBOX", MESSAGE_COMMANDS);
-    file(List.of("CREATE " + FOLDER, "SELECT INBOX", "COPY 1:* " + FOLDER));
+    runImapSession(List.of("CREATE " + FOLDER, "SELECT INBOX", "COPY 1:* " + FOLDER));
     download(ListenerService.POP3S, FIRST_MESSAGES, false);
     synchronize(ListenerService.IMAP, FOLDER, MESSAGE_COMMANDS);
 
-    deliver(SyntheticDns.SENDER_ADDRESS, FIRST_MESSAGES, DELIVERED);
-    file(List.of(append(), "SELECT INBOX", "COPY 1:* " + FOLDER));
+    deliver(SyntheticDns.SENDER_ADDRESS, FIRST_MESSAGES, DELIVERED_MESSAGES);
+    runImapSession(List.of(append(), "SELECT INBOX", "COPY 1:* " + FOLDER));
     for (int round = 0; round < ROUNDS; round++) {
-      // In turns, so that each mailbox leaves memory and is loaded again.
+      // Alternate the folders, so that each mailbox is passivated and loaded again.
       synchronize(
           round % 4 == 0 ? ListenerService.IMAPS : ListenerService.IMAP,
           round % 2 == 0 ? "INBOX" : FOLDER,
           List.of());
     }
-    file(CHANGES);
-    file(enlargeFolder());
-    download(ListenerService.POP3S, DELIVERED, false);
-    file(OPEN_LARGE);
-    download(ListenerService.POP3, APPENDED, true);
-    file(OPEN_LARGE);
+    runImapSession(CHANGE_COMMANDS);
+    runImapSession(enlargeFolder());
+    download(ListenerService.POP3S, DELIVERED_MESSAGES, false);
+    runImapSession(OPEN_LARGE_FOLDER_COMMANDS);
+    download(ListenerService.POP3, APPENDED_MESSAGES, true);
+    runImapSession(OPEN_LARGE_FOLDER_COMMANDS);
   }
 
   private static List<String> enlargeFolder() {
     List<String> commands = new ArrayList<>(List.of("SELECT " + FOLDER));
-    for (int i = 0; i < DOUBLINGS; i++) {
+    for (int i = 0; i < FOLDER_DOUBLINGS; i++) {
       commands.addAll(List.of("COPY 1:* " + FOLDER, "NOOP"));
     }
     for (int number = 1; number <= CHANGES_FOR_SNAPSHOT; number++) {
@@ -137,14 +140,14 @@ final class Workload {
     smtp.send("QUIT", "221 ");
   }
 
-  private void synchronize(ListenerService service, String folder, List<String> more)
+  private void synchronize(ListenerService service, String folder, List<String> extraCommands)
       throws IOException, Pacer.EndedException {
     Dialogue imap = logIn(service);
     imap.imap("SELECT " + folder);
     for (String command : FOLDER_COMMANDS) {
       imap.imap(command);
     }
-    for (String command : more) {
+    for (String command : extraCommands) {
       imap.imap(command);
     }
     imap.imap("CAPABILITY");
@@ -155,7 +158,7 @@ final class Workload {
     imap.imap("LOGOUT");
   }
 
-  private void file(List<String> commands) throws IOException, Pacer.EndedException {
+  private void runImapSession(List<String> commands) throws IOException, Pacer.EndedException {
     Dialogue imap = logIn(ListenerService.IMAP);
     for (String command : commands) {
       imap.imap(command);
@@ -163,10 +166,12 @@ final class Workload {
     imap.imap("LOGOUT");
   }
 
-  /** MULTIAPPEND (RFC 3502) is the cheapest way to many different messages. */
+  /** Builds one MULTIAPPEND command (RFC 3502), the cheapest way to add many different messages. */
   private static String append() {
     StringBuilder command = new StringBuilder("APPEND INBOX");
-    for (int number = DELIVERED; number < DELIVERED + APPENDED; number++) {
+    for (int number = DELIVERED_MESSAGES;
+        number < DELIVERED_MESSAGES + APPENDED_MESSAGES;
+        number++) {
       String message = SyntheticMail.numbered(number, USER) + "\r\n";
       command.append(number % 3 == 0 ? " {" : " (\\Seen) {").append(message.length());
       command.append("+}\r\n").append(message);
@@ -176,7 +181,7 @@ final class Workload {
 
   private void download(ListenerService service, int messages, boolean deletes)
       throws IOException, Pacer.EndedException {
-    Dialogue pop3 = connector.connect(service, LOCAL);
+    Dialogue pop3 = connector.connect(service, LOOPBACK);
     pop3.expect("+OK");
     pop3.send("USER " + USER, "+OK");
     pop3.send("PASS " + PASSWORD, "+OK");
@@ -193,7 +198,7 @@ final class Workload {
   }
 
   private Dialogue logIn(ListenerService service) throws IOException, Pacer.EndedException {
-    Dialogue imap = connector.connect(service, LOCAL);
+    Dialogue imap = connector.connect(service, LOOPBACK);
     imap.expect("* OK");
     imap.imap("LOGIN " + USER + " " + PASSWORD);
     return imap;
