@@ -34,31 +34,31 @@ public final class AccountChangeFeeds {
   }
 
   /**
-   * Listens to an account.
+   * Subscribes to an account's changes.
    *
-   * @param listener is told the states soon, and again when they have changed; on any thread, must
-   *     not block
-   * @return ends it
+   * @param listener receives the current states soon, and again after each change; is called on any
+   *     thread and must not block
+   * @return cancels the subscription
    */
   Runnable listen(AccountId account, Consumer<DataTypeStates> listener) {
     Feed feed =
         feeds.compute(
             account,
             (key, before) -> {
-              Feed there = before == null ? new Feed(account) : before;
-              there.listeners.add(listener);
-              return there;
+              Feed existing = before == null ? new Feed(account) : before;
+              existing.listeners.add(listener);
+              return existing;
             });
     feed.last().ifPresent(listener);
     return () ->
         feeds.computeIfPresent(
             account,
-            (key, there) -> {
-              there.listeners.remove(listener);
-              if (!there.listeners.isEmpty()) {
-                return there;
+            (key, existing) -> {
+              existing.listeners.remove(listener);
+              if (!existing.listeners.isEmpty()) {
+                return existing;
               }
-              there.end();
+              existing.close();
               return null;
             });
   }
@@ -68,120 +68,132 @@ public final class AccountChangeFeeds {
     return UserChangeFeed.start(this, ports, user, listener);
   }
 
-  /** One account, as long as anybody listens to it. */
+  /** The subscription to one account, kept while it has listeners. */
   private final class Feed {
     private final AccountId account;
     private final Set<Consumer<DataTypeStates>> listeners = ConcurrentHashMap.newKeySet();
-    private final Runnable stopFollowing;
+    private final Runnable unsubscribe;
 
-    /** What was told last; guarded by this object's lock. */
-    private Optional<DataTypeStates> last = Optional.empty();
+    /** The states last sent to the listeners; guarded by this object's lock. */
+    private Optional<DataTypeStates> lastPublished = Optional.empty();
 
-    /** The newest of mail that were not told yet; guarded by the same lock, as are the flags. */
-    private Optional<EmailIndex.AccountStates> next = Optional.empty();
+    /**
+     * The latest mail states that are not published yet; guarded by this object's lock, as are the
+     * flags.
+     */
+    private Optional<EmailIndex.AccountStates> pendingMailStates = Optional.empty();
 
-    /** The newest of mail that there were; guarded by the same lock. */
-    private Optional<EmailIndex.AccountStates> newest = Optional.empty();
+    /** The latest mail states received; guarded by this object's lock. */
+    private Optional<EmailIndex.AccountStates> latestMailStates = Optional.empty();
 
-    private boolean isAsking;
-    private boolean isOver;
+    private boolean isRefreshing;
+    private boolean isClosed;
 
-    /** Whether something but mail may be otherwise than it was told last. */
-    private boolean isNoted;
+    /** Whether non-mail data may have changed since the states were last published. */
+    private boolean haveNotesChanged;
 
     Feed(AccountId account) {
       this.account = account;
-      Runnable noMails = ports.mails().subscribe(account, this::changed);
-      Runnable noNotes = ports.accountData().subscribe(account, this::noted);
-      this.stopFollowing =
+      Runnable unsubscribeMails = ports.mails().subscribe(account, this::onMailChanged);
+      Runnable unsubscribeNotes = ports.accountData().subscribe(account, this::onNotesChanged);
+      this.unsubscribe =
           () -> {
-            noNotes.run();
-            noMails.run();
+            unsubscribeNotes.run();
+            unsubscribeMails.run();
           };
     }
 
     synchronized Optional<DataTypeStates> last() {
-      return last;
+      return lastPublished;
     }
 
-    /** One after the other, so that nobody hears of older states last. */
-    private void changed(EmailIndex.AccountStates mails) {
+    /**
+     * Records new mail states. Refreshes run one at a time, so older states never arrive after
+     * newer ones.
+     */
+    private void onMailChanged(EmailIndex.AccountStates mails) {
       synchronized (this) {
-        newest = Optional.of(mails);
+        latestMailStates = Optional.of(mails);
       }
-      askSoon();
+      requestRefresh();
     }
 
-    /** What is sent, and by whom, is no mail of the mailboxes: its state is in notes. */
-    private void noted() {
+    /**
+     * Handles a change to the account's notes, which hold the state of submissions and identities.
+     */
+    private void onNotesChanged() {
       synchronized (this) {
-        isNoted = true;
+        haveNotesChanged = true;
       }
-      askSoon();
+      requestRefresh();
     }
 
-    private void askSoon() {
+    private void requestRefresh() {
       synchronized (this) {
-        next = newest;
-        if (isAsking || next.isEmpty()) {
+        pendingMailStates = latestMailStates;
+        if (isRefreshing || pendingMailStates.isEmpty()) {
           return;
         }
-        isAsking = true;
+        isRefreshing = true;
       }
-      ask();
+      refresh();
     }
 
-    private void ask() {
+    private void refresh() {
       EmailIndex.AccountStates mails;
       DataTypeStates before;
       synchronized (this) {
-        if (next.isEmpty() || isOver) {
-          isAsking = false;
+        if (pendingMailStates.isEmpty() || isClosed) {
+          isRefreshing = false;
           return;
         }
-        mails = next.get();
-        next = Optional.empty();
-        before = isNoted ? DataTypeStates.UNKNOWN : last.orElse(DataTypeStates.UNKNOWN);
-        isNoted = false;
+        mails = pendingMailStates.get();
+        pendingMailStates = Optional.empty();
+        before =
+            haveNotesChanged
+                ? DataTypeStates.UNKNOWN
+                : lastPublished.orElse(DataTypeStates.UNKNOWN);
+        haveNotesChanged = false;
       }
       before
           .afterMail(account, mails, ports)
           .whenComplete(
               (states, failure) -> {
                 if (failure == null) {
-                  tell(states);
-                  ask();
+                  publish(states);
+                  refresh();
                 } else {
                   LOG.debug("{}: cannot read all change states: {}", account, failure.toString());
-                  askAgain(mails);
+                  retryRefresh(mails);
                 }
               });
     }
 
     /**
-     * As while its partition moves: without it, the change would be told with the next one only.
+     * Retries a failed refresh, for example while the partition moves. Otherwise the change would
+     * be published only with the next one.
      */
-    private void askAgain(EmailIndex.AccountStates mails) {
+    private void retryRefresh(EmailIndex.AccountStates mails) {
       synchronized (this) {
-        next = next.or(() -> Optional.of(mails));
-        isNoted = true;
+        pendingMailStates = pendingMailStates.or(() -> Optional.of(mails));
+        haveNotesChanged = true;
       }
-      DELAYED_EXECUTOR.execute(this::ask);
+      DELAYED_EXECUTOR.execute(this::refresh);
     }
 
-    private void end() {
+    private void close() {
       synchronized (this) {
-        isOver = true;
+        isClosed = true;
       }
-      stopFollowing.run();
+      unsubscribe.run();
     }
 
-    private void tell(DataTypeStates states) {
+    private void publish(DataTypeStates states) {
       synchronized (this) {
-        if (last.equals(Optional.of(states))) {
+        if (lastPublished.equals(Optional.of(states))) {
           return;
         }
-        last = Optional.of(states);
+        lastPublished = Optional.of(states);
       }
       listeners.forEach(listener -> listener.accept(states));
     }

@@ -11,59 +11,62 @@ import java.util.function.Supplier;
 
 /** Limits how many requests of one kind an account may have in progress on this node. */
 final class AccountConcurrencyLimiter {
-  private final String limit;
-  private final int most;
-  private final Map<AccountId, Integer> running = new ConcurrentHashMap<>();
+  private final String limitName;
+  private final int maxConcurrent;
+  private final Map<AccountId, Integer> runningByAccount = new ConcurrentHashMap<>();
 
   /**
-   * None is running.
+   * Creates the limiter.
    *
-   * @param limit as the session object names it
+   * @param limitName the limit's name in the JMAP session object
    */
-  AccountConcurrencyLimiter(String limit, int most) {
-    this.limit = limit;
-    this.most = most;
-  }
-
-  /** Does one more, or refuses with {@link JmapRequestException}. */
-  <T> CompletionStage<T> run(AccountId account, Supplier<CompletionStage<T>> request) {
-    return run(account, taken -> request.get().whenComplete((answer, failure) -> taken.run()));
+  AccountConcurrencyLimiter(String limitName, int maxConcurrent) {
+    this.limitName = limitName;
+    this.maxConcurrent = maxConcurrent;
   }
 
   /**
-   * The same, for what counts longer than it takes.
+   * Runs a request, or refuses it with {@link JmapRequestException} if the account is at its limit.
+   */
+  <T> CompletionStage<T> run(AccountId account, Supplier<CompletionStage<T>> request) {
+    return run(
+        account, releaseSlot -> request.get().whenComplete((answer, failure) -> releaseSlot.run()));
+  }
+
+  /**
+   * Runs a request that keeps its slot until its response has left memory.
    *
-   * @param request is given what says that its answer is no longer in memory; may be run twice, and
-   *     need not be where there is no answer
+   * @param request receives the callback that releases the slot; the callback may be run twice, and
+   *     need not be run if the request fails
    */
   <T> CompletionStage<T> run(AccountId account, Function<Runnable, CompletionStage<T>> request) {
-    if (running.merge(account, 1, Integer::sum) > most) {
-      leave(account);
-      throw JmapRequestException.limit(limit, "at most " + most + " at a time");
+    if (runningByAccount.merge(account, 1, Integer::sum) > maxConcurrent) {
+      release(account);
+      throw JmapRequestException.limit(limitName, "at most " + maxConcurrent + " at a time");
     }
     AtomicBoolean isRunning = new AtomicBoolean(true);
-    Runnable taken =
+    Runnable releaseSlot =
         () -> {
           if (isRunning.getAndSet(false)) {
-            leave(account);
+            release(account);
           }
         };
     try {
       return request
-          .apply(taken)
+          .apply(releaseSlot)
           .whenComplete(
               (answer, failure) -> {
                 if (failure != null) {
-                  taken.run();
+                  releaseSlot.run();
                 }
               });
     } catch (RuntimeException e) {
-      taken.run();
+      releaseSlot.run();
       throw e;
     }
   }
 
-  private void leave(AccountId account) {
-    running.computeIfPresent(account, (key, count) -> count == 1 ? null : count - 1);
+  private void release(AccountId account) {
+    runningByAccount.computeIfPresent(account, (key, count) -> count == 1 ? null : count - 1);
   }
 }

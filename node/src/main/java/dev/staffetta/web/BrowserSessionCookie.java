@@ -15,18 +15,18 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * only over HTTPS and never with a cross-site request (RFC 6265bis).
  */
 final class BrowserSessionCookie {
-  /** The prefix has browsers hold the server to it. */
+  /** The {@code __Host-} prefix makes browsers enforce the cookie's security attributes. */
   private static final String NAME = "__Host-staffetta";
 
   private BrowserSessionCookie() {}
 
-  /** Keeps a token. */
-  static HttpHeader setHeader(String token, Instant until) {
-    long seconds = Math.max(0, Duration.between(Instant.now(), until).toSeconds());
+  /** The header that stores a session token in the browser. */
+  static HttpHeader setHeader(String token, Instant expiresAt) {
+    long seconds = Math.max(0, Duration.between(Instant.now(), expiresAt).toSeconds());
     return header(token, seconds);
   }
 
-  /** Has the browser forget it. */
+  /** The header that deletes the cookie. */
   static HttpHeader clearHeader() {
     return header("", 0);
   }
@@ -38,9 +38,9 @@ final class BrowserSessionCookie {
             .formatted(NAME, token, seconds));
   }
 
-  /** The token that comes with a request; empty: none, or another site had a part in it. */
+  /** The request's session token; empty if there is none or the request is cross-origin. */
   static Optional<String> tokenOf(HttpRequest request) {
-    return isOfOwnPage(request)
+    return isSameOrigin(request)
         ? request
             .getHeader(Cookie.class)
             .flatMap(
@@ -53,11 +53,11 @@ final class BrowserSessionCookie {
   }
 
   /**
-   * To browsers, other ports and hosts of the same domain are the same site: they send the cookie
-   * with what those ask for. Most say whence a request comes; of a WebSocket, some tell its origin
-   * only (RFC 6455 10.2).
+   * Browsers treat other ports and hosts of a domain as the same site, and send the cookie with
+   * their requests. Most send {@code Sec-Fetch-Site}; for a WebSocket, some send only {@code
+   * Origin} (RFC 6455 10.2).
    */
-  private static boolean isOfOwnPage(HttpRequest request) {
+  private static boolean isSameOrigin(HttpRequest request) {
     return request
         .getHeader("Sec-Fetch-Site")
         .map(HttpHeader::value)

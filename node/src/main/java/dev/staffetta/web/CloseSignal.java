@@ -11,20 +11,20 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * briefly, and calls no listener while it does.
  */
 final class CloseSignal {
-  /** That of the connection on which a request came. */
+  /** The request attribute that holds the signal of the request's connection. */
   static final AttributeKey<CloseSignal> OF_CONNECTION =
       AttributeKey.create("farewell", CloseSignal.class);
 
   private final List<Listener> listeners = new ArrayList<>(1);
-  private boolean isSaid;
+  private boolean hasFired;
   private volatile boolean hasConnectionEnded;
 
-  /** Equal to itself only. */
+  /** Wraps a callback so that it is compared by identity. */
   private static final class Listener {
-    private final Runnable end;
+    private final Runnable callback;
 
-    Listener(Runnable end) {
-      this.end = end;
+    Listener(Runnable callback) {
+      this.callback = callback;
     }
   }
 
@@ -33,35 +33,35 @@ final class CloseSignal {
   }
 
   /**
-   * Has something ended when it is told, or now, if it was.
+   * Runs a callback when the signal fires, or at once if it already has.
    *
-   * @return to be run when that has ended by itself
+   * @return unregisters the callback; to be run when the work ends by itself
    */
-  Runnable listen(Runnable end) {
-    Listener listener = new Listener(end);
+  Runnable listen(Runnable callback) {
+    Listener listener = new Listener(callback);
     synchronized (this) {
-      if (!isSaid) {
+      if (!hasFired) {
         listeners.add(listener);
-        return () -> forget(listener);
+        return () -> remove(listener);
       }
     }
-    end.run();
+    callback.run();
     return () -> {};
   }
 
-  private synchronized void forget(Listener listener) {
+  private synchronized void remove(Listener listener) {
     listeners.remove(listener);
   }
 
-  /** Tells it. May be called twice. */
+  /** Runs all listeners. May be called more than once. */
   void fire() {
     List<Listener> all;
     synchronized (this) {
-      isSaid = true;
+      hasFired = true;
       all = List.copyOf(listeners);
       listeners.clear();
     }
-    all.forEach(listener -> listener.end.run());
+    all.forEach(listener -> listener.callback.run());
   }
 
   /** Fires because the connection is gone, so that no response can be sent any more. */
@@ -74,7 +74,6 @@ final class CloseSignal {
     return hasConnectionEnded;
   }
 
-  /** Whether anybody waits for it. */
   synchronized boolean hasListeners() {
     return !listeners.isEmpty();
   }

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CoalescingTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescingTask.class);
-  private static final Executor RETRIES = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+  private static final Executor RETRY_EXECUTOR =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
   private final Supplier<CompletionStage<Void>> task;
   private boolean isRunning;
@@ -56,7 +57,7 @@ final class CoalescingTask {
                 run(false);
               } else {
                 LOG.debug("cannot read the states for push, retrying: {}", failure.toString());
-                RETRIES.execute(() -> run(true));
+                RETRY_EXECUTOR.execute(() -> run(true));
               }
             });
   }

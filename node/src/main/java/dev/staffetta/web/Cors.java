@@ -19,24 +19,24 @@ import org.apache.pekko.japi.function.Function;
  */
 final class Cors {
   private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");
-  private static final List<HttpHeader> PREFLIGHT =
+  private static final List<HttpHeader> PREFLIGHT_HEADERS =
       List.of(
           RawHeader.create("Access-Control-Allow-Methods", "GET, POST"),
           RawHeader.create(
               "Access-Control-Allow-Headers", "Authorization, Content-Type, Last-Event-ID, Range"),
           RawHeader.create("Access-Control-Max-Age", "86400"));
 
-  private final Set<String> origins;
+  private final Set<String> allowedOrigins;
 
-  /** For pages of these origins, such as {@code https://mail.example.org}. */
-  Cors(List<String> origins) {
-    this.origins = Set.copyOf(origins);
+  /** Allows pages from these origins, such as {@code https://mail.example.org}. */
+  Cors(List<String> allowedOrigins) {
+    this.allowedOrigins = Set.copyOf(allowedOrigins);
   }
 
-  /** The same, for them too. */
+  /** Wraps a handler so that it answers preflight requests and adds CORS headers. */
   Function<HttpRequest, CompletionStage<HttpResponse>> around(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-    return origins.isEmpty() ? handler : request -> answer(request, handler);
+    return allowedOrigins.isEmpty() ? handler : request -> answer(request, handler);
   }
 
   private CompletionStage<HttpResponse> answer(
@@ -46,7 +46,7 @@ final class Cors {
         request
             .getHeader("Origin")
             .map(HttpHeader::value)
-            .filter(origins::contains)
+            .filter(allowedOrigins::contains)
             .map(origin -> RawHeader.create("Access-Control-Allow-Origin", origin));
     if (allowed.isEmpty()) {
       return handler.apply(request).thenApply(response -> response.addHeader(VARY));
@@ -57,7 +57,9 @@ final class Cors {
     CompletionStage<HttpResponse> answer =
         isPreflight
             ? CompletableFuture.completedStage(
-                HttpResponse.create().withStatus(StatusCodes.NO_CONTENT).addHeaders(PREFLIGHT))
+                HttpResponse.create()
+                    .withStatus(StatusCodes.NO_CONTENT)
+                    .addHeaders(PREFLIGHT_HEADERS))
             : handler.apply(request);
     return answer.thenApply(response -> response.addHeader(allowed.get()).addHeader(VARY));
   }

@@ -14,13 +14,13 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
  * application/octet-stream} as either.
  */
 final class DownloadType {
-  /** The HTML, XML and JavaScript types of WHATWG MIME Sniffing 4.6, and what else is active. */
-  private static final Pattern ACTIVE =
+  /** The HTML, XML and JavaScript types of WHATWG MIME Sniffing 4.6, and other active content. */
+  private static final Pattern ACTIVE_TYPES =
       Pattern.compile(
           "multipart/.*|[^/]*/(?:.*\\+xml|(?:x-)?(?:html|xml|xsl|css|wasm|shockwave-flash"
               + "|(?:java|ecma|j|live|vb)script[0-9.]*))");
 
-  /** The parser is recursive. */
+  /** Limits the requested type's length, because its parser is recursive. */
   private static final int MAX_LENGTH = 512;
 
   private DownloadType() {}
@@ -36,7 +36,7 @@ final class DownloadType {
           .filter(DownloadType::isPassive)
           .orElse(ContentTypes.APPLICATION_OCTET_STREAM);
     } catch (IllegalArgumentException | NoSuchElementException e) {
-      // The library reports a syntax error with the latter.
+      // The library reports a syntax error as NoSuchElementException.
       return ContentTypes.APPLICATION_OCTET_STREAM;
     }
   }
@@ -44,7 +44,7 @@ final class DownloadType {
   private static boolean isPassive(ContentType type) {
     String essence = type.mediaType().mainType() + "/" + type.mediaType().subType();
     // Browsers split the field at commas and take the last type (WHATWG Fetch 3.5).
-    return !ACTIVE.matcher(essence.toLowerCase(Locale.ROOT)).matches()
+    return !ACTIVE_TYPES.matcher(essence.toLowerCase(Locale.ROOT)).matches()
         && !type.toString().contains(",");
   }
 }

@@ -11,49 +11,49 @@ import org.apache.pekko.util.ByteString;
  * then is never idle, and would keep its connection forever. Thread-safe.
  */
 final class Http1Limits {
-  private final long longest;
+  private final long headerTimeout;
   private final LongSupplier nanoTime;
 
-  /** When the request began that is not there yet; empty: none has begun. */
-  private OptionalLong since = OptionalLong.empty();
+  /** When the incomplete request header began to arrive; empty if none has begun. */
+  private OptionalLong headerStartNanos = OptionalLong.empty();
 
-  /** Whether what comes is the header of a request, not a body or messages of a WebSocket. */
-  private boolean isHeader = true;
+  /** Whether incoming bytes belong to a request header, not to a body or WebSocket messages. */
+  private boolean isReadingHeader = true;
 
   /**
-   * Nothing was sent yet.
+   * Creates the limits for a new connection.
    *
-   * @param longest that the header of a request may take to come
+   * @param headerTimeout how long a request header may take to arrive
    */
-  Http1Limits(Duration longest) {
-    this(longest, System::nanoTime);
+  Http1Limits(Duration headerTimeout) {
+    this(headerTimeout, System::nanoTime);
   }
 
-  Http1Limits(Duration longest, LongSupplier nanoTime) {
-    this.longest = longest.toNanos();
+  Http1Limits(Duration headerTimeout, LongSupplier nanoTime) {
+    this.headerTimeout = headerTimeout.toNanos();
     this.nanoTime = nanoTime;
   }
 
-  /** The same bytes, if they are not too late. */
+  /** Passes bytes through, or throws if the request header is overdue. */
   synchronized ByteString check(ByteString bytes) {
-    if (isHeader) {
+    if (isReadingHeader) {
       long now = nanoTime.getAsLong();
-      if (now - since.orElse(now) > longest) {
+      if (now - headerStartNanos.orElse(now) > headerTimeout) {
         throw new Refusal(Refusal.Code.LIMIT, "the header of a request takes too long");
       }
-      since = OptionalLong.of(since.orElse(now));
+      headerStartNanos = OptionalLong.of(headerStartNanos.orElse(now));
     }
     return bytes;
   }
 
-  /** A request is there; its body may follow. */
+  /** Called when a request's header is complete; its body may follow. */
   synchronized void onRequestStarted() {
-    isHeader = false;
-    since = OptionalLong.empty();
+    isReadingHeader = false;
+    headerStartNanos = OptionalLong.empty();
   }
 
-  /** It has its answer, and the next request may come. */
+  /** Called when a request has been answered, so that the next header may follow. */
   synchronized void onResponseSent() {
-    isHeader = true;
+    isReadingHeader = true;
   }
 }

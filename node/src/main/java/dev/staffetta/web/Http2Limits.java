@@ -11,73 +11,75 @@ import org.apache.pekko.util.ByteString;
  * connection's stage.
  */
 final class Http2Limits {
-  /** No client may send larger ones, since this server does not say that it takes them. */
+  /** Clients may not send larger frames, since this server does not advertise a higher limit. */
   private static final int MAX_FRAME_SIZE = 16_384; // RFC 9113 4.2
 
-  /** With all the frames that go on with it (RFC 9113 6.10, 10.5). */
+  /**
+   * The maximum size of a header block, including its CONTINUATION frames (RFC 9113 6.10, 10.5).
+   */
   private static final int MAX_HEADER_SIZE = 65_536;
 
-  private static final int PREFACE = 24; // RFC 9113 3.4
+  private static final int PREFACE_LENGTH = 24; // RFC 9113 3.4
   private static final int HEADERS = 1;
   private static final int CONTINUATION = 9;
   private static final int END_HEADERS = 4;
 
-  private final long longest;
+  private final long timeout;
   private final LongSupplier nanoTime;
 
-  /** The beginning of a frame, which says how long it is, and what (RFC 9113 4.1). */
-  private final byte[] beginning = new byte[9];
+  /** The frame header, which gives the frame's length and type (RFC 9113 4.1). */
+  private final byte[] frameHeader = new byte[9];
 
-  private int known;
+  private int frameHeaderBytesRead;
 
   /** Bytes until the next frame begins. */
-  private int rest = PREFACE;
+  private int bytesUntilNextFrame = PREFACE_LENGTH;
 
-  /** Bytes of a header that goes on in the next frame. */
-  private int header;
+  /** The size so far of a header block that continues in the next frame. */
+  private int headerBlockBytes;
 
-  private long since;
+  private long startNanos;
 
   /**
-   * Nothing was sent yet.
+   * Creates the limits for a new connection.
    *
-   * @param longest that a frame, or a header, may take to come
+   * @param timeout how long a frame or a header block may take to arrive
    */
-  Http2Limits(Duration longest) {
-    this(longest, System::nanoTime);
+  Http2Limits(Duration timeout) {
+    this(timeout, System::nanoTime);
   }
 
-  Http2Limits(Duration longest, LongSupplier nanoTime) {
-    this.longest = longest.toNanos();
+  Http2Limits(Duration timeout, LongSupplier nanoTime) {
+    this.timeout = timeout.toNanos();
     this.nanoTime = nanoTime;
-    this.since = nanoTime.getAsLong();
+    this.startNanos = nanoTime.getAsLong();
   }
 
   /**
-   * The same bytes, if they are within the limits. Else it fails as a broken connection does: after
-   * errors of the protocol the library says GOAWAY, and waits for the client to go.
+   * Passes bytes through if they are within the limits. Otherwise fails like a broken connection,
+   * because after a protocol error the library would send GOAWAY and wait for the client to close.
    */
   ByteString check(ByteString bytes) {
     long now = nanoTime.getAsLong();
-    if (!isBetweenFrames() && now - since > longest) {
+    if (!isBetweenFrames() && now - startNanos > timeout) {
       throw new StreamTcpException("a frame or a header takes too long");
     }
-    int at = 0;
-    while (at < bytes.size()) {
+    int offset = 0;
+    while (offset < bytes.size()) {
       if (isBetweenFrames()) {
-        since = now;
+        startNanos = now;
       }
-      if (rest > 0) {
-        int passed = Math.min(rest, bytes.size() - at);
-        rest -= passed;
-        at += passed;
+      if (bytesUntilNextFrame > 0) {
+        int skipped = Math.min(bytesUntilNextFrame, bytes.size() - offset);
+        bytesUntilNextFrame -= skipped;
+        offset += skipped;
       } else {
-        beginning[known] = bytes.apply(at);
-        known++;
-        at++;
-        if (known == beginning.length) {
-          known = 0;
-          begin();
+        frameHeader[frameHeaderBytesRead] = bytes.apply(offset);
+        frameHeaderBytesRead++;
+        offset++;
+        if (frameHeaderBytesRead == frameHeader.length) {
+          frameHeaderBytesRead = 0;
+          checkFrameHeader();
         }
       }
     }
@@ -85,23 +87,24 @@ final class Http2Limits {
   }
 
   private boolean isBetweenFrames() {
-    return rest == 0 && known == 0 && header == 0;
+    return bytesUntilNextFrame == 0 && frameHeaderBytesRead == 0 && headerBlockBytes == 0;
   }
 
-  private void begin() {
-    rest = (beginning[0] & 0xff) << 16 | (beginning[1] & 0xff) << 8 | (beginning[2] & 0xff);
-    if (rest > MAX_FRAME_SIZE) {
-      throw new StreamTcpException("a frame of " + rest + " bytes");
+  private void checkFrameHeader() {
+    bytesUntilNextFrame =
+        (frameHeader[0] & 0xff) << 16 | (frameHeader[1] & 0xff) << 8 | (frameHeader[2] & 0xff);
+    if (bytesUntilNextFrame > MAX_FRAME_SIZE) {
+      throw new StreamTcpException("a frame of " + bytesUntilNextFrame + " bytes");
     }
-    int type = beginning[3];
+    int type = frameHeader[3];
     if (type == HEADERS || type == CONTINUATION) {
-      // Empty frames count, too: there could be any number.
-      header += beginning.length + rest;
-      if (header > MAX_HEADER_SIZE) {
+      // Frame headers count too, or a client could send any number of empty frames.
+      headerBlockBytes += frameHeader.length + bytesUntilNextFrame;
+      if (headerBlockBytes > MAX_HEADER_SIZE) {
         throw new StreamTcpException("a header of more than " + MAX_HEADER_SIZE + " bytes");
       }
-      if ((beginning[4] & END_HEADERS) != 0) {
-        header = 0;
+      if ((frameHeader[4] & END_HEADERS) != 0) {
+        headerBlockBytes = 0;
       }
     }
   }

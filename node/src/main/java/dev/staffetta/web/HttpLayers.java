@@ -42,8 +42,8 @@ import scala.concurrent.duration.FiniteDuration;
  * and connection shutdown ourselves, so its layer is taken from the library's internals.
  */
 final class HttpLayers {
-  /** Requests of one connection at a time, by HTTP/2. */
-  private static final int STREAMS = 100;
+  /** The maximum number of concurrent requests on one HTTP/2 connection. */
+  private static final int MAX_CONCURRENT_STREAMS = 100;
 
   private static final Map<String, Object> LIMITS =
       Map.of(
@@ -51,17 +51,17 @@ final class HttpLayers {
           "pekko.http.server.idle-timeout", "infinite",
           "pekko.http.server.parsing.max-uri-length", "8k",
           "pekko.http.server.parsing.max-content-length", "infinite",
-          // Whatever clients send would fill the log.
+          // Clients could fill the log with parse errors.
           "pekko.http.server.parsing.error-logging-verbosity", "off",
-          // What a client may send on one connection that nobody has read yet.
+          // Limits the unread data that is buffered for one connection.
           "pekko.http.server.http2.incoming-connection-level-buffer-size", "1m",
           "pekko.http.server.http2.incoming-stream-level-buffer-size", "256k",
-          "pekko.http.server.http2.max-concurrent-streams", STREAMS,
+          "pekko.http.server.http2.max-concurrent-streams", MAX_CONCURRENT_STREAMS,
           // Streams opened and reset at once cost the server more than the client (CVE-2023-44487).
           "pekko.http.server.http2.frame-type-throttle.frame-types", List.of("reset", "ping"),
           "pekko.http.server.http2.frame-type-throttle.interval", "1s");
 
-  /** TLS is done already. */
+  /** An adapter in place of the TLS layer; the bytes are already decrypted. */
   private static final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>
       WITHOUT_TLS =
           BidiFlow.fromFlows(
@@ -69,12 +69,15 @@ final class HttpLayers {
                   Flow.of(SessionBytes.class).map(SslTlsInbound.class::cast))
               .atop(TLSPlacebo.getInstance());
 
-  /** Which stream a request came on, and its response goes to. */
+  /** The id of the HTTP/2 stream that a request and its response belong to. */
   @SuppressWarnings("unchecked")
-  private static final AttributeKey<Object> STREAM =
+  private static final AttributeKey<Object> STREAM_ID =
       (AttributeKey<Object>) (Object) Http2.streamId();
 
-  /** For what is under way when the server stops; its own deadline comes first. */
+  /**
+   * How long requests in progress may take when the server stops; the server's own deadline is
+   * earlier.
+   */
   private static final FiniteDuration TERMINATION_TIMEOUT =
       scala.jdk.javaapi.DurationConverters.toScala(Duration.ofMinutes(1));
 
@@ -97,13 +100,12 @@ final class HttpLayers {
                 // RequestTimeout does this for both versions of HTTP.
                 .withValue(
                     "pekko.http.server.request-timeout", ConfigValueFactory.fromAnyRef("infinite"))
-                // Each connection would have a copy of what all know of header fields, with the
-                // passwords
-                // that came on it.
+                // Each connection would otherwise have its own copy of the header cache, including
+                // the passwords sent on it.
                 .withValue(
                     "pekko.http.server.parsing.header-cache",
                     ConfigValueFactory.fromMap(Map.of("default", 0, "User-Agent", 0)))
-                // A WebSocket on which nothing is said is kept open by this server.
+                // The server keeps idle WebSockets alive.
                 .withValue(
                     "pekko.http.server.websocket.periodic-keep-alive-max-idle",
                     ConfigValueFactory.fromAnyRef(
@@ -116,7 +118,7 @@ final class HttpLayers {
   @SuppressWarnings("unchecked")
   private BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, ServerTerminator> http2(
       ServerSettings settings) {
-    // The requests and responses of Scala's side are those of Java's.
+    // The cast is safe: the Scala API's requests and responses extend the Java API's.
     return (BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, ServerTerminator>)
         (BidiFlow<?, ?, ?, ?, ?>)
             BidiFlow.fromGraph(
@@ -135,7 +137,10 @@ final class HttpLayers {
                         Attributes.logLevelOff()));
   }
 
-  /** One request after the other. The value takes no more of them. */
+  /**
+   * Handles HTTP/1.1 requests one at a time. Running the materialized value stops accepting
+   * requests.
+   */
   Flow<ByteString, ByteString, Runnable> http1(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     Http1Limits limits = new Http1Limits(headerTimeout);
@@ -144,13 +149,13 @@ final class HttpLayers {
         .viaMat(
             Flow.of(HttpRequest.class)
                 .viaMat(KillSwitches.single(), Keep.right())
-                .mapAsync(1, request -> answered(request, handler, limits))
+                .mapAsync(1, request -> handle(request, handler, limits))
                 .join(http1),
             Keep.right())
         .mapMaterializedValue(requests -> requests::shutdown);
   }
 
-  private static CompletionStage<HttpResponse> answered(
+  private static CompletionStage<HttpResponse> handle(
       HttpRequest request,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       Http1Limits limits)
@@ -167,7 +172,9 @@ final class HttpLayers {
             });
   }
 
-  /** Many at a time. The value takes no more of them. */
+  /**
+   * Handles HTTP/2 requests concurrently. Running the materialized value stops accepting requests.
+   */
   Flow<ByteString, ByteString, Runnable> http2(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     ExecutionContext dispatcher = system.dispatcher();
@@ -175,20 +182,21 @@ final class HttpLayers {
     Flow<ByteString, ByteString, ServerTerminator> requests =
         Flow.of(HttpRequest.class)
             .mapAsyncUnordered(
-                STREAMS,
+                MAX_CONCURRENT_STREAMS,
                 request ->
                     handler
                         .apply(request)
                         .thenApply(
                             response ->
                                 request
-                                    .getAttribute(STREAM)
-                                    .map(stream -> response.addAttribute(STREAM, stream))
+                                    .getAttribute(STREAM_ID)
+                                    .map(stream -> response.addAttribute(STREAM_ID, stream))
                                     .orElse(response)))
             .joinMat(http2, Keep.right());
     return Flow.of(ByteString.class)
         .map(limits::check)
         .viaMat(requests, Keep.right())
-        .mapMaterializedValue(end -> () -> end.terminate(TERMINATION_TIMEOUT, dispatcher));
+        .mapMaterializedValue(
+            terminator -> () -> terminator.terminate(TERMINATION_TIMEOUT, dispatcher));
   }
 }

@@ -9,7 +9,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Redirects a plain HTTP request to the same path over HTTPS. */
 final class HttpsRedirectRoute extends WebRoute {
-  private static final int HTTPS = 443;
+  private static final int HTTPS_PORT = 443;
 
   HttpsRedirectRoute(WebContext context) {
     super(context);
@@ -18,15 +18,16 @@ final class HttpsRedirectRoute extends WebRoute {
   @Override
   public Route route() {
     int port = context().settings().listeners().services().get(ListenerService.WEB).port();
-    return extractUri(uri -> get(() -> complete(moved(uri.scheme("https").port(port(uri, port))))));
+    return extractUri(
+        uri -> get(() -> complete(redirectTo(uri.scheme("https").port(port(uri, port))))));
   }
 
-  /** Who reached this listener by a well-known port reaches the other one so too. */
+  /** A client that used the standard HTTP port is redirected to the standard HTTPS port. */
   private static int port(Uri uri, int port) {
-    return uri.getPort() == 80 ? HTTPS : port;
+    return uri.getPort() == 80 ? HTTPS_PORT : port;
   }
 
-  private static HttpResponse moved(Uri uri) {
+  private static HttpResponse redirectTo(Uri uri) {
     return text(StatusCodes.PERMANENT_REDIRECT, "this is served by HTTPS only")
         .addHeader(Location.create(uri));
   }

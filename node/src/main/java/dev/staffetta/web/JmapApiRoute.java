@@ -12,20 +12,20 @@ import org.apache.pekko.http.javadsl.server.Route;
 /** {@code /jmap/api}: requests with method calls (RFC 8620 3). */
 final class JmapApiRoute extends JmapRoute {
   private final JmapProcessor processor;
-  private final AccountConcurrencyLimiter running;
+  private final AccountConcurrencyLimiter requestLimiter;
 
   /**
-   * All that its account may ask.
+   * Creates the route.
    *
-   * @param running requests, by whichever path they came
+   * @param requestLimiter limits an account's concurrent requests, over HTTP and WebSocket together
    */
-  JmapApiRoute(WebContext context, AccountConcurrencyLimiter running) {
+  JmapApiRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
     this.processor =
         new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
     SubmissionScheduler.start(context.ports(), Clock.systemUTC());
     WebPushDispatcher.start(context);
-    this.running = running;
+    this.requestLimiter = requestLimiter;
   }
 
   @Override
@@ -44,14 +44,15 @@ final class JmapApiRoute extends JmapRoute {
                                         request ->
                                             respondOrProblem(
                                                 () ->
-                                                    running.run(
+                                                    requestLimiter.run(
                                                         login.account(),
-                                                        taken ->
-                                                            answer(request, login, taken))))))));
+                                                        releaseSlot ->
+                                                            answer(
+                                                                request, login, releaseSlot))))))));
   }
 
   private CompletionStage<HttpResponse> answer(
-      HttpRequest request, WebLogin login, Runnable taken) {
+      HttpRequest request, WebLogin login, Runnable releaseSlot) {
     return JmapHttpResponses.read(
             request.entity(), context().settings().jmap().maxRequestSizeInBytes(), context())
         .thenCompose(
@@ -59,6 +60,7 @@ final class JmapApiRoute extends JmapRoute {
                 context()
                     .process(processor, JmapRequest.read(json), login, CloseSignal.of(request)))
         .thenApply(
-            response -> JmapHttpResponses.json(response.json(), CloseSignal.of(request), taken));
+            response ->
+                JmapHttpResponses.json(response.json(), CloseSignal.of(request), releaseSlot));
   }
 }

@@ -52,10 +52,11 @@ final class JmapDownloadRoute extends JmapRoute {
                                 () ->
                                     respondOrProblem(
                                         () ->
-                                            bytes(access, blobId, name, DownloadType.of(type)))))));
+                                            blobResponse(
+                                                access, blobId, name, DownloadType.of(type)))))));
   }
 
-  private CompletionStage<HttpResponse> bytes(
+  private CompletionStage<HttpResponse> blobResponse(
       Access access, String blobId, String name, ContentType type) {
     return BlobResolver.open(context().ports(), access, blobId, BlobReadBudget.unlimited())
         .thenApply(
@@ -82,11 +83,14 @@ final class JmapDownloadRoute extends JmapRoute {
         .addHeader(RawHeader.create("Content-Security-Policy", "sandbox; default-src 'none'"))
         .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
         .addHeader(RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"))
-        // What a blob's id names never changes, but it is nobody else's.
+        // A blob's content never changes, but shared caches must not store it.
         .addHeader(RawHeader.create("Cache-Control", "private, max-age=31536000, immutable"));
   }
 
-  /** Any name as text that is one word in the field (RFC 6266 4.3, RFC 8187 3.2). */
+  /**
+   * Builds a Content-Disposition value with a percent-encoded file name (RFC 6266 4.3, RFC 8187
+   * 3.2).
+   */
   static String disposition(String name) {
     StringBuilder encoded = new StringBuilder("attachment; filename*=UTF-8''");
     for (byte octet : name.getBytes(StandardCharsets.UTF_8)) {

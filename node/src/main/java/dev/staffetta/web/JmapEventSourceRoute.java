@@ -25,19 +25,19 @@ import org.apache.pekko.util.ByteString;
  * only the latest state when it reads again.
  */
 final class JmapEventSourceRoute extends JmapRoute {
-  /** What a client may wish for (RFC 8620 7.3). */
+  /** The bounds of the ping interval that a client may request (RFC 8620 7.3). */
   private static final int MIN_PING_SECONDS = 5;
 
   private static final int MAX_PING_SECONDS = 300;
 
-  /** Keeps the way open through whatever is between, and means nothing. */
-  private static final ByteString COMMENT = ByteString.fromString(":\n\n");
+  /** An empty comment, which keeps the connection open through proxies. */
+  private static final ByteString KEEP_ALIVE_COMMENT = ByteString.fromString(":\n\n");
 
-  private final Duration silence;
+  private final Duration keepAliveInterval;
 
   JmapEventSourceRoute(WebContext context) {
     super(context);
-    this.silence = context.settings().web().idleTimeout().dividedBy(2);
+    this.keepAliveInterval = context.settings().web().idleTimeout().dividedBy(2);
   }
 
   @Override
@@ -65,14 +65,16 @@ final class JmapEventSourceRoute extends JmapRoute {
     boolean endsAfterOne =
         request.getUri().query().get("closeafter").filter("state"::equals).isPresent();
     int ping = request.getUri().query().get("ping").map(JmapEventSourceRoute::seconds).orElse(0);
-    Optional<String> last = request.getHeader("Last-Event-ID").map(HttpHeader::value);
+    Optional<String> lastEventId = request.getHeader("Last-Event-ID").map(HttpHeader::value);
 
     Source<ByteString, NotUsed> changes =
         StateChangeSource.of(context(), login, request)
             .statefulMap(
                 () -> Optional.<PushStates>empty(),
-                (before, now) -> Pair.create(Optional.of(now), event(before, now, last, isWanted)),
-                before -> Optional.empty())
+                (previous, current) ->
+                    Pair.create(
+                        Optional.of(current), event(previous, current, lastEventId, isWanted)),
+                previous -> Optional.empty())
             .mapConcat(event -> event.map(List::of).orElse(List.of()))
             .take(endsAfterOne ? 1 : Long.MAX_VALUE);
     return HttpResponse.create()
@@ -81,9 +83,9 @@ final class JmapEventSourceRoute extends JmapRoute {
                 ContentTypes.parse("text/event-stream"),
                 ping > 0
                     ? changes.keepAlive(Duration.ofSeconds(ping), () -> ping(ping))
-                    : changes.keepAlive(silence, () -> COMMENT)))
+                    : changes.keepAlive(keepAliveInterval, () -> KEEP_ALIVE_COMMENT)))
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
-        // Else some proxies keep what is said until it is much.
+        // Some proxies would otherwise buffer the events.
         .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
   }
 
@@ -97,19 +99,21 @@ final class JmapEventSourceRoute extends JmapRoute {
   }
 
   /**
-   * What is said of new states; empty: nothing.
+   * Formats the event for new states; empty if there is nothing to report.
    *
-   * @param before empty: the client has just come, and is told what it missed since {@code last}
+   * @param previous empty for a client that has just connected, which gets what it missed since
+   *     {@code lastEventId}
    */
   private static Optional<ByteString> event(
-      Optional<PushStates> before,
-      PushStates now,
-      Optional<String> last,
+      Optional<PushStates> previous,
+      PushStates current,
+      Optional<String> lastEventId,
       Predicate<String> isWanted) {
-    return now.changeSince(before.orElseGet(() -> now.asKnown(last)), isWanted)
+    return current
+        .changeSince(previous.orElseGet(() -> current.asKnown(lastEventId)), isWanted)
         .map(
             change ->
-                ByteString.fromString("event: state\nid: " + now.id() + "\ndata: ")
+                ByteString.fromString("event: state\nid: " + current.id() + "\ndata: ")
                     .concat(ByteString.fromArrayUnsafe(JmapJson.write(change)))
                     .concat(ByteString.fromString("\n\n")));
   }

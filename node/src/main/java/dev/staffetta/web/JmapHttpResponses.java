@@ -22,19 +22,21 @@ import org.apache.pekko.util.ByteString;
 
 /** Builds the HTTP responses of the JMAP routes, and reads their JSON request bodies. */
 final class JmapHttpResponses {
-  private static final ContentType PROBLEM =
+  private static final ContentType PROBLEM_JSON =
       MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8).toContentType();
 
-  /** Bytes a second. Who sends less holds a connection, and perhaps a place, for nothing. */
+  /**
+   * The minimum upload rate. A slower client would tie up a connection and perhaps a request slot.
+   */
   private static final long MIN_BYTES_PER_SECOND = 8 * 1024;
 
   private JmapHttpResponses() {}
 
   /**
-   * The JSON of a request's body, whole; an empty body is an empty object. Fails with {@link
+   * Reads a whole request body as JSON; an empty body is an empty object. Fails with {@link
    * JmapRequestException}.
    */
-  static CompletionStage<JsonNode> read(HttpEntity entity, long most, WebContext context) {
+  static CompletionStage<JsonNode> read(HttpEntity entity, long maxBytes, WebContext context) {
     if (entity.isKnownEmpty()) {
       return CompletableFuture.completedStage(JmapJson.object());
     }
@@ -44,33 +46,34 @@ final class JmapHttpResponses {
     }
     return entity
         .getDataBytes()
-        // A client that still sends when the answer comes may never see it: so it is heard out.
-        .limitWeighted(2 * most, bytes -> (long) bytes.size())
-        .completionTimeout(bodyTimeout(most, context))
+        // A client that is still sending may never see the response, so an oversized body is
+        // drained up to twice the limit.
+        .limitWeighted(2 * maxBytes, bytes -> (long) bytes.size())
+        .completionTimeout(bodyTimeout(maxBytes, context))
         .runFold(
             Optional.of(ByteString.emptyByteString()),
             (all, next) ->
-                all.map(before -> before.concat(next)).filter(bytes -> bytes.size() <= most),
+                all.map(before -> before.concat(next)).filter(bytes -> bytes.size() <= maxBytes),
             context.system())
         .exceptionally(
             failure -> {
-              throw isLate(failure)
+              throw isTimeout(failure)
                   ? new Refusal(Refusal.Code.UNAVAILABLE, "timed out reading the request")
-                  : tooLarge(most);
+                  : tooLarge(maxBytes);
             })
-        .thenApply(all -> JmapJson.read(all.orElseThrow(() -> tooLarge(most)).toArray()));
+        .thenApply(all -> JmapJson.read(all.orElseThrow(() -> tooLarge(maxBytes)).toArray()));
   }
 
-  private static JmapRequestException tooLarge(long most) {
-    return JmapRequestException.limit("maxSizeRequest", "at most " + most + " bytes");
+  private static JmapRequestException tooLarge(long maxBytes) {
+    return JmapRequestException.limit("maxSizeRequest", "at most " + maxBytes + " bytes");
   }
 
-  /** How long a body may take to come that may have so many bytes. */
-  static Duration bodyTimeout(long most, WebContext context) {
-    return context.settings().web().headerTimeout().plusSeconds(most / MIN_BYTES_PER_SECOND);
+  /** How long a body of up to the given size may take to arrive. */
+  static Duration bodyTimeout(long maxBytes, WebContext context) {
+    return context.settings().web().headerTimeout().plusSeconds(maxBytes / MIN_BYTES_PER_SECOND);
   }
 
-  private static boolean isLate(Throwable failure) {
+  private static boolean isTimeout(Throwable failure) {
     return failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException;
   }
 
@@ -79,15 +82,15 @@ final class JmapHttpResponses {
   }
 
   /**
-   * The same, which may be large.
+   * Builds a JSON response that may be large.
    *
-   * @param connection on which it is sent
-   * @param taken is run when it is no longer in memory
+   * @param connection the close signal of the connection that it is sent on
+   * @param onReleased is run when the response is no longer in memory
    */
-  static HttpResponse json(JsonNode json, CloseSignal connection, Runnable taken) {
+  static HttpResponse json(JsonNode json, CloseSignal connection, Runnable onReleased) {
     ByteString bytes = ByteString.fromArrayUnsafe(JmapJson.write(json));
     if (bytes.size() <= ResponseChunker.CHUNK_SIZE) {
-      taken.run();
+      onReleased.run();
       return HttpResponse.create()
           .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, bytes));
     }
@@ -96,12 +99,12 @@ final class JmapHttpResponses {
             HttpEntities.create(
                 ContentTypes.APPLICATION_JSON,
                 bytes.size(),
-                ResponseChunker.of(bytes.size(), bytes::slice, connection, taken)));
+                ResponseChunker.of(bytes.size(), bytes::slice, connection, onReleased)));
   }
 
-  /** A request that is refused as a whole. */
+  /** The response to a request that is refused as a whole. */
   static HttpResponse problem(JmapRequestException error) {
-    return of(StatusCodes.get(error.status()), PROBLEM, error.json());
+    return of(StatusCodes.get(error.status()), PROBLEM_JSON, error.json());
   }
 
   private static HttpResponse of(StatusCode status, ContentType type, JsonNode json) {

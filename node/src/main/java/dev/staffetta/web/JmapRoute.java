@@ -20,7 +20,7 @@ abstract class JmapRoute extends WebRoute {
     super(context);
   }
 
-  /** Answers, or says what is wrong (RFC 8620 3.6.1). */
+  /** Completes with the response, or with an error response if it fails (RFC 8620 3.6.1). */
   final Route respondOrProblem(Supplier<CompletionStage<HttpResponse>> answer) {
     CompletionStage<HttpResponse> response;
     try {
@@ -28,7 +28,7 @@ abstract class JmapRoute extends WebRoute {
     } catch (JmapRequestException e) {
       return complete(JmapHttpResponses.problem(e));
     }
-    return completeWithFuture(response.exceptionally(JmapRoute::failed));
+    return completeWithFuture(response.exceptionally(JmapRoute::errorResponse));
   }
 
   /** Answers 503 at the session limit. The stream of the response counts its session itself. */
@@ -36,24 +36,24 @@ abstract class JmapRoute extends WebRoute {
     try {
       context().admission().openSession(login.account()).run();
     } catch (Refusal tooMany) {
-      return complete(failed(tooMany));
+      return complete(errorResponse(tooMany));
     }
     return complete(stream.get());
   }
 
-  /** Answers within the login's own account only. */
+  /** Runs the inner route only for the login's own account. */
   final Route inAccount(String accountId, WebLogin login, Supplier<Route> inner) {
     return accountId.equals(JmapIds.of(login.account())) ? inner.get() : complete(noSuchAccount());
   }
 
-  /** Answers within the login's own account, or one that is shared with it. */
+  /** Runs the inner route for the login's own account, or one that is shared with it. */
   final Route inOwnOrSharedAccount(
       String accountId, WebLogin login, Function<Access, Route> inner) {
     return onComplete(
         JmapAccounts.find(context().ports(), login.account(), accountId),
         found ->
             found.isFailure()
-                ? complete(failed(found.failed().get()))
+                ? complete(errorResponse(found.failed().get()))
                 : found.get().map(inner).orElseGet(() -> complete(noSuchAccount())));
   }
 
@@ -61,7 +61,7 @@ abstract class JmapRoute extends WebRoute {
     return text(StatusCodes.NOT_FOUND, "there is no such account for you");
   }
 
-  private static HttpResponse failed(Throwable failure) {
+  private static HttpResponse errorResponse(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof JmapRequestException error) {
         return JmapHttpResponses.problem(error);

@@ -10,18 +10,18 @@ final class JmapRoutes extends WebRoute {
 
   JmapRoutes(WebContext context) {
     super(context);
-    AccountConcurrencyLimiter running =
+    AccountConcurrencyLimiter requestLimiter =
         new AccountConcurrencyLimiter(
             "maxConcurrentRequests", context.settings().jmap().maxConcurrentRequests());
     this.routes =
         Stream.of(
-                new JmapApiRoute(context, running),
+                new JmapApiRoute(context, requestLimiter),
                 new JmapUploadRoute(context),
                 new JmapDownloadRoute(context),
                 new MailExportRoute(context),
                 new JmapUnsubscribeRoute(context),
                 new JmapEventSourceRoute(context),
-                new JmapWebSocketRoute(context, running),
+                new JmapWebSocketRoute(context, requestLimiter),
                 new SingleSignOnRoute(context),
                 new LoginRoute(context),
                 new DeletedMailRoute(context),

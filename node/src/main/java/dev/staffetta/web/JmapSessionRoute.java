@@ -22,7 +22,7 @@ final class JmapSessionRoute extends WebRoute {
   public Route route() {
     return concat(
         pathPrefix(".well-known", () -> path("jmap", this::session)),
-        // Some clients know only where requests go, and ask there what there is.
+        // Some clients know only the API URL, and fetch the session resource from there.
         pathPrefix(
             "jmap", () -> concat(path("session", this::session), path("api", this::session))));
   }

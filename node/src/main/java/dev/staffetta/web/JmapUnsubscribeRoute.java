@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class JmapUnsubscribeRoute extends JmapRoute {
   private static final Logger LOG = LoggerFactory.getLogger(JmapUnsubscribeRoute.class);
 
-  /** Per account and node. */
+  /** The maximum number of unsubscribe requests per hour, per account and node. */
   static final int MAX_PER_HOUR = 60;
 
   private final HourlyLimiter limiter = new HourlyLimiter(MAX_PER_HOUR);
@@ -53,7 +53,7 @@ final class JmapUnsubscribeRoute extends JmapRoute {
                 accountId,
                 login,
                 access ->
-                    // It stops mail to the whole account, so a grant of single folders is not
+                    // Unsubscribing affects the whole account, so a grant on single folders is not
                     // enough.
                     access.accountRights().has(MailboxRights.REMOVE_ITEMS)
                         ? respondOrProblem(() -> unsubscribe(access.owner(), emailId))

@@ -19,11 +19,11 @@ import org.apache.pekko.util.ByteString;
  * 6.1).
  */
 final class JmapUploadRoute extends JmapRoute {
-  private final AccountConcurrencyLimiter running;
+  private final AccountConcurrencyLimiter uploadLimiter;
 
   JmapUploadRoute(WebContext context) {
     super(context);
-    this.running =
+    this.uploadLimiter =
         new AccountConcurrencyLimiter(
             "maxConcurrentUpload", context.settings().jmap().maxConcurrentUploads());
   }
@@ -46,23 +46,24 @@ final class JmapUploadRoute extends JmapRoute {
                                 entity ->
                                     respondOrProblem(
                                         () ->
-                                            running.run(
-                                                login.account(), () -> take(access, entity)))))));
+                                            uploadLimiter.run(
+                                                login.account(),
+                                                () -> storeUpload(access, entity)))))));
   }
 
-  private CompletionStage<HttpResponse> take(Access access, RequestEntity entity) {
+  private CompletionStage<HttpResponse> storeUpload(Access access, RequestEntity entity) {
     if (SharedAccountPolicy.isReadOnly(access)) {
       return CompletableFuture.completedStage(
           text(StatusCodes.FORBIDDEN, "this account is shared read-only"));
     }
-    long most = context().settings().jmap().maxUploadSizeInBytes();
+    long maxBytes = context().settings().jmap().maxUploadSizeInBytes();
     Source<ByteString, ?> bytes =
-        entity.getDataBytes().completionTimeout(JmapHttpResponses.bodyTimeout(most, context()));
-    CompletionStage<UploadHandler.Upload> taken =
-        entity.getContentLengthOption().orElse(0) > most
+        entity.getDataBytes().completionTimeout(JmapHttpResponses.bodyTimeout(maxBytes, context()));
+    CompletionStage<UploadHandler.Upload> stored =
+        entity.getContentLengthOption().orElse(0) > maxBytes
             ? context().uploads().drainAndReject(bytes)
             : context().uploads().store(access.user(), bytes);
-    return taken.thenApply(
+    return stored.thenApply(
         upload ->
             JmapHttpResponses.json(
                 StatusCodes.CREATED,

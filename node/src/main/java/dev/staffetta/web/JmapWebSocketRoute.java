@@ -35,21 +35,21 @@ final class JmapWebSocketRoute extends JmapRoute {
 
   private final JmapProcessor processor;
   private final SocketMessageReader reader;
-  private final AccountConcurrencyLimiter running;
-  private final int atOnce;
+  private final AccountConcurrencyLimiter requestLimiter;
+  private final int maxConcurrentRequests;
 
   /**
-   * For all who may log in.
+   * Creates the route.
    *
-   * @param running requests, by whichever path they came
+   * @param requestLimiter limits an account's concurrent requests, over HTTP and WebSocket together
    */
-  JmapWebSocketRoute(WebContext context, AccountConcurrencyLimiter running) {
+  JmapWebSocketRoute(WebContext context, AccountConcurrencyLimiter requestLimiter) {
     super(context);
     this.processor =
         new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
     this.reader = new SocketMessageReader(context);
-    this.running = running;
-    this.atOnce = context.settings().jmap().maxConcurrentRequests();
+    this.requestLimiter = requestLimiter;
+    this.maxConcurrentRequests = context.settings().jmap().maxConcurrentRequests();
   }
 
   @Override
@@ -86,42 +86,47 @@ final class JmapWebSocketRoute extends JmapRoute {
         : text(StatusCodes.BAD_REQUEST, "open a WebSocket with the protocol jmap (RFC 8887 4.1)");
   }
 
-  /** What happens on a socket, in the order in which it is said to the client. */
+  /**
+   * An event on a WebSocket; events are processed in the order in which the client is to see them.
+   */
   private sealed interface SocketEvent {
-    /** An answer. */
+    /** The response to a request. */
     record Response(Outgoing said) implements SocketEvent {}
 
     /** The account's states have changed. */
     record StatesChanged(PushStates states) implements SocketEvent {}
 
     /**
-     * The client wants to hear of changes, or no more.
+     * The client enables or disables push.
      *
-     * @param known the last states that it has, if it says so
+     * @param clientPushState the client's last push state, if it sent one
      */
-    record PushRequested(Predicate<String> types, Optional<String> known) implements SocketEvent {}
+    record PushRequested(Predicate<String> types, Optional<String> clientPushState)
+        implements SocketEvent {}
   }
 
   /**
-   * What the client is told.
+   * A message to the client.
    *
-   * @param taken is run when it is no longer in memory
+   * @param onReleased is run when the message is no longer in memory
    */
-  private record Outgoing(ObjectNode json, Runnable taken) {}
+  private record Outgoing(ObjectNode json, Runnable onReleased) {}
 
   /**
-   * What the client wants to hear of.
+   * The changes that the client has subscribed to.
    *
-   * @param now the states as they are; unknown at first
-   * @param known what it says that it has, until they are known
+   * @param currentStates the current states; unknown at first
+   * @param clientPushState the push state that the client sent, kept until the current states are
+   *     known
    */
-  private record PushFilter(Predicate<String> types, PushStates now, Optional<String> known) {
+  private record PushFilter(
+      Predicate<String> types, PushStates currentStates, Optional<String> clientPushState) {
     static final PushFilter NONE =
         new PushFilter(type -> false, PushStates.UNKNOWN, Optional.empty());
   }
 
   private Flow<Message, Message, NotUsed> messages(HttpRequest request, WebLogin login) {
-    boolean isOverWithEither = true;
+    boolean eagerComplete = true;
     CloseSignal connection = CloseSignal.of(request);
     return Flow.of(Message.class)
         .mapAsync(1, message -> reader.read(message, login.account(), connection))
@@ -129,30 +134,31 @@ final class JmapWebSocketRoute extends JmapRoute {
         .onErrorComplete()
         // Inside a stage, where even a stack overflow only fails this socket.
         .mapAsyncUnordered(
-            atOnce,
+            maxConcurrentRequests,
             text ->
                 CompletableFuture.completedStage(text)
-                    .thenCompose(whole -> heard(whole, login, connection)))
+                    .thenCompose(whole -> handleMessage(whole, login, connection)))
         .merge(
             StateChangeSource.of(context(), login, request)
                 .map(states -> (SocketEvent) new SocketEvent.StatesChanged(states)),
-            isOverWithEither)
-        .statefulMap(() -> PushFilter.NONE, JmapWebSocketRoute::said, push -> Optional.empty())
-        .mapConcat(said -> said.map(List::of).orElse(List.of()))
-        .map(said -> message(said, connection));
+            eagerComplete)
+        .statefulMap(
+            () -> PushFilter.NONE, JmapWebSocketRoute::applyEvent, push -> Optional.empty())
+        .mapConcat(outgoing -> outgoing.map(List::of).orElse(List.of()))
+        .map(outgoing -> message(outgoing, connection));
   }
 
-  private static Message message(Outgoing said, CloseSignal connection) {
-    String text = new String(JmapJson.write(said.json()), StandardCharsets.UTF_8);
+  private static Message message(Outgoing outgoing, CloseSignal connection) {
+    String text = new String(JmapJson.write(outgoing.json()), StandardCharsets.UTF_8);
     if (text.length() <= ResponseChunker.CHUNK_SIZE) {
-      said.taken().run();
+      outgoing.onReleased().run();
       return TextMessage.create(text);
     }
     return TextMessage.create(
-        ResponseChunker.of(text.length(), text::substring, connection, said.taken()));
+        ResponseChunker.of(text.length(), text::substring, connection, outgoing.onReleased()));
   }
 
-  private CompletionStage<SocketEvent> heard(
+  private CompletionStage<SocketEvent> handleMessage(
       Supplier<String> text, WebLogin login, CloseSignal connection) {
     Optional<String> id = Optional.empty();
     try {
@@ -160,7 +166,7 @@ final class JmapWebSocketRoute extends JmapRoute {
       id = Optional.ofNullable(json.path("id").textValue());
       return switch (json.path("@type").asText()) {
         case "Request" -> answer(json, id, login, connection);
-        case "WebSocketPushEnable" -> CompletableFuture.completedStage(wanted(json));
+        case "WebSocketPushEnable" -> CompletableFuture.completedStage(parsePushEnable(json));
         case "WebSocketPushDisable" ->
             CompletableFuture.completedStage(
                 new SocketEvent.PushRequested(type -> false, Optional.empty()));
@@ -171,7 +177,7 @@ final class JmapWebSocketRoute extends JmapRoute {
     }
   }
 
-  private static SocketEvent wanted(JsonNode json) {
+  private static SocketEvent parsePushEnable(JsonNode json) {
     JsonNode types = json.path("dataTypes");
     Set<String> named = new HashSet<>();
     types.forEach(type -> named.add(type.asText()));
@@ -183,51 +189,58 @@ final class JmapWebSocketRoute extends JmapRoute {
   private CompletionStage<SocketEvent> answer(
       JsonNode json, Optional<String> id, WebLogin login, CloseSignal connection) {
     AccountId account = login.account();
-    return running.run(
+    return requestLimiter.run(
         account,
-        taken ->
+        onReleased ->
             context()
                 .process(processor, JmapRequest.read(json), login, connection)
                 .thenApply(
                     response -> {
-                      ObjectNode said = response.json().put("@type", "Response");
-                      id.ifPresent(request -> said.put("requestId", request));
-                      // The socket may end before anybody says it.
-                      Runnable forget = connection.listen(taken);
+                      ObjectNode responseJson = response.json().put("@type", "Response");
+                      id.ifPresent(request -> responseJson.put("requestId", request));
+                      // The socket may close before the response is sent.
+                      Runnable unregister = connection.listen(onReleased);
                       return new SocketEvent.Response(
                           new Outgoing(
-                              said,
+                              responseJson,
                               () -> {
-                                forget.run();
-                                taken.run();
+                                unregister.run();
+                                onReleased.run();
                               }));
                     }));
   }
 
   private static SocketEvent error(JmapRequestException error, Optional<String> id) {
-    ObjectNode said = error.json().put("@type", "RequestError");
-    id.ifPresentOrElse(request -> said.put("requestId", request), () -> said.putNull("requestId"));
-    return new SocketEvent.Response(new Outgoing(said, () -> {}));
+    ObjectNode errorJson = error.json().put("@type", "RequestError");
+    id.ifPresentOrElse(
+        request -> errorJson.put("requestId", request), () -> errorJson.putNull("requestId"));
+    return new SocketEvent.Response(new Outgoing(errorJson, () -> {}));
   }
 
-  private static Pair<PushFilter, Optional<Outgoing>> said(PushFilter push, SocketEvent heard) {
-    if (heard instanceof SocketEvent.Response answer) {
+  private static Pair<PushFilter, Optional<Outgoing>> applyEvent(
+      PushFilter push, SocketEvent event) {
+    if (event instanceof SocketEvent.Response answer) {
       return Pair.create(push, Optional.of(answer.said()));
     }
     PushFilter next;
     PushStates before;
-    if (heard instanceof SocketEvent.PushRequested wanted) {
-      next = new PushFilter(wanted.types(), push.now(), wanted.known());
-      before = push.now().asKnown(wanted.known());
+    if (event instanceof SocketEvent.PushRequested wanted) {
+      next = new PushFilter(wanted.types(), push.currentStates(), wanted.clientPushState());
+      before = push.currentStates().asKnown(wanted.clientPushState());
     } else {
-      PushStates now = ((SocketEvent.StatesChanged) heard).states();
+      PushStates now = ((SocketEvent.StatesChanged) event).states();
       next = new PushFilter(push.types(), now, Optional.empty());
-      before = push.now().equals(PushStates.UNKNOWN) ? now.asKnown(push.known()) : push.now();
+      before =
+          push.currentStates().equals(PushStates.UNKNOWN)
+              ? now.asKnown(push.clientPushState())
+              : push.currentStates();
     }
     return Pair.create(
         next,
-        next.now()
+        next.currentStates()
             .changeSince(before, next.types())
-            .map(change -> new Outgoing(change.put("pushState", next.now().id()), () -> {})));
+            .map(
+                change ->
+                    new Outgoing(change.put("pushState", next.currentStates().id()), () -> {})));
   }
 }

@@ -28,10 +28,10 @@ import org.apache.pekko.http.javadsl.server.Route;
  * responses are JSON.
  */
 final class LoginRoute extends JmapRoute {
-  /** Passwords are short. */
-  private static final long MAX_BYTES = 16 * 1024;
+  /** The maximum size of a request body, which holds only passwords and codes. */
+  private static final long MAX_REQUEST_BYTES = 16 * 1024;
 
-  /** Characters of a password that somebody chooses himself (NIST SP 800-63B 5.1.1.1). */
+  /** The minimum length of a user-chosen password, in characters (NIST SP 800-63B 5.1.1.1). */
   private static final int MIN_PASSWORD_LENGTH = 8;
 
   LoginRoute(WebContext context) {
@@ -51,54 +51,61 @@ final class LoginRoute extends JmapRoute {
                                 () ->
                                     extractRequest(
                                         request ->
-                                            told(
+                                            withJsonBody(
                                                 (client, json) ->
                                                     logIn(
                                                         client, json, ServerOrigin.of(request))))),
                             delete(this::logOut))),
-                path("password", () -> put(() -> own(this::changePassword))),
+                path("password", () -> put(() -> withBrowserSession(this::changePassword))),
                 path(
                     "two-factor",
                     () ->
                         concat(
-                            get(() -> own((who, json) -> isOn(who.account()))),
-                            post(() -> own(this::enrol)),
-                            put(() -> own(this::confirm)),
-                            delete(() -> own(this::turnOff)))),
-                pathPrefix("programs", this::programs)));
+                            get(
+                                () ->
+                                    withBrowserSession(
+                                        (requester, json) -> twoFactorStatus(requester.account()))),
+                            post(() -> withBrowserSession(this::enrol)),
+                            put(() -> withBrowserSession(this::confirm)),
+                            delete(() -> withBrowserSession(this::disableTwoFactor)))),
+                pathPrefix("programs", this::appPasswords)));
   }
 
-  private Route programs() {
+  private Route appPasswords() {
     return concat(
         pathEndOrSingleSlash(
             () ->
                 concat(
-                    get(() -> own((who, json) -> programs(who.account()))),
-                    post(() -> own(this::addProgram)))),
+                    get(
+                        () ->
+                            withBrowserSession(
+                                (requester, json) -> appPasswords(requester.account()))),
+                    post(() -> withBrowserSession(this::addAppPassword)))),
         path(
             name ->
                 delete(
                     () ->
-                        own(
-                            (who, json) ->
-                                done(
+                        withBrowserSession(
+                            (requester, json) ->
+                                noContentAfter(
                                     context()
                                         .access()
                                         .appPasswords()
-                                        .remove(who.account(), name))))));
+                                        .remove(requester.account(), name))))));
   }
 
-  /** Who asks, as far as it matters here. */
+  /** The account, browser session and client address behind a request. */
   private record Requester(AccountId account, String session, InetAddress client) {}
 
-  /** With the request's JSON, and whence it comes. */
-  private Route told(BiFunction<InetAddress, JsonNode, CompletionStage<HttpResponse>> answer) {
+  /** Passes the client's address and the request's JSON body to a handler. */
+  private Route withJsonBody(
+      BiFunction<InetAddress, JsonNode, CompletionStage<HttpResponse>> handler) {
     return extractRequest(
         request ->
             respondOrProblem(
                 () ->
-                    JmapHttpResponses.read(request.entity(), MAX_BYTES, context())
-                        .thenCompose(json -> answer.apply(client(request), json))));
+                    JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+                        .thenCompose(json -> handler.apply(client(request), json))));
   }
 
   static InetAddress client(HttpRequest request) {
@@ -108,14 +115,15 @@ final class LoginRoute extends JmapRoute {
         .orElseGet(InetAddress::getLoopbackAddress);
   }
 
-  /** For who has logged in to a page: an app password may not make others. */
-  private Route own(BiFunction<Requester, JsonNode, CompletionStage<HttpResponse>> answer) {
+  /** Requires a browser session: an app password may not change credentials. */
+  private Route withBrowserSession(
+      BiFunction<Requester, JsonNode, CompletionStage<HttpResponse>> handler) {
     return authenticated(
         login ->
             login.isBrowserSession()
-                ? told(
+                ? withJsonBody(
                     (client, json) ->
-                        answer.apply(
+                        handler.apply(
                             new Requester(login.account(), login.credential(), client), json))
                 : complete(text(StatusCodes.FORBIDDEN, "log in at /login for this")));
   }
@@ -128,7 +136,7 @@ final class LoginRoute extends JmapRoute {
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.LoggedIn in
-                    ? beginning(in.account(), origin)
+                    ? initialData(in.account(), origin)
                         .thenApply(
                             start ->
                                 JmapHttpResponses.json(StatusCodes.OK, start)
@@ -147,13 +155,12 @@ final class LoginRoute extends JmapRoute {
             });
   }
 
-  /** What a page would ask for next: the session object, and where new mail is. */
-  private CompletionStage<ObjectNode> beginning(AccountId account, String origin) {
-    ObjectNode beginning =
-        JmapJson.object().put("inbox", ImapObjectIds.of(MailboxId.inboxOf(account)));
+  /** What webmail would request next: the JMAP session object and the inbox's id. */
+  private CompletionStage<ObjectNode> initialData(AccountId account, String origin) {
+    ObjectNode data = JmapJson.object().put("inbox", ImapObjectIds.of(MailboxId.inboxOf(account)));
     return context()
         .session(account)
-        .thenApply(session -> beginning.set("session", session.json(origin)));
+        .thenApply(session -> data.set("session", session.json(origin)));
   }
 
   private Route logOut() {
@@ -171,38 +178,38 @@ final class LoginRoute extends JmapRoute {
                                     .addHeader(BrowserSessionCookie.clearHeader()))));
   }
 
-  private CompletionStage<HttpResponse> changePassword(Requester who, JsonNode json) {
-    String next = text(json, "next");
-    // Before the code is checked, which uses it up.
-    if (next.codePointCount(0, next.length()) < MIN_PASSWORD_LENGTH) {
+  private CompletionStage<HttpResponse> changePassword(Requester requester, JsonNode json) {
+    String newPassword = text(json, "next");
+    // Check the length first, since checking the TOTP code uses it up.
+    if (newPassword.codePointCount(0, newPassword.length()) < MIN_PASSWORD_LENGTH) {
       return CompletableFuture.failedStage(
           new Refusal(
               Refusal.Code.CANNOT,
               "a new password has " + MIN_PASSWORD_LENGTH + " characters at least"));
     }
-    return checked(who, json)
-        .thenCompose(right -> context().access().pages().mayChangePassword(who.account()))
+    return reauthenticate(requester, json)
+        .thenCompose(verified -> context().access().pages().mayChangePassword(requester.account()))
         .thenCompose(
             isAllowed ->
                 isAllowed
-                    ? context().ports().directory().setPassword(who.account(), next)
+                    ? context().ports().directory().setPassword(requester.account(), newPassword)
                     : CompletableFuture.<Void>failedStage(
                         new Refusal(
                             Refusal.Code.CANNOT,
                             "your password is kept in your organization's directory; change it there")))
-        .thenCompose(changed -> goOn(who, next));
+        .thenCompose(changed -> renewSession(requester, newPassword));
   }
 
   /**
-   * The new password has ended all logins; the page where it was chosen gets another one. Where
-   * that takes a code, or cannot be done now, its reader logs in himself.
+   * A password change ends all sessions, so this logs the current browser in again. If that needs a
+   * TOTP code or fails, the user logs in manually.
    */
-  private CompletionStage<HttpResponse> goOn(Requester who, String password) {
+  private CompletionStage<HttpResponse> renewSession(Requester requester, String password) {
     HttpResponse done = HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
     return context()
         .access()
         .pages()
-        .logIn(who.account().address(), password, "", who.client())
+        .logIn(requester.account().address(), password, "", requester.client())
         .thenApply(
             outcome ->
                 outcome instanceof Outcome.LoggedIn in
@@ -211,7 +218,7 @@ final class LoginRoute extends JmapRoute {
         .exceptionally(failure -> done);
   }
 
-  private CompletionStage<HttpResponse> isOn(AccountId account) {
+  private CompletionStage<HttpResponse> twoFactorStatus(AccountId account) {
     return context()
         .access()
         .secondFactors()
@@ -220,9 +227,9 @@ final class LoginRoute extends JmapRoute {
             isOn -> JmapHttpResponses.json(StatusCodes.OK, JmapJson.object().put("isOn", isOn)));
   }
 
-  private CompletionStage<HttpResponse> enrol(Requester who, JsonNode json) {
-    return checked(who, json)
-        .thenCompose(right -> context().access().secondFactors().enrol(who.account()))
+  private CompletionStage<HttpResponse> enrol(Requester requester, JsonNode json) {
+    return reauthenticate(requester, json)
+        .thenCompose(verified -> context().access().secondFactors().enrol(requester.account()))
         .thenApply(
             enrolment ->
                 JmapHttpResponses.json(
@@ -234,23 +241,25 @@ final class LoginRoute extends JmapRoute {
                             "qrCode", JmapJson.strings(QrCodes.rows(enrolment.uri().toString())))));
   }
 
-  private CompletionStage<HttpResponse> confirm(Requester who, JsonNode json) {
+  private CompletionStage<HttpResponse> confirm(Requester requester, JsonNode json) {
     return context()
         .access()
         .secondFactors()
-        .confirm(who.account(), text(json, "code"), Optional.of(who.session()))
+        .confirm(requester.account(), text(json, "code"), Optional.of(requester.session()))
         .thenApply(codes -> JmapHttpResponses.json(StatusCodes.OK, JmapJson.strings(codes)));
   }
 
-  private CompletionStage<HttpResponse> turnOff(Requester who, JsonNode json) {
-    return checked(who, json)
-        .thenCompose(right -> done(context().access().secondFactors().disable(who.account())));
+  private CompletionStage<HttpResponse> disableTwoFactor(Requester requester, JsonNode json) {
+    return reauthenticate(requester, json)
+        .thenCompose(
+            verified ->
+                noContentAfter(context().access().secondFactors().disable(requester.account())));
   }
 
   /**
-   * Makes sure that it is the owner, not somebody at their open page: by password and TOTP code.
+   * Checks password and TOTP code again, in case someone else is using the owner's open session.
    */
-  private CompletionStage<Void> checked(Requester who, JsonNode json) {
+  private CompletionStage<Void> reauthenticate(Requester requester, JsonNode json) {
     if (text(json, "password").isEmpty()) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.NOPERM, "this needs your password"));
@@ -258,7 +267,11 @@ final class LoginRoute extends JmapRoute {
     return context()
         .access()
         .pages()
-        .logIn(who.account().address(), text(json, "password"), text(json, "code"), who.client())
+        .logIn(
+            requester.account().address(),
+            text(json, "password"),
+            text(json, "code"),
+            requester.client())
         .thenCompose(
             outcome -> {
               if (outcome instanceof Outcome.LoggedIn in) {
@@ -270,7 +283,7 @@ final class LoginRoute extends JmapRoute {
             });
   }
 
-  private CompletionStage<HttpResponse> programs(AccountId account) {
+  private CompletionStage<HttpResponse> appPasswords(AccountId account) {
     return context()
         .access()
         .appPasswords()
@@ -278,32 +291,36 @@ final class LoginRoute extends JmapRoute {
         .thenApply(
             all -> {
               var list = JmapJson.array();
-              for (AppPassword one : all) {
-                var program = list.addObject().put("name", one.name());
-                program.put("made", one.made().toString());
-                one.lastUsed().ifPresent(day -> program.put("lastUsed", day.toString()));
+              for (AppPassword appPassword : all) {
+                var entry = list.addObject().put("name", appPassword.name());
+                entry.put("made", appPassword.made().toString());
+                appPassword.lastUsed().ifPresent(day -> entry.put("lastUsed", day.toString()));
               }
               return JmapHttpResponses.json(StatusCodes.OK, list);
             });
   }
 
-  private CompletionStage<HttpResponse> addProgram(Requester who, JsonNode json) {
+  private CompletionStage<HttpResponse> addAppPassword(Requester requester, JsonNode json) {
     return (text(json, "password").isEmpty()
-            ? context().access().singleSignOn().requireRecentLogin(who.account(), who.session())
-            : checked(who, json))
+            ? context()
+                .access()
+                .singleSignOn()
+                .requireRecentLogin(requester.account(), requester.session())
+            : reauthenticate(requester, json))
         .thenCompose(
-            right ->
+            verified ->
                 context()
                     .access()
                     .appPasswords()
-                    .add(who.account(), text(json, "name"), EnumSet.allOf(MailProtocol.class)))
+                    .add(
+                        requester.account(), text(json, "name"), EnumSet.allOf(MailProtocol.class)))
         .thenApply(
             password ->
                 JmapHttpResponses.json(
                     StatusCodes.OK, JmapJson.object().put("password", password)));
   }
 
-  private static CompletionStage<HttpResponse> done(CompletionStage<Void> change) {
+  private static CompletionStage<HttpResponse> noContentAfter(CompletionStage<Void> change) {
     return change.thenApply(done -> HttpResponse.create().withStatus(StatusCodes.NO_CONTENT));
   }
 

@@ -35,21 +35,23 @@ final class PublicHttpsClient {
   private static final int HTTPS_PORT = 443;
 
   private final ActorSystem<?> system;
-  private final OutboundAddressFilter reachable;
-  private final SSLContext authorities;
-  private final Executor blocking;
+  private final OutboundAddressFilter addressFilter;
+  private final SSLContext sslContext;
+  private final Executor blockingExecutor;
 
   /**
-   * @param authorities by which the servers' certificates are checked
+   * Creates the client.
+   *
+   * @param sslContext the TLS context that verifies server certificates
    */
-  PublicHttpsClient(ActorSystem<?> system, Settings settings, SSLContext authorities) {
+  PublicHttpsClient(ActorSystem<?> system, Settings settings, SSLContext sslContext) {
     this.system = system;
-    this.reachable = new OutboundAddressFilter(settings.relay().dns().allowedNetworks());
-    this.authorities = authorities;
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.addressFilter = new OutboundAddressFilter(settings.relay().dns().allowedNetworks());
+    this.sslContext = sslContext;
+    this.blockingExecutor = system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /** One that trusts Java's default CAs. */
+  /** Creates a client that trusts Java's default CAs. */
   static PublicHttpsClient of(WebContext context) {
     try {
       return new PublicHttpsClient(context.system(), context.settings(), SSLContext.getDefault());
@@ -59,7 +61,7 @@ final class PublicHttpsClient {
   }
 
   /**
-   * Gives the status of the response.
+   * Sends a request and returns the response's status code.
    *
    * @param url with a host; its path and query are sent as they are, since they may be signed
    * @param request its method, header fields and body
@@ -75,15 +77,15 @@ final class PublicHttpsClient {
             .addHeader(RawRequestURI.create(target))
             .addHeader(
                 RawHeader.create("Host", url.getHost() + (port == HTTPS_PORT ? "" : ":" + port)));
-    return CompletableFuture.supplyAsync(() -> address(host), blocking)
+    return CompletableFuture.supplyAsync(() -> resolve(host), blockingExecutor)
         .thenCompose(address -> send(host, port, addressed, address))
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private InetAddress address(String host) {
+  private InetAddress resolve(String host) {
     try {
       return Stream.of(InetAddress.getAllByName(host))
-          .filter(reachable::allows)
+          .filter(addressFilter::allows)
           .findFirst()
           .orElseThrow(
               () ->
@@ -97,7 +99,7 @@ final class PublicHttpsClient {
   /** Connects to the address that was checked, without a second lookup. */
   private CompletionStage<Integer> send(
       String host, int port, HttpRequest request, InetAddress address) {
-    return new PinnedHttpClient(system, Optional.of(authorities), TIMEOUT)
+    return new PinnedHttpClient(system, Optional.of(sslContext), TIMEOUT)
         .send(
             host,
             new InetSocketAddress(address, port),

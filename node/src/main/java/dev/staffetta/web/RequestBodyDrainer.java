@@ -20,11 +20,11 @@ import org.apache.pekko.util.ByteString;
  * the response only after sending everything, and never see it if the connection closes before
  * that.
  *
- * @param mostBytes that are listened to
- * @param timeout for them
+ * @param mostBytes the maximum number of bytes to drain
+ * @param timeout the maximum time to spend draining
  */
 record RequestBodyDrainer(long mostBytes, Duration timeout, Materializer materializer) {
-  /** Answers a request, and gives the response on when it can be seen. */
+  /** Runs the handler, and returns its response once an unread request body has been drained. */
   CompletionStage<HttpResponse> around(
       HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> handler)
       throws Exception {
@@ -32,25 +32,26 @@ record RequestBodyDrainer(long mostBytes, Duration timeout, Materializer materia
       return handler.apply(request);
     }
     AtomicBoolean isRead = new AtomicBoolean();
-    HttpRequest noting = request.withEntity(noting(request.entity(), isRead));
+    HttpRequest tracked = request.withEntity(trackReading(request.entity(), isRead));
     return handler
-        .apply(noting)
+        .apply(tracked)
         .thenCompose(
             response ->
-                // Who asks first whether he may send it learns it by the answer (RFC 9110 10.1.1).
+                // A client that sent Expect waits for the response before it sends the body (RFC
+                // 9110 10.1.1).
                 isRead.get() || request.getHeader("Expect").isPresent()
                     ? CompletableFuture.completedStage(response)
-                    : noting
+                    : tracked
                         .entity()
                         .getDataBytes()
                         .limitWeighted(mostBytes, bytes -> (long) bytes.size())
                         .completionTimeout(timeout)
                         .runWith(Sink.ignore(), materializer)
-                        .handle((heard, failure) -> response));
+                        .handle((drained, failure) -> response));
   }
 
-  /** The same body, which tells when somebody reads it. */
-  private static RequestEntity noting(RequestEntity entity, AtomicBoolean isRead) {
+  /** Wraps a body so that reading it sets {@code isRead}. */
+  private static RequestEntity trackReading(RequestEntity entity, AtomicBoolean isRead) {
     Source<ByteString, Object> bytes =
         entity
             .getDataBytes()

@@ -22,7 +22,7 @@ import org.apache.pekko.util.ByteString;
  * does not count: the timer stops while it is read, and then starts again.
  */
 record RequestTimeout(Duration timeout, Materializer materializer) {
-  /** The same handler, with the timeout. */
+  /** Wraps a handler with the timeout. */
   Function<HttpRequest, CompletionStage<HttpResponse>> around(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return request -> {

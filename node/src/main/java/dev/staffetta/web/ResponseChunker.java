@@ -9,29 +9,33 @@ import org.apache.pekko.stream.javadsl.Source;
  * it stays in memory, whether or not the client reads.
  */
 final class ResponseChunker {
-  /** What is no larger is not worth it. */
+  /** The size of a chunk. Responses up to this size are sent whole. */
   static final int CHUNK_SIZE = 64 * 1024;
 
   private ResponseChunker() {}
 
   /**
-   * All pieces of something.
+   * Streams a value in chunks.
    *
-   * @param cut gives what is between two places
-   * @param taken is run when all was taken, or nobody will do so any more; perhaps twice
+   * @param slice returns the slice between two offsets
+   * @param onReleased is run when all chunks were consumed or the stream was abandoned; may be run
+   *     twice
    */
   static <T> Source<T, NotUsed> of(
-      int length, BiFunction<Integer, Integer, T> cut, CloseSignal connection, Runnable taken) {
-    // Nobody may ever ask for the first piece: the connection has ended before.
-    Runnable forget = connection.listen(taken);
+      int length,
+      BiFunction<Integer, Integer, T> slice,
+      CloseSignal connection,
+      Runnable onReleased) {
+    // The connection may close before the first chunk is requested.
+    Runnable unregister = connection.listen(onReleased);
     return Source.range(0, (length - 1) / CHUNK_SIZE)
-        .map(i -> cut.apply(i * CHUNK_SIZE, Math.min(length, (i + 1) * CHUNK_SIZE)))
+        .map(i -> slice.apply(i * CHUNK_SIZE, Math.min(length, (i + 1) * CHUNK_SIZE)))
         .watchTermination(
             (nothing, end) -> {
               end.whenComplete(
                   (done, failure) -> {
-                    forget.run();
-                    taken.run();
+                    unregister.run();
+                    onReleased.run();
                   });
               return nothing;
             });

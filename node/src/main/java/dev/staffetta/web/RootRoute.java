@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RootRoute extends WebRoute {
   private static final Logger LOG = LoggerFactory.getLogger(RootRoute.class);
 
-  /** What is answered is of the type that it says, whatever it looks like. */
+  /** Stops browsers from guessing a response's content type. */
   private static final HttpHeader NOSNIFF = RawHeader.create("X-Content-Type-Options", "nosniff");
 
   private final Route[] routes;

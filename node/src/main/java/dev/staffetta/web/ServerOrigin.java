@@ -15,8 +15,9 @@ final class ServerOrigin {
     Uri uri = request.getUri();
     Host host = uri.host();
     String name = host.isIPv6() ? "[" + host.address() + "]" : host.address();
-    // HTTP/1.1 does not know of the TLS below it, and takes a host without a port for one at 80.
-    int usual = uri.getScheme().equals("https") ? 443 : 80;
-    return "https://" + name + (uri.getPort() == usual ? "" : ":" + uri.getPort());
+    // The HTTP/1.1 layer does not know of the TLS below it, and assumes port 80 for a host without
+    // a port.
+    int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
+    return "https://" + name + (uri.getPort() == defaultPort ? "" : ":" + uri.getPort());
   }
 }

@@ -26,10 +26,13 @@ import org.apache.pekko.http.javadsl.server.Route;
  * ends at one of two fixed paths, so no parameter can redirect the browser elsewhere.
  */
 final class SingleSignOnRoute extends JmapRoute {
-  private static final long MAX_BYTES = 4 * 1024;
+  private static final long MAX_REQUEST_BYTES = 4 * 1024;
 
-  /** SameSite=Lax, since the provider's redirect is a cross-site navigation. */
-  private static final String COOKIE = "__Host-staffetta-sso";
+  /**
+   * The cookie that holds a pending login. It is SameSite=Lax, since the provider's redirect is a
+   * cross-site navigation.
+   */
+  private static final String PENDING_LOGIN_COOKIE = "__Host-staffetta-sso";
 
   private static final String ERROR_PAGE =
       """
@@ -94,7 +97,7 @@ final class SingleSignOnRoute extends JmapRoute {
   private Route begin(HttpRequest request) {
     return respondOrProblem(
         () ->
-            JmapHttpResponses.read(request.entity(), MAX_BYTES, context())
+            JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
                 .thenCompose(
                     json ->
                         service()
@@ -115,12 +118,14 @@ final class SingleSignOnRoute extends JmapRoute {
             pendingLogin(request),
             request.getUri().query().toMap(),
             LoginRoute.client(request))
-        .handle((login, failure) -> failure == null ? enter(login) : errorPage(Refusal.of(failure)))
+        .handle(
+            (login, failure) ->
+                failure == null ? loggedInResponse(login) : errorPage(Refusal.of(failure)))
         .thenApply(
             response -> response.addHeader(RawHeader.create("Referrer-Policy", "no-referrer")));
   }
 
-  private HttpResponse enter(SingleSignOn.Completed login) {
+  private HttpResponse loggedInResponse(SingleSignOn.Completed login) {
     String token = login.session().token();
     return HttpResponse.create()
         .withStatus(StatusCodes.SEE_OTHER)
@@ -152,7 +157,7 @@ final class SingleSignOnRoute extends JmapRoute {
   private static String pendingLogin(HttpRequest request) {
     return request.getHeader(Cookie.class).stream()
         .flatMap(header -> Streams.stream(header.getCookies()))
-        .filter(cookie -> cookie.name().equals(COOKIE))
+        .filter(cookie -> cookie.name().equals(PENDING_LOGIN_COOKIE))
         .map(HttpCookiePair::value)
         .findFirst()
         .orElse("");
@@ -162,7 +167,7 @@ final class SingleSignOnRoute extends JmapRoute {
     return RawHeader.create(
         "Set-Cookie",
         "%s=%s; Path=/; Max-Age=%d; Secure; HttpOnly; SameSite=Lax"
-            .formatted(COOKIE, value, seconds));
+            .formatted(PENDING_LOGIN_COOKIE, value, seconds));
   }
 
   private static HttpResponse ok(JsonNode json) {

@@ -18,12 +18,12 @@ import org.apache.pekko.stream.javadsl.Source;
 final class SocketMessageReader {
   private final WebContext context;
   private final int maxLength;
-  private final AccountConcurrencyLimiter buffered;
+  private final AccountConcurrencyLimiter bufferLimiter;
 
   SocketMessageReader(WebContext context) {
     this.context = context;
     this.maxLength = context.settings().jmap().maxRequestSizeInBytes();
-    this.buffered =
+    this.bufferLimiter =
         new AccountConcurrencyLimiter(
             "maxConcurrentRequests", context.settings().jmap().maxConcurrentRequests());
   }
@@ -39,33 +39,35 @@ final class SocketMessageReader {
     if (!message.isText()) {
       return refuse(message.asBinaryMessage().getStreamedData(), notText());
     }
-    Source<String, ?> pieces = message.asTextMessage().getStreamedText();
+    Source<String, ?> fragments = message.asTextMessage().getStreamedText();
     if (message.isStrict()) {
-      // It came in one read from the network, so it is small.
-      return collect(pieces)
+      // A strict message arrived in one network read, so it is small.
+      return collect(fragments)
           .thenApply(text -> () -> text.orElseThrow(SocketMessageReader::notText));
     }
     try {
-      return buffered.run(
-          account, release -> collect(pieces).thenApply(text -> held(text, release, connection)));
+      return bufferLimiter.run(
+          account,
+          release ->
+              collect(fragments).thenApply(text -> releaseOnRead(text, release, connection)));
     } catch (JmapRequestException tooMany) {
-      return refuse(pieces, tooMany);
+      return refuse(fragments, tooMany);
     }
   }
 
-  private static Supplier<String> held(
+  private static Supplier<String> releaseOnRead(
       Optional<String> text, Runnable release, CloseSignal connection) {
-    Runnable forget = connection.listen(release);
+    Runnable unregister = connection.listen(release);
     return () -> {
-      forget.run();
+      unregister.run();
       release.run();
       return text.orElseThrow(SocketMessageReader::notText);
     };
   }
 
-  /** Empty: it is too long. */
-  private CompletionStage<Optional<String>> collect(Source<String, ?> pieces) {
-    return withDeadline(pieces)
+  /** Joins the fragments of a message; empty if it is too long. */
+  private CompletionStage<Optional<String>> collect(Source<String, ?> fragments) {
+    return withDeadline(fragments)
         .runFold(
             Optional.of(new StringBuilder()),
             (all, next) ->
@@ -76,8 +78,8 @@ final class SocketMessageReader {
   }
 
   private <T> CompletionStage<Supplier<String>> refuse(
-      Source<T, ?> pieces, JmapRequestException error) {
-    return withDeadline(pieces)
+      Source<T, ?> fragments, JmapRequestException error) {
+    return withDeadline(fragments)
         .runWith(Sink.ignore(), context.system())
         .thenApply(
             done ->
@@ -86,10 +88,10 @@ final class SocketMessageReader {
                 });
   }
 
-  private <T> Source<T, ?> withDeadline(Source<T, ?> pieces) {
-    Duration pause = context.settings().web().headerTimeout();
-    return pieces
-        .idleTimeout(pause)
+  private <T> Source<T, ?> withDeadline(Source<T, ?> fragments) {
+    Duration idleTimeout = context.settings().web().headerTimeout();
+    return fragments
+        .idleTimeout(idleTimeout)
         .completionTimeout(JmapHttpResponses.bodyTimeout(maxLength, context));
   }
 

@@ -22,15 +22,15 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
   private final Outlet<PushStates> out = Outlet.create("StateChanges.out");
   private final WebContext context;
   private final WebLogin login;
-  private final CloseSignal farewell;
+  private final CloseSignal connectionClosed;
 
-  private StateChangeSource(WebContext context, WebLogin login, CloseSignal farewell) {
+  private StateChangeSource(WebContext context, WebLogin login, CloseSignal connectionClosed) {
     this.context = context;
     this.login = login;
-    this.farewell = farewell;
+    this.connectionClosed = connectionClosed;
   }
 
-  /** For who has sent this request. */
+  /** The state changes for a login, until the request's connection closes. */
   static Source<PushStates, NotUsed> of(WebContext context, WebLogin login, HttpRequest request) {
     return Source.fromGraph(new StateChangeSource(context, login, CloseSignal.of(request)));
   }
@@ -47,12 +47,13 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
 
   /** Its fields are used on the stage's thread only. */
   private final class Logic extends GraphStageLogic {
-    private final AsyncCallback<PushStates> changed = createAsyncCallback(this::changed);
-    private final AsyncCallback<NotUsed> ended = createAsyncCallback(end -> completeStage());
-    private Runnable release = () -> {};
+    private final AsyncCallback<PushStates> changedCallback = createAsyncCallback(this::onChanged);
+    private final AsyncCallback<NotUsed> endedCallback =
+        createAsyncCallback(end -> completeStage());
+    private Runnable cleanUp = () -> {};
 
-    /** Null when the newest was given on. */
-    private PushStates newest;
+    /** The latest states; null once they have been pushed downstream. */
+    private PushStates pendingStates;
 
     Logic() {
       super(StateChangeSource.this.shape());
@@ -61,7 +62,7 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              give();
+              pushPending();
             }
           });
     }
@@ -72,38 +73,39 @@ final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
       try {
         closeSession = context.admission().openSession(login.account());
       } catch (Refusal tooMany) {
-        // Another connection took the last place since the route looked. The client reconnects.
+        // Another connection took the last session slot after the route's check. The client
+        // reconnects.
         completeStage();
         return;
       }
-      release = closeSession;
-      Runnable end = () -> ended.invoke(NotUsed.getInstance());
-      Runnable letGo = login.hold(end);
-      Runnable alone = farewell.listen(end);
-      Runnable deaf = context.feeds().listenAsUser(login.account(), changed::invoke);
-      release =
+      cleanUp = closeSession;
+      Runnable end = () -> endedCallback.invoke(NotUsed.getInstance());
+      Runnable releaseLogin = login.hold(end);
+      Runnable unregisterClose = connectionClosed.listen(end);
+      Runnable unsubscribe = context.feeds().listenAsUser(login.account(), changedCallback::invoke);
+      cleanUp =
           () -> {
             closeSession.run();
-            deaf.run();
-            alone.run();
-            letGo.run();
+            unsubscribe.run();
+            unregisterClose.run();
+            releaseLogin.run();
           };
     }
 
     @Override
     public void postStop() {
-      release.run();
+      cleanUp.run();
     }
 
-    private void changed(PushStates states) {
-      newest = states;
-      give();
+    private void onChanged(PushStates states) {
+      pendingStates = states;
+      pushPending();
     }
 
-    private void give() {
-      if (newest != null && isAvailable(out)) {
-        push(out, newest);
-        newest = null;
+    private void pushPending() {
+      if (pendingStates != null && isAvailable(out)) {
+        push(out, pendingStates);
+        pendingStates = null;
       }
     }
   }

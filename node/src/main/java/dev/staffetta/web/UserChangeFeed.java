@@ -35,20 +35,20 @@ final class UserChangeFeed {
   private final AccountId user;
   private final Consumer<PushStates> listener;
   private final CoalescingTask grantsReader = new CoalescingTask(this::readGrants);
-  private final CoalescingTask noticesReader = new CoalescingTask(this::readNotices);
-  private final Map<AccountId, SharedAccount> shared = new HashMap<>();
-  private Optional<DataTypeStates> own = Optional.empty();
-  private PushStates reported = PushStates.UNKNOWN;
+  private final CoalescingTask notificationsReader = new CoalescingTask(this::readNotifications);
+  private final Map<AccountId, SharedAccount> sharedByOwner = new HashMap<>();
+  private Optional<DataTypeStates> ownStates = Optional.empty();
+  private PushStates lastReported = PushStates.UNKNOWN;
   private long notificationState;
 
   /** What the user has granted to others; empty until it is read. */
-  private Optional<List<Access>> granted = Optional.empty();
+  private Optional<List<Access>> grantsToOthers = Optional.empty();
 
   /** The Mailbox state after a change of shareWith, until the mailboxes change again. */
   private Optional<String> mailboxState = Optional.empty();
 
   private boolean knowsGrants;
-  private boolean isWaitingOver;
+  private boolean isInitialWaitOver;
   private boolean isClosed;
 
   private UserChangeFeed(
@@ -63,7 +63,7 @@ final class UserChangeFeed {
    * Starts a feed.
    *
    * @param listener gets the states soon, and again when they change; must not block
-   * @return ends it
+   * @return stops the feed
    */
   static Runnable start(
       AccountChangeFeeds feeds, JmapPorts ports, AccountId user, Consumer<PushStates> listener) {
@@ -75,10 +75,10 @@ final class UserChangeFeed {
                 user,
                 () -> {
                   feed.grantsReader.request();
-                  feed.noticesReader.request();
+                  feed.notificationsReader.request();
                 });
     feed.grantsReader.request();
-    feed.noticesReader.request();
+    feed.notificationsReader.request();
     Runnable stopOwn = feeds.listen(user, feed::onOwnStates);
     // The user's subscriptions to shared mailboxes are in a note.
     Runnable stopNotes =
@@ -95,19 +95,21 @@ final class UserChangeFeed {
   }
 
   private synchronized void onOwnStates(DataTypeStates states) {
-    if (own.filter(before -> before.changedSince(states, "Mailbox"::equals).isEmpty()).isEmpty()) {
+    if (ownStates
+        .filter(before -> before.changedSince(states, "Mailbox"::equals).isEmpty())
+        .isEmpty()) {
       mailboxState = Optional.empty();
     }
-    own = Optional.of(states);
+    ownStates = Optional.of(states);
     report();
   }
 
   private synchronized List<SharedAccount> sharedAccounts() {
-    return List.copyOf(shared.values());
+    return List.copyOf(sharedByOwner.values());
   }
 
   private synchronized void stopWaiting() {
-    isWaitingOver = true;
+    isInitialWaitOver = true;
     report();
   }
 
@@ -116,7 +118,7 @@ final class UserChangeFeed {
       isClosed = true;
     }
     grantsReader.stop();
-    noticesReader.stop();
+    notificationsReader.stop();
     follow(List.of());
   }
 
@@ -127,20 +129,20 @@ final class UserChangeFeed {
   private void follow(List<Access> grants) {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
-      Map<AccountId, SharedAccount> ended = new HashMap<>(shared);
+      Map<AccountId, SharedAccount> ended = new HashMap<>(sharedByOwner);
       for (Access access : isClosed ? List.<Access>of() : grants) {
-        SharedAccount known = shared.get(access.owner());
+        SharedAccount known = sharedByOwner.get(access.owner());
         if (known != null && known.access.equals(access)) {
           ended.remove(access.owner());
         } else {
           SharedAccount account = new SharedAccount(access);
-          shared.put(access.owner(), account);
+          sharedByOwner.put(access.owner(), account);
           actions.add(account::start);
         }
       }
       ended.forEach(
           (owner, account) -> {
-            shared.remove(owner, account);
+            sharedByOwner.remove(owner, account);
             actions.add(account.stopped::fire);
           });
       knowsGrants = true;
@@ -149,7 +151,7 @@ final class UserChangeFeed {
     actions.forEach(Runnable::run);
   }
 
-  private CompletionStage<Void> readNotices() {
+  private CompletionStage<Void> readNotifications() {
     return ports
         .sharing()
         .notifications(user)
@@ -173,40 +175,43 @@ final class UserChangeFeed {
 
   /** Whether these are the known grants; the first that are read become the known ones. */
   private synchronized boolean noteIfUnchanged(List<Access> grants) {
-    granted = granted.or(() -> Optional.of(grants));
+    grantsToOthers = grantsToOthers.or(() -> Optional.of(grants));
     report();
-    return granted.get().equals(grants);
+    return grantsToOthers.get().equals(grants);
   }
 
   private synchronized void onGranted(List<Access> grants, String state) {
-    granted = Optional.of(grants);
+    grantsToOthers = Optional.of(grants);
     mailboxState = Optional.of(state);
     report();
   }
 
   private synchronized void report() {
-    isWaitingOver |=
+    isInitialWaitOver |=
         knowsGrants
-            && granted.isPresent()
-            && own.isPresent()
-            && shared.values().stream().allMatch(each -> each.visible.isPresent());
-    if (isClosed || own.isEmpty() || !isWaitingOver) {
+            && grantsToOthers.isPresent()
+            && ownStates.isPresent()
+            && sharedByOwner.values().stream().allMatch(each -> each.visibleStates.isPresent());
+    if (isClosed || ownStates.isEmpty() || !isInitialWaitOver) {
       return;
     }
     DataTypeStates states =
-        mailboxState.map(state -> own.get().plus("Mailbox", state, ports)).orElse(own.get());
+        mailboxState
+            .map(state -> ownStates.get().plus("Mailbox", state, ports))
+            .orElse(ownStates.get());
     SortedMap<String, DataTypeStates> all = new TreeMap<>();
     all.put(
         JmapIds.of(user),
         notificationState == 0
             ? states
             : states.plus("ShareNotification", Long.toString(notificationState), ports));
-    shared.forEach(
+    sharedByOwner.forEach(
         (owner, account) ->
-            account.visible.ifPresent(visible -> all.put(JmapIds.of(owner), visible)));
-    if (!all.equals(reported.byAccountId())) {
-      reported = new PushStates(all);
-      listener.accept(reported);
+            account.visibleStates.ifPresent(
+                visibleStates -> all.put(JmapIds.of(owner), visibleStates)));
+    if (!all.equals(lastReported.byAccountId())) {
+      lastReported = new PushStates(all);
+      listener.accept(lastReported);
     }
   }
 
@@ -215,8 +220,8 @@ final class UserChangeFeed {
     private final Access access;
     private final CloseSignal stopped = new CloseSignal();
     private final CoalescingTask reader = new CoalescingTask(this::read);
-    private volatile DataTypeStates whole = DataTypeStates.UNKNOWN;
-    private Optional<DataTypeStates> visible = Optional.empty();
+    private volatile DataTypeStates ownerStates = DataTypeStates.UNKNOWN;
+    private Optional<DataTypeStates> visibleStates = Optional.empty();
 
     SharedAccount(Access access) {
       this.access = access;
@@ -228,24 +233,24 @@ final class UserChangeFeed {
           feeds.listen(
               access.owner(),
               states -> {
-                whole = states;
+                ownerStates = states;
                 refresh();
               }));
     }
 
     void refresh() {
-      if (!whole.equals(DataTypeStates.UNKNOWN)) {
+      if (!ownerStates.equals(DataTypeStates.UNKNOWN)) {
         reader.request();
       }
     }
 
     private CompletionStage<Void> read() {
-      return whole
+      return ownerStates
           .visibleWith(access, ports)
           .thenAccept(
               states -> {
                 synchronized (UserChangeFeed.this) {
-                  visible = Optional.of(states);
+                  visibleStates = Optional.of(states);
                   report();
                 }
               });

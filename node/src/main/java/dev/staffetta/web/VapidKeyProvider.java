@@ -19,76 +19,82 @@ import org.slf4j.LoggerFactory;
 public final class VapidKeyProvider {
   private static final Logger LOG = LoggerFactory.getLogger(VapidKeyProvider.class);
 
-  /** Each is kept under a name with its time: of two that were made at once the older counts. */
-  private static final String NAME = "push-key-";
+  /**
+   * The prefix of a stored key's name, which continues with its creation time. If two keys are
+   * created concurrently, the older one wins.
+   */
+  private static final String NAME_PREFIX = "push-key-";
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-  private final AtomicReference<Optional<VapidKey>> known = new AtomicReference<>(Optional.empty());
+  private final AtomicReference<Optional<VapidKey>> currentKey =
+      new AtomicReference<>(Optional.empty());
 
   private VapidKeyProvider() {}
 
-  /** There is none. */
+  /** A provider that never has a key. */
   static VapidKeyProvider none() {
     return new VapidKeyProvider();
   }
 
-  /** Looks for it until it is there. */
-  public static VapidKeyProvider of(ActorSystem<?> system, CertificateStore papers) {
-    VapidKeyProvider key = new VapidKeyProvider();
-    key.look(system, papers);
-    return key;
+  /** Loads or generates the key in the background, and retries until it is available. */
+  public static VapidKeyProvider of(ActorSystem<?> system, CertificateStore store) {
+    VapidKeyProvider provider = new VapidKeyProvider();
+    provider.loadOrGenerate(system, store);
+    return provider;
   }
 
   /** The key; empty: it is not known yet, as while not all nodes of a cluster are upgraded. */
   Optional<VapidKey> get() {
-    return known.get();
+    return currentKey.get();
   }
 
-  private void look(ActorSystem<?> system, CertificateStore papers) {
-    oldest(papers)
+  private void loadOrGenerate(ActorSystem<?> system, CertificateStore store) {
+    oldest(store)
         .thenCompose(
-            there ->
-                there.isPresent()
-                    ? CompletableFuture.completedStage(there)
-                    : papers
-                        .put(NAME + ContentId.random(), VapidKey.generate().text())
+            existing ->
+                existing.isPresent()
+                    ? CompletableFuture.completedStage(existing)
+                    : store
+                        .put(NAME_PREFIX + ContentId.random(), VapidKey.generate().text())
                         .thenCompose(
-                            kept -> {
-                              // An older one, made by another node at once, may come behind it.
-                              later(system, papers);
-                              return oldest(papers);
+                            stored -> {
+                              // Another node may concurrently store an older key, so read again
+                              // later.
+                              retryLater(system, store);
+                              return oldest(store);
                             }))
         .whenComplete(
             (key, failure) -> {
               if (failure == null && key.isPresent()) {
-                known.set(key);
+                currentKey.set(key);
               } else {
                 LOG.debug("The VAPID key for Web Push is not available yet", failure);
-                later(system, papers);
+                retryLater(system, store);
               }
             });
   }
 
-  private static CompletionStage<Optional<VapidKey>> oldest(CertificateStore papers) {
-    return papers
+  private static CompletionStage<Optional<VapidKey>> oldest(CertificateStore store) {
+    return store
         .names()
         .thenCompose(
             names ->
                 names.stream()
-                    .filter(name -> name.startsWith(NAME))
+                    .filter(name -> name.startsWith(NAME_PREFIX))
                     .sorted()
                     .findFirst()
-                    .map(papers::read)
+                    .map(store::read)
                     .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())))
         .thenApply(text -> text.map(VapidKey::read));
   }
 
-  private void later(ActorSystem<?> system, CertificateStore papers) {
+  private void retryLater(ActorSystem<?> system, CertificateStore store) {
     try {
       system
           .scheduler()
-          .scheduleOnce(RETRY_DELAY, () -> look(system, papers), system.executionContext());
+          .scheduleOnce(
+              RETRY_DELAY, () -> loadOrGenerate(system, store), system.executionContext());
     } catch (IllegalStateException e) {
       LOG.debug("The actor system has stopped", e);
     }

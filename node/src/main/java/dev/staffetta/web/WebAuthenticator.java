@@ -36,13 +36,13 @@ public final class WebAuthenticator {
   /** Names the user of a bearer token, where the token alone does not select a provider. */
   private static final String USER_HEADER = "X-Auth-User";
 
-  /** How long a password is not verified again. */
-  private static final Duration VALIDITY = Duration.ofMinutes(10);
+  /** How long a successful login is cached before the password is verified again. */
+  private static final Duration CACHE_DURATION = Duration.ofMinutes(10);
 
   /**
-   * A password that was right, or is being verified.
+   * A login that succeeded or is being verified.
    *
-   * @param ended completes when it counts no more
+   * @param ended completes when the login is no longer valid
    */
   private record CachedLogin(CompletableFuture<WebLogin> login, CompletableFuture<Void> ended) {
     void then(Runnable next) {
@@ -53,29 +53,35 @@ public final class WebAuthenticator {
 
   private final ActorSystem<?> system;
   private final Accounts accounts;
-  private final BrowserSessions pages;
+  private final BrowserSessions browserSessions;
 
-  /** By a keyed hash of user and password or of a token, so that none lies in memory. */
-  private final Map<HashCode, CachedLogin> known = new ConcurrentHashMap<>();
+  /**
+   * Cached logins, by a keyed hash of the credentials, so that no password or token stays in
+   * memory.
+   */
+  private final Map<HashCode, CachedLogin> loginCache = new ConcurrentHashMap<>();
 
-  private final HashFunction hash;
+  private final HashFunction cacheKeyHash;
 
-  /** Nobody is logged in yet. */
-  public WebAuthenticator(ActorSystem<?> system, Accounts accounts, BrowserSessions pages) {
+  public WebAuthenticator(
+      ActorSystem<?> system, Accounts accounts, BrowserSessions browserSessions) {
     this.system = system;
     this.accounts = accounts;
-    this.pages = pages;
+    this.browserSessions = browserSessions;
     byte[] key = new byte[32];
     new SecureRandom().nextBytes(key);
-    this.hash = Hashing.hmacSha256(key);
+    this.cacheKeyHash = Hashing.hmacSha256(key);
   }
 
-  /** Who sends a request; refused with {@link Refusal.Code#NOPERM} when he does not say so. */
+  /**
+   * Authenticates a request; refused with {@link Refusal.Code#NOPERM} if it has no valid
+   * credentials.
+   */
   CompletionStage<WebLogin> authenticate(HttpRequest request) {
     Optional<InetAddress> client =
         request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
     if (client.isEmpty()) {
-      return nobody();
+      return unauthenticated();
     }
     Optional<BasicHttpCredentials> basic =
         request
@@ -94,7 +100,7 @@ public final class WebAuthenticator {
     if (bearer.isPresent() && BrowserSessionCookie.tokenOf(request).isEmpty()) {
       Optional<String> user = request.getHeader(USER_HEADER).map(HttpHeader::value);
       BearerCredentials credentials = new BearerCredentials(user, bearer.get());
-      // Its push subscriptions end as those made with the account's own password do.
+      // Push subscriptions made with a token end like those made with the account's own password.
       return login(
           false,
           end ->
@@ -108,11 +114,13 @@ public final class WebAuthenticator {
           bearer.get());
     }
     return BrowserSessionCookie.tokenOf(request)
-        .map(token -> login(true, end -> pages.resume(token, client.get(), end), token, ""))
-        .orElseGet(WebAuthenticator::nobody);
+        .map(
+            token ->
+                login(true, end -> browserSessions.resume(token, client.get(), end), token, ""))
+        .orElseGet(WebAuthenticator::unauthenticated);
   }
 
-  /** RFC 6750 2.1. */
+  /** The request's bearer token, if any (RFC 6750 2.1). */
   static Optional<String> bearerToken(HttpRequest request) {
     return request
         .getHeader("Authorization")
@@ -121,70 +129,73 @@ public final class WebAuthenticator {
         .filter(token -> !token.isEmpty());
   }
 
-  private static CompletionStage<WebLogin> nobody() {
+  private static CompletionStage<WebLogin> unauthenticated() {
     return CompletableFuture.failedStage(
         new Refusal(Refusal.Code.NOPERM, "log in with your address and password"));
   }
 
   /**
-   * What is known already, or found out now.
+   * Returns the cached login, or verifies the credentials and caches the result.
    *
-   * @param verifying is given what ends the login
-   * @param secrets tell it from all others
+   * @param verifier verifies the credentials; receives a callback that ends the login
+   * @param secrets the credentials, from which the cache key is derived
    */
   private CompletionStage<WebLogin> login(
-      boolean isOfPage,
-      Function<Runnable, CompletionStage<Accounts.AuthenticatedSession>> verifying,
+      boolean isBrowserSession,
+      Function<Runnable, CompletionStage<Accounts.AuthenticatedSession>> verifier,
       String... secrets) {
-    Hasher hasher = hash.newHasher();
+    Hasher hasher = cacheKeyHash.newHasher();
     for (String secret : secrets) {
       hasher.putInt(secret.length()).putString(secret, StandardCharsets.UTF_8);
     }
     HashCode key = hasher.hash();
-    CachedLogin mine = new CachedLogin(new CompletableFuture<>(), new CompletableFuture<>());
-    CachedLogin earlier = known.putIfAbsent(key, mine);
-    if (earlier != null) {
-      return earlier.login();
+    CachedLogin entry = new CachedLogin(new CompletableFuture<>(), new CompletableFuture<>());
+    CachedLogin cached = loginCache.putIfAbsent(key, entry);
+    if (cached != null) {
+      return cached.login();
     }
-    // The account may end the login while its password is still verified.
-    Runnable forget = () -> known.remove(key, mine);
-    mine.then(forget);
-    verifying
-        .apply(() -> mine.ended().complete(null))
+    // The account may revoke the login while its password is still being verified.
+    Runnable evict = () -> loginCache.remove(key, entry);
+    entry.then(evict);
+    verifier
+        .apply(() -> entry.ended().complete(null))
         .whenComplete(
-            (admission, failure) -> {
+            (session, failure) -> {
               if (failure != null) {
-                forget.run();
-                mine.login().completeExceptionally(failure);
+                evict.run();
+                entry.login().completeExceptionally(failure);
                 return;
               }
-              WebLogin login = new WebLogin(admission.account(), admission.credential(), isOfPage);
-              mine.then(login::end);
-              mine.then(admission.left());
-              mine.login().complete(login);
-              expireLater(key, mine, login);
+              WebLogin login =
+                  new WebLogin(session.account(), session.credential(), isBrowserSession);
+              entry.then(login::end);
+              entry.then(session.left());
+              entry.login().complete(login);
+              expireLater(key, entry, login);
             });
-    return mine.login();
+    return entry.login();
   }
 
-  /** A password is verified again after a while, but what still goes on is not cut off. */
-  private void expireLater(HashCode key, CachedLogin mine, WebLogin login) {
+  /**
+   * Evicts a login from the cache after a while, but does not end it while a stream still uses it.
+   */
+  private void expireLater(HashCode key, CachedLogin entry, WebLogin login) {
     try {
       system
           .scheduler()
           .scheduleOnce(
-              VALIDITY,
+              CACHE_DURATION,
               () -> {
-                known.remove(key, mine);
+                loginCache.remove(key, entry);
                 if (login.isHeld()) {
-                  expireLater(key, mine, login);
+                  expireLater(key, entry, login);
                 } else {
-                  mine.ended().complete(null);
+                  entry.ended().complete(null);
                 }
               },
               system.executionContext());
     } catch (IllegalStateException e) {
-      mine.ended().complete(null); // The actors have ended, and every connection with them.
+      entry.ended().complete(null); // The actor system has terminated, and all connections with it.
     }
   }
 }

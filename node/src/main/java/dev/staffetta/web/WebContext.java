@@ -29,13 +29,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * The node's services that the web routes use.
  *
- * @param ports to the mail
- * @param logins who is logged in
- * @param access what opens accounts
- * @param feeds what changes in accounts
- * @param uploads takes what clients upload
- * @param desk for those who do not know the cluster yet
- * @param pushKey names the cluster to push services
+ * @param ports access to mail
+ * @param logins authenticates requests
+ * @param access what users manage themselves outside JMAP
+ * @param feeds distributes account changes
+ * @param uploads stores clients' uploads
+ * @param desk the services that need no login
+ * @param pushKey identifies the cluster to push services
  * @param importedUidls the POP3 unique-ids that another server gave a mailbox's messages, by UID
  */
 public record WebContext(
@@ -50,7 +50,7 @@ public record WebContext(
     PublicServices desk,
     VapidKeyProvider pushKey,
     Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
-  /** With feeds and a count of uploads of its own. */
+  /** Creates a context with its own change feeds and upload handler. */
   public WebContext(
       ActorSystem<?> system,
       Settings settings,
@@ -75,7 +75,9 @@ public record WebContext(
         importedUidls);
   }
 
-  /** What a client learns first. While grants cannot be read, it has the own account only. */
+  /**
+   * The JMAP session resource. While grants cannot be read, it lists only the user's own account.
+   */
   CompletionStage<JmapSessionResource> session(AccountId account) {
     return sharedWith(account).thenApply(shared -> session(account, shared));
   }
@@ -94,7 +96,7 @@ public record WebContext(
   }
 
   /**
-   * Answers a request, with the state that the session has after it.
+   * Processes a request, and adds the resulting session state to the response.
    *
    * @throws dev.staffetta.jmap.JmapRequestException if the request as a whole is refused
    */

@@ -6,51 +6,55 @@ import dev.staffetta.model.AccountId;
 public final class WebLogin {
   private final AccountId account;
   private final String credential;
-  private final boolean isOfPage;
-  private final CloseSignal farewell = new CloseSignal();
+  private final boolean isBrowserSession;
+  private final CloseSignal endSignal = new CloseSignal();
 
   /**
-   * Of an account whose password, or what stands for it, was right.
+   * Creates a login for verified credentials.
    *
-   * @param isOfPage whether its owner logged in to a page, by all that his account asks for
+   * @param isBrowserSession whether the user logged in with a browser, with every factor that the
+   *     account requires
    */
-  WebLogin(AccountId account, String credential, boolean isOfPage) {
+  WebLogin(AccountId account, String credential, boolean isBrowserSession) {
     this.account = account;
     this.credential = credential;
-    this.isOfPage = isOfPage;
+    this.isBrowserSession = isBrowserSession;
   }
 
   public AccountId account() {
     return account;
   }
 
-  /** Identifies the password, app password or browser session that it came by. */
+  /** Identifies the password, app password or browser session that was used. */
   String credential() {
     return credential;
   }
 
-  /** Whether it may change what opens the account; app passwords may not. */
+  /**
+   * Whether this is a browser session, which may change the account's credentials; app passwords
+   * may not.
+   */
   public boolean isBrowserSession() {
-    return isOfPage;
+    return isBrowserSession;
   }
 
   /**
-   * Something begins that outlasts its request, such as a stream of changes.
+   * Registers work that outlasts its request, such as a stream of changes.
    *
-   * @param end ends it when the login counts no more, as when the password is changed
-   * @return to be run when it has ended
+   * @param end stops the work when the login is revoked, for example by a password change
+   * @return to be run when the work has ended
    */
   public Runnable hold(Runnable end) {
-    return farewell.listen(end);
+    return endSignal.listen(end);
   }
 
-  /** It counts no more. */
+  /** Invalidates the login and stops the work that holds it. */
   void end() {
-    farewell.fire();
+    endSignal.fire();
   }
 
-  /** Whether something goes on for it. */
+  /** Whether any long-running work still holds this login. */
   boolean isHeld() {
-    return farewell.hasListeners();
+    return endSignal.hasListeners();
   }
 }

@@ -21,25 +21,27 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Sends messages to the push services that clients name (RFC 8030 5). */
 final class WebPushClient {
-  /** How long a service keeps what it cannot deliver. */
+  /** How long a push service keeps a message that it cannot deliver. */
   private static final Duration TIME_TO_LIVE = Duration.ofDays(1);
 
   private final PublicHttpsClient client;
-  private final VapidKeyProvider key;
-  private final String contact;
+  private final VapidKeyProvider vapidKeys;
+  private final String contactUrl;
 
   /**
-   * @param authorities by which the services' certificates are checked
-   * @param key by which they know who sends
+   * Creates the client.
+   *
+   * @param sslContext the TLS context that verifies the push services' certificates
+   * @param vapidKeys identifies this cluster to the push services
    */
   WebPushClient(
-      ActorSystem<?> system, Settings settings, SSLContext authorities, VapidKeyProvider key) {
-    this.client = new PublicHttpsClient(system, settings, authorities);
-    this.key = key;
-    this.contact = "https://" + settings.node().hostName().orElse("localhost");
+      ActorSystem<?> system, Settings settings, SSLContext sslContext, VapidKeyProvider vapidKeys) {
+    this.client = new PublicHttpsClient(system, settings, sslContext);
+    this.vapidKeys = vapidKeys;
+    this.contactUrl = "https://" + settings.node().hostName().orElse("localhost");
   }
 
-  /** Sends a message to a subscription; gives the status of the answer. */
+  /** Sends a message to a subscription and returns the HTTP status code. */
   CompletionStage<Integer> send(ObjectNode subscription, ObjectNode message) {
     try {
       URI url = new URI(subscription.path("url").asText()).parseServerAuthority();
@@ -55,8 +57,9 @@ final class WebPushClient {
         HttpRequest.POST("/")
             .addHeader(RawHeader.create("TTL", Long.toString(TIME_TO_LIVE.toSeconds())));
     HttpRequest request =
-        key.get()
-            .map(own -> own.authorization(url, contact, Instant.now()))
+        vapidKeys
+            .get()
+            .map(vapidKey -> vapidKey.authorization(url, contactUrl, Instant.now()))
             .map(value -> plain.addHeader(RawHeader.create("Authorization", value)))
             .orElse(plain);
     if (!keys.isObject()) {

@@ -32,37 +32,39 @@ import org.slf4j.LoggerFactory;
 final class WebPushDispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(WebPushDispatcher.class);
 
-  /** Before a device is told again whose service could not take it, and between two pushes. */
+  /**
+   * The delay before a failed push is retried. {@code BATCH_DELAY} is the pause between two pushes.
+   */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
   private static final Duration BATCH_DELAY = Duration.ofSeconds(1);
 
   private final JmapPorts ports;
   private final AccountChangeFeeds feeds;
-  private final BiFunction<ObjectNode, ObjectNode, CompletionStage<Integer>> service;
-  private final BiConsumer<Duration, Runnable> timer;
+  private final BiFunction<ObjectNode, ObjectNode, CompletionStage<Integer>> pushSender;
+  private final BiConsumer<Duration, Runnable> scheduler;
 
   /**
-   * Tells nobody yet.
+   * Creates the dispatcher.
    *
-   * @param service sends a message to a subscription; gives the status of the answer
-   * @param timer runs something later
+   * @param pushSender sends a message to a subscription and returns the HTTP status code
+   * @param scheduler runs a task after a delay
    */
   WebPushDispatcher(
       JmapPorts ports,
       AccountChangeFeeds feeds,
-      BiFunction<ObjectNode, ObjectNode, CompletionStage<Integer>> service,
-      BiConsumer<Duration, Runnable> timer) {
+      BiFunction<ObjectNode, ObjectNode, CompletionStage<Integer>> pushSender,
+      BiConsumer<Duration, Runnable> scheduler) {
     this.ports = ports;
     this.feeds = feeds;
-    this.service = service;
-    this.timer = timer;
+    this.pushSender = pushSender;
+    this.scheduler = scheduler;
   }
 
-  /** Begins. */
+  /** Starts dispatching for the accounts that have push subscriptions. */
   static void start(WebContext context) {
     try {
-      WebPushDispatcher desk =
+      WebPushDispatcher dispatcher =
           new WebPushDispatcher(
               context.ports(),
               context.feeds(),
@@ -72,48 +74,54 @@ final class WebPushDispatcher {
                       SSLContext.getDefault(),
                       context.pushKey())
                   ::send,
-              (pause, next) -> later(context.system(), pause, next));
-      context.ports().accountData().onDue(AccountDataTypes.PUSH_SUBSCRIPTIONS, desk::askForCodes);
+              (delay, next) -> schedule(context.system(), delay, next));
       context
           .ports()
           .accountData()
-          .runWhilePresent(AccountDataTypes.PUSH_SUBSCRIPTIONS, desk::follow);
+          .onDue(AccountDataTypes.PUSH_SUBSCRIPTIONS, dispatcher::sendVerificationCodes);
+      context
+          .ports()
+          .accountData()
+          .runWhilePresent(AccountDataTypes.PUSH_SUBSCRIPTIONS, dispatcher::follow);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has TLS", e);
     }
   }
 
-  private static void later(ActorSystem<?> system, Duration pause, Runnable next) {
+  private static void schedule(ActorSystem<?> system, Duration delay, Runnable next) {
     try {
-      system.scheduler().scheduleOnce(pause, next, system.executionContext());
+      system.scheduler().scheduleOnce(delay, next, system.executionContext());
     } catch (IllegalStateException e) {
       LOG.debug("the actor system has stopped, and push notifications with it");
     }
   }
 
-  /** Sends each new subscription its code, once: a client that misses it subscribes again. */
-  private CompletionStage<Void> askForCodes(AccountId account) {
+  /**
+   * Sends each new subscription its verification code, once: a client that misses it subscribes
+   * again.
+   */
+  private CompletionStage<Void> sendVerificationCodes(AccountId account) {
     return PushSubscriptions.change(
             account,
             ports.accountData(),
             Optional.empty(),
             all -> {
-              Set<ObjectNode> asked = new HashSet<>();
+              Set<ObjectNode> unverified = new HashSet<>();
               all.all()
                   .values()
                   .forEach(
                       each -> {
                         if (!each.has("isAsked")) {
-                          asked.add(((ObjectNode) each).put("isAsked", true).deepCopy());
+                          unverified.add(((ObjectNode) each).put("isAsked", true).deepCopy());
                         }
                       });
-              return asked;
+              return unverified;
             })
         .thenAccept(
-            asked ->
-                asked.forEach(
+            unverified ->
+                unverified.forEach(
                     subscription ->
-                        service
+                        pushSender
                             .apply(subscription, verification(subscription))
                             .whenComplete(
                                 (status, failure) -> {
@@ -133,13 +141,13 @@ final class WebPushDispatcher {
         .put("verificationCode", subscription.path("code").asText());
   }
 
-  /** Tells the devices of an account until the value is run. */
+  /** Pushes an account's changes to its devices until the returned action is run. */
   Runnable follow(AccountId account) {
-    AccountDevices followed = new AccountDevices(account);
-    Runnable deaf = feeds.listenAsUser(account, followed::onChanged);
+    AccountDevices devices = new AccountDevices(account);
+    Runnable unsubscribe = feeds.listenAsUser(account, devices::onChanged);
     return () -> {
-      deaf.run();
-      followed.end();
+      unsubscribe.run();
+      devices.end();
     };
   }
 
@@ -147,22 +155,22 @@ final class WebPushDispatcher {
   private final class AccountDevices {
     private final AccountId account;
 
-    /** What each subscription was told last. */
-    private final Map<String, PushStates> told = new ConcurrentHashMap<>();
+    /** The states last pushed, by subscription id. */
+    private final Map<String, PushStates> lastPushed = new ConcurrentHashMap<>();
 
-    /** Those whose service could not take it, until they are tried again. */
-    private final Set<String> resting = ConcurrentHashMap.newKeySet();
+    /** Ids of subscriptions whose last push failed, until they are retried. */
+    private final Set<String> awaitingRetry = ConcurrentHashMap.newKeySet();
 
     /** The newest states; guarded by this object's lock, as are the flags. */
-    private PushStates now = PushStates.UNKNOWN;
+    private PushStates latestStates = PushStates.UNKNOWN;
 
-    private boolean isTelling;
+    private boolean isPushing;
 
-    /** Whether there was more to tell since it began. */
-    private boolean isAgain;
+    /** Whether another push was requested during the current one. */
+    private boolean isPushRequested;
 
-    /** Another node leads the account, or it is no more. */
-    private boolean isOver;
+    /** Whether another node now leads the account, or the account is gone. */
+    private boolean isStopped;
 
     AccountDevices(AccountId account) {
       this.account = account;
@@ -170,31 +178,31 @@ final class WebPushDispatcher {
 
     void onChanged(PushStates states) {
       synchronized (this) {
-        now = states;
+        latestStates = states;
       }
-      begin();
+      requestPush();
     }
 
     synchronized void end() {
-      isOver = true;
+      isStopped = true;
     }
 
-    private void begin() {
+    private void requestPush() {
       synchronized (this) {
-        isAgain = isTelling;
-        if (isTelling || isOver) {
+        isPushRequested = isPushing;
+        if (isPushing || isStopped) {
           return;
         }
-        isTelling = true;
+        isPushing = true;
       }
-      tell();
+      push();
     }
 
-    /** All devices but those that rest: nobody waits for another's service. */
-    private void tell() {
+    /** Pushes in parallel to all verified subscriptions that are not waiting for a retry. */
+    private void push() {
       PushStates states;
       synchronized (this) {
-        states = now;
+        states = latestStates;
       }
       ports
           .directory()
@@ -207,77 +215,79 @@ final class WebPushDispatcher {
                       : PushSubscriptions.withoutRevoked(account, ports))
           .thenCompose(
               all -> {
-                CompletionStage<Void> told = CompletableFuture.completedStage(null);
+                CompletionStage<Void> pushes = CompletableFuture.completedStage(null);
                 Instant time = Instant.now();
                 for (String id : all.all().keySet()) {
                   Optional<ObjectNode> subscription =
                       all.find(id, time)
                           .filter(PushSubscriptions::isVerified)
-                          .filter(there -> !resting.contains(id));
+                          .filter(there -> !awaitingRetry.contains(id));
                   if (subscription.isPresent()) {
-                    told = told.thenCombine(tell(subscription.get(), states), (one, more) -> null);
+                    pushes =
+                        pushes.thenCombine(push(subscription.get(), states), (one, more) -> null);
                   }
                 }
-                return told;
+                return pushes;
               })
           .whenComplete(
-              (told, failure) ->
-                  timer.accept(
-                      failure == null ? BATCH_DELAY : RETRY_DELAY, () -> goOn(failure == null)));
+              (pushes, failure) ->
+                  scheduler.accept(
+                      failure == null ? BATCH_DELAY : RETRY_DELAY,
+                      () -> onPushFinished(failure == null)));
     }
 
-    private void goOn(boolean isTold) {
+    private void onPushFinished(boolean hasSucceeded) {
       synchronized (this) {
-        isTelling = !isOver && (isAgain || !isTold);
-        isAgain = false;
-        if (!isTelling) {
+        isPushing = !isStopped && (isPushRequested || !hasSucceeded);
+        isPushRequested = false;
+        if (!isPushing) {
           return;
         }
       }
-      tell();
+      push();
     }
 
-    private void rest(String id) {
-      resting.add(id);
-      timer.accept(
+    private void retryLater(String id) {
+      awaitingRetry.add(id);
+      scheduler.accept(
           RETRY_DELAY,
           () -> {
-            resting.remove(id);
-            begin();
+            awaitingRetry.remove(id);
+            requestPush();
           });
     }
 
-    private CompletionStage<Void> tell(ObjectNode subscription, PushStates states) {
+    private CompletionStage<Void> push(ObjectNode subscription, PushStates states) {
       String id = subscription.path("id").asText();
       Optional<ObjectNode> change =
           states.changeSince(
-              told.getOrDefault(id, PushStates.UNKNOWN),
+              lastPushed.getOrDefault(id, PushStates.UNKNOWN),
               type -> PushSubscriptions.wants(subscription, type));
       if (change.isEmpty()) {
         return CompletableFuture.completedStage(null);
       }
-      return service
+      return pushSender
           .apply(subscription, change.get())
           .handle(
               (status, failure) -> {
                 if (failure != null) {
                   LOG.debug(
                       "{}: cannot send a push notification now: {}", account, failure.toString());
-                  rest(id);
+                  retryLater(id);
                 } else if (status == 404 || status == 410) {
-                  return forget(id); // RFC 8030 7.3: it is no more.
+                  return removeSubscription(id); // RFC 8030 7.3: the subscription has expired.
                 } else if (status < 300 || (status >= 400 && status < 500 && status != 429)) {
-                  told.put(id, states);
+                  lastPushed.put(id, states);
                 } else {
-                  rest(id);
+                  retryLater(id);
                 }
                 return CompletableFuture.<Void>completedStage(null);
               })
           .thenCompose(done -> done);
     }
 
-    private CompletionStage<Void> forget(String id) {
-      told.remove(id);
+    private CompletionStage<Void> removeSubscription(String id) {
+      lastPushed.remove(id);
       return PushSubscriptions.change(
           account,
           ports.accountData(),

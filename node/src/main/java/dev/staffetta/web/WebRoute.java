@@ -22,15 +22,14 @@ public abstract class WebRoute extends AllDirectives {
     this.context = context;
   }
 
-  /** Begins with the path, and rejects what is not below it. */
+  /** The route, which matches its own path and rejects requests for other paths. */
   public abstract Route route();
 
-  /** What the node has for its paths. */
   protected final WebContext context() {
     return context;
   }
 
-  /** Answers who is logged in; asks anybody else to. */
+  /** Runs the inner route for an authenticated request, and challenges any other. */
   protected final Route authenticated(Function<WebLogin, Route> inner) {
     return extractRequest(
         request ->
@@ -39,12 +38,12 @@ public abstract class WebRoute extends AllDirectives {
                 login ->
                     login.isSuccess()
                         ? guarded(() -> inner.apply(login.get()))
-                        : complete(refused(request, Refusal.of(login.failed().get())))));
+                        : complete(challenge(request, Refusal.of(login.failed().get())))));
   }
 
   /**
    * Turns a stack overflow in a route into an exception, which is answered with 500. Pekko treats
-   * the error itself as fatal and ends the JVM. A route that goes on in a callback needs its own
+   * the error itself as fatal and ends the JVM. A route that continues in a callback needs its own
    * guard.
    */
   static Route guarded(Supplier<Route> inner) {
@@ -58,7 +57,7 @@ public abstract class WebRoute extends AllDirectives {
         });
   }
 
-  private HttpResponse refused(HttpRequest request, Refusal refusal) {
+  private HttpResponse challenge(HttpRequest request, Refusal refusal) {
     if (refusal.code() != Refusal.Code.NOPERM) {
       return text(StatusCodes.SERVICE_UNAVAILABLE, refusal.getMessage());
     }
@@ -70,19 +69,20 @@ public abstract class WebRoute extends AllDirectives {
       response =
           response.addHeader(RawHeader.create("WWW-Authenticate", "Bearer realm=\"mail\"" + error));
     }
-    // A browser would ask for a password by itself, where a page has its own way to.
+    // A Basic challenge would make a browser show its own password dialog instead of our login
+    // form.
     return request.getHeader("Sec-Fetch-Site").isPresent()
         ? response
         : response.addHeader(WWWAuthenticate.create(HttpChallenge.createBasic("mail")));
   }
 
-  /** Answers a request. */
+  /** Completes a request with an asynchronous handler. */
   protected final Route respond(
       Function<HttpRequest, ? extends CompletionStage<HttpResponse>> answer) {
     return extractRequest(request -> completeWithFuture(answer.apply(request)));
   }
 
-  /** A sentence. */
+  /** A plain-text response of one line. */
   protected static HttpResponse text(
       org.apache.pekko.http.javadsl.model.StatusCode status, String sentence) {
     return HttpResponse.create().withStatus(status).withEntity(sentence + "\n");

@@ -18,7 +18,7 @@ final class WebRoutes {
     return service == ListenerService.WEB ? secured(context, adminApi) : plain(context);
   }
 
-  /** By HTTPS. */
+  /** The routes served over HTTPS. */
   private static List<WebRoute> secured(WebContext context, Route adminApi) {
     return List.of(
         new JmapSessionRoute(context),
@@ -31,7 +31,7 @@ final class WebRoutes {
         new InvitationRoute(context));
   }
 
-  /** Without TLS: nothing that anybody logs in for. */
+  /** The routes served without TLS; none needs a login. */
   private static List<WebRoute> plain(WebContext context) {
     return List.of(
         new AcmeChallengeRoute(context),

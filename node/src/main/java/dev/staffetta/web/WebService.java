@@ -30,10 +30,10 @@ import org.apache.pekko.util.ByteString;
 public final class WebService implements SessionFactory {
   private static final String HTTP2 = "h2";
 
-  /** What a client may choose from in the TLS handshake (RFC 7301, 9113 3.2). */
-  private static final String[] VERSIONS = {HTTP2, "http/1.1"};
+  /** The ALPN protocols offered in the TLS handshake (RFC 7301, 9113 3.2). */
+  private static final String[] ALPN_PROTOCOLS = {HTTP2, "http/1.1"};
 
-  private static final ByteString TOO_MANY =
+  private static final ByteString TOO_MANY_CONNECTIONS_RESPONSE =
       ByteString.fromString(
           String.join(
               "\r\n",
@@ -58,7 +58,7 @@ public final class WebService implements SessionFactory {
   }
 
   /**
-   * What a listener serves.
+   * Creates the service for a listener.
    *
    * @param service {@link ListenerService#WEB} or {@link ListenerService#HTTP}
    */
@@ -68,38 +68,38 @@ public final class WebService implements SessionFactory {
             .map(WebRoute::route)
             .toArray(Route[]::new);
     WebSettings settings = context.settings().web();
-    RequestBodyDrainer unread =
+    RequestBodyDrainer drainer =
         new RequestBodyDrainer(
             2 * context.settings().jmap().maxUploadSizeInBytes(),
             settings.headerTimeout(),
             Materializer.matFromSystem(context.system()));
     RequestTimeout timeout =
         new RequestTimeout(settings.requestTimeout(), Materializer.matFromSystem(context.system()));
-    Function<HttpRequest, CompletionStage<HttpResponse>> answers =
+    Function<HttpRequest, CompletionStage<HttpResponse>> routeHandler =
         new Cors(settings.origins())
             .around(
                 timeout.around(new RootRoute(context, routes).route().handler(context.system())));
     return new WebService(
         settings,
         new HttpLayers(context.system().classicSystem(), settings),
-        request -> unread.around(request, answers));
+        request -> drainer.around(request, routeHandler));
   }
 
   @Override
   public Flow<ByteString, ByteString, RunningSession> session(
-      ConnectionFlow terms, ConnectionInfo connection) {
+      ConnectionFlow connectionFlow, ConnectionInfo connection) {
     // Written when TLS starts, read when the first request comes.
     AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
-    ConnectionFlow offering =
+    ConnectionFlow alpnFlow =
         new ConnectionFlow(
             () -> {
-              SSLEngine made = offering(terms.engines().get());
-              engine.set(Optional.of(made));
-              return made;
+              SSLEngine newEngine = withAlpn(connectionFlow.engines().get());
+              engine.set(Optional.of(newEngine));
+              return newEngine;
             },
-            terms.handshakes(),
-            terms.limits());
-    CloseSignal farewell = new CloseSignal();
+            connectionFlow.handshakes(),
+            connectionFlow.limits());
+    CloseSignal closeSignal = new CloseSignal();
     Flow<ByteString, ByteString, Runnable> http =
         Flow.of(ByteString.class)
             .viaMat(KillSwitches.single(), Keep.right())
@@ -108,9 +108,10 @@ public final class WebService implements SessionFactory {
                 first ->
                     Flow.of(ByteString.class)
                         .prepend(Source.from(first))
-                        .viaMat(chosen(engine.get(), connection, farewell), Keep.right()),
-                (input, requests) -> ending(input, requests, farewell));
-    return offering
+                        .viaMat(
+                            negotiatedLayer(engine.get(), connection, closeSignal), Keep.right()),
+                (input, requests) -> closeAction(input, requests, closeSignal));
+    return alpnFlow
         .bytes(
             connection,
             http.join(
@@ -119,37 +120,40 @@ public final class WebService implements SessionFactory {
                 .onErrorComplete())
         .mapMaterializedValue(
             session -> {
-              session.ended().whenComplete((done, failure) -> farewell.connectionEnded());
+              session.ended().whenComplete((done, failure) -> closeSignal.connectionEnded());
               return session;
             });
   }
 
-  private static SSLEngine offering(SSLEngine engine) {
+  private static SSLEngine withAlpn(SSLEngine engine) {
     SSLParameters parameters = engine.getSSLParameters();
-    parameters.setApplicationProtocols(VERSIONS);
+    parameters.setApplicationProtocols(ALPN_PROTOCOLS);
     engine.setSSLParameters(parameters);
     return engine;
   }
 
-  private Flow<ByteString, ByteString, Runnable> chosen(
-      Optional<SSLEngine> engine, ConnectionInfo connection, CloseSignal farewell) {
+  private Flow<ByteString, ByteString, Runnable> negotiatedLayer(
+      Optional<SSLEngine> engine, ConnectionInfo connection, CloseSignal closeSignal) {
     RemoteAddress client = RemoteAddress.create(connection.remote());
     Function<HttpRequest, CompletionStage<HttpResponse>> handling =
         request ->
             handler.apply(
                 request
                     .addAttribute(AttributeKeys.remoteAddress, client)
-                    .addAttribute(CloseSignal.OF_CONNECTION, farewell));
+                    .addAttribute(CloseSignal.OF_CONNECTION, closeSignal));
     return engine.map(SSLEngine::getApplicationProtocol).filter(HTTP2::equals).isPresent()
         ? layers.http2(handling)
         : layers.http1(handling);
   }
 
-  /** Requests under way get their answers; a client that has not asked for anything has none. */
-  private static Runnable ending(
-      KillSwitch input, CompletionStage<Runnable> requests, CloseSignal farewell) {
+  /**
+   * Returns the action that closes a connection: requests in progress are answered first, and a
+   * client that has sent nothing is disconnected at once.
+   */
+  private static Runnable closeAction(
+      KillSwitch input, CompletionStage<Runnable> requests, CloseSignal closeSignal) {
     return () -> {
-      farewell.fire();
+      closeSignal.fire();
       if (requests.toCompletableFuture().isDone()) {
         requests.thenAccept(Runnable::run);
       } else {
@@ -160,6 +164,6 @@ public final class WebService implements SessionFactory {
 
   @Override
   public ByteString tooManyConnections() {
-    return TOO_MANY;
+    return TOO_MANY_CONNECTIONS_RESPONSE;
   }
 }

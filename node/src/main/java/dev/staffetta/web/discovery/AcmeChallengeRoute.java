@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * 8.3). Every node serves the response published by the node that ordered the certificate.
  */
 public final class AcmeChallengeRoute extends WebRoute {
-  /** RFC 8555 8.1: at least 128 bits in Base64. */
+  /** A challenge token: at least 128 bits in Base64 (RFC 8555 8.1). */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{22,128}");
 
   public AcmeChallengeRoute(WebContext context) {

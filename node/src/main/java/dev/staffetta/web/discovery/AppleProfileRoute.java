@@ -27,11 +27,15 @@ public final class AppleProfileRoute extends WebRoute {
   public Route route() {
     return path(
         "apple.mobileconfig",
-        () -> get(() -> parameterOptional("address", asked -> complete(answer(asked)))));
+        () ->
+            get(
+                () ->
+                    parameterOptional(
+                        "address", requestedAddress -> complete(answer(requestedAddress)))));
   }
 
-  private HttpResponse answer(Optional<String> asked) {
-    return asked
+  private HttpResponse answer(Optional<String> requestedAddress) {
+    return requestedAddress
         .flatMap(MailClientEndpoints::address)
         .filter(address -> !servers.incoming().isEmpty() && !servers.outgoing().isEmpty())
         .map(address -> XmlResponses.response("x-apple-aspen-config", document(address, servers)))
@@ -67,16 +71,19 @@ public final class AppleProfileRoute extends WebRoute {
         + "</dict>\n</plist>\n";
   }
 
-  private static void server(StringBuilder xml, String way, String address, Server server) {
-    text(xml, way + "MailServerHostName", server.host());
-    xml.append("<key>").append(way).append("MailServerPortNumber</key>\n");
+  private static void server(StringBuilder xml, String direction, String address, Server server) {
+    text(xml, direction + "MailServerHostName", server.host());
+    xml.append("<key>").append(direction).append("MailServerPortNumber</key>\n");
     xml.append("<integer>").append(server.port()).append("</integer>\n");
-    flag(xml, way + "MailServerUseSSL", true);
-    text(xml, way + "MailServerAuthentication", "EmailAuthPassword");
-    text(xml, way + "MailServerUsername", address);
+    flag(xml, direction + "MailServerUseSSL", true);
+    text(xml, direction + "MailServerAuthentication", "EmailAuthPassword");
+    text(xml, direction + "MailServerUsername", address);
   }
 
-  /** The same address has the same profile, so that a second one replaces the first. */
+  /**
+   * The identifiers derive from the address, so installing the profile again replaces the earlier
+   * one.
+   */
   private static void header(StringBuilder xml, String type, String address, String part) {
     String domain = address.substring(address.lastIndexOf('@') + 1);
     String name = part + " " + address;

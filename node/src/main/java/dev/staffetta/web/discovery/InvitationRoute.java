@@ -36,20 +36,19 @@ public final class InvitationRoute extends WebRoute {
                 () ->
                     entity(
                         Unmarshaller.entityToByteArray(),
-                        letter ->
+                        encryptedRequest ->
                             completeWithFuture(
                                 context()
                                     .desk()
                                     .newNodes()
-                                    .redeem(id, letter)
+                                    .redeem(id, encryptedRequest)
                                     .thenApply(InvitationRoute::answer)))));
   }
 
-  private static HttpResponse answer(Optional<byte[]> letter) {
-    return letter
+  private static HttpResponse answer(Optional<byte[]> encryptedResponse) {
+    return encryptedResponse
         .map(
-            closed ->
-                HttpResponse.create().withEntity(ContentTypes.APPLICATION_OCTET_STREAM, closed))
+            bytes -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_OCTET_STREAM, bytes))
         .orElseGet(() -> text(StatusCodes.NOT_FOUND, "there is nothing here"));
   }
 }

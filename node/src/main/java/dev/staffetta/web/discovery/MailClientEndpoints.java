@@ -12,11 +12,11 @@ import java.util.Optional;
 /**
  * The servers that mail clients connect to.
  *
- * @param incoming the best first
- * @param outgoing the best first
+ * @param incoming IMAP and POP3 servers, preferred first
+ * @param outgoing submission servers, preferred first
  */
 record MailClientEndpoints(List<Server> incoming, List<Server> outgoing) {
-  /** RFC 8314 3: TLS from the first byte is better than by a command. */
+  /** In order of preference: implicit TLS before STARTTLS (RFC 8314 3). */
   private static final List<ListenerService> INCOMING =
       List.of(
           ListenerService.IMAPS, ListenerService.IMAP, ListenerService.POP3S, ListenerService.POP3);
@@ -26,7 +26,7 @@ record MailClientEndpoints(List<Server> incoming, List<Server> outgoing) {
 
   private static final int MAX_LOCAL_PART_LENGTH = 64;
 
-  /** A service on the host that programs connect to. */
+  /** A service on the host that mail clients connect to. */
   record Server(ListenerService service, String host, int port) {
     /** {@code imap}, {@code pop3} or {@code smtp}. */
     String protocol() {
@@ -72,20 +72,20 @@ record MailClientEndpoints(List<Server> incoming, List<Server> outgoing) {
   }
 
   /** Parses a client's domain; empty if it is invalid. */
-  static Optional<String> domain(String written) {
-    return Optional.of(DomainName.normalize(written.strip())).filter(DomainName::isHost);
+  static Optional<String> domain(String text) {
+    return Optional.of(DomainName.normalize(text.strip())).filter(DomainName::isHost);
   }
 
   /** Parses a client's address; empty if it is invalid. */
-  static Optional<String> address(String written) {
-    int at = written.lastIndexOf('@');
-    String local = written.substring(0, Math.max(0, at)).strip();
+  static Optional<String> address(String text) {
+    int at = text.lastIndexOf('@');
+    String local = text.substring(0, Math.max(0, at)).strip();
     boolean isLocalPart =
         !local.isEmpty()
             && local.length() <= MAX_LOCAL_PART_LENGTH
             && local.chars().noneMatch(c -> c <= ' ' || c == 0x7f || c == '@');
     return isLocalPart
-        ? domain(written.substring(at + 1)).map(domain -> local + "@" + domain)
+        ? domain(text.substring(at + 1)).map(domain -> local + "@" + domain)
         : Optional.empty();
   }
 }

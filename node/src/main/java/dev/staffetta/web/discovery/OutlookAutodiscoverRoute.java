@@ -17,12 +17,12 @@ import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
  * and gets the settings for that address.
  */
 public final class OutlookAutodiscoverRoute extends WebRoute {
-  private static final String RESPONSE =
+  private static final String RESPONSE_NAMESPACE =
       "http://schemas.microsoft.com/exchange/autodiscover/responseschema/2006";
-  private static final String OUTLOOK =
+  private static final String OUTLOOK_NAMESPACE =
       "http://schemas.microsoft.com/exchange/autodiscover/outlook/responseschema/2006a";
 
-  /** Of an address and the name of a schema. */
+  /** The maximum request size in bytes; a request holds only an address and a schema name. */
   private static final long MAX_REQUEST_LENGTH = 16 * 1024;
 
   private static final Pattern ADDRESS =
@@ -35,7 +35,7 @@ public final class OutlookAutodiscoverRoute extends WebRoute {
     this.servers = MailClientEndpoints.of(context.settings());
   }
 
-  /** Versions differ in the letters that they write large. */
+  /** Matches the path case-insensitively, since Outlook versions differ in capitalization. */
   @Override
   public Route route() {
     return pathPrefix(
@@ -51,11 +51,11 @@ public final class OutlookAutodiscoverRoute extends WebRoute {
                                 () ->
                                     entity(
                                         Unmarshaller.entityToString(),
-                                        question -> complete(answer(question)))))));
+                                        requestXml -> complete(answer(requestXml)))))));
   }
 
-  private HttpResponse answer(String question) {
-    Matcher matcher = ADDRESS.matcher(question);
+  private HttpResponse answer(String requestXml) {
+    Matcher matcher = ADDRESS.matcher(requestXml);
     Optional<String> address =
         matcher.find()
             ? MailClientEndpoints.address(
@@ -68,8 +68,8 @@ public final class OutlookAutodiscoverRoute extends WebRoute {
 
   static String document(String address, MailClientEndpoints servers) {
     StringBuilder xml = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    xml.append("<Autodiscover xmlns=\"").append(RESPONSE).append("\">\n");
-    xml.append("  <Response xmlns=\"").append(OUTLOOK).append("\">\n");
+    xml.append("<Autodiscover xmlns=\"").append(RESPONSE_NAMESPACE).append("\">\n");
+    xml.append("  <Response xmlns=\"").append(OUTLOOK_NAMESPACE).append("\">\n");
     xml.append("    <Account>\n");
     xml.append("      <AccountType>email</AccountType>\n");
     xml.append("      <Action>settings</Action>\n");

@@ -15,27 +15,29 @@ final class ServedPolicyCache {
   static final Duration TTL = Duration.ofMinutes(1);
   static final Duration FAILURE_TTL = Duration.ofSeconds(2);
 
-  private final Supplier<CompletionStage<String>> source;
+  private final Supplier<CompletionStage<String>> policyLoader;
   private final LongSupplier nanoTime;
 
-  /** Guarded by this, as is the next. */
+  /**
+   * The latest policy lookup. This field and {@code lookupNanos} are guarded by this object's lock.
+   */
   private Optional<CompletableFuture<String>> lookup = Optional.empty();
 
   private long lookupNanos;
 
   private volatile Optional<String> lastPolicy = Optional.empty();
 
-  ServedPolicyCache(Supplier<CompletionStage<String>> source, LongSupplier nanoTime) {
-    this.source = source;
+  ServedPolicyCache(Supplier<CompletionStage<String>> policyLoader, LongSupplier nanoTime) {
+    this.policyLoader = policyLoader;
     this.nanoTime = nanoTime;
   }
 
-  /** Fails only if this node has never had a policy. */
+  /** Returns the cached policy. Fails only if this node has never had one. */
   synchronized CompletionStage<String> policy() {
     long now = nanoTime.getAsLong();
     if (lookup.filter(last -> isFresh(last, now)).isEmpty()) {
       lookupNanos = now;
-      lookup = Optional.of(source.get().thenApply(this::remember).toCompletableFuture());
+      lookup = Optional.of(policyLoader.get().thenApply(this::remember).toCompletableFuture());
     }
     return lookup
         .orElseThrow()

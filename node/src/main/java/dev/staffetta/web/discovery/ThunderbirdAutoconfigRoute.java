@@ -14,8 +14,8 @@ import org.apache.pekko.http.javadsl.server.Route;
  * autoconfig.DOMAIN}, also without TLS, or from {@code /.well-known} on the domain itself.
  */
 public final class ThunderbirdAutoconfigRoute extends WebRoute {
-  private static final String FILE = "config-v1.1.xml";
-  private static final String HOST = "autoconfig.";
+  private static final String FILE_NAME = "config-v1.1.xml";
+  private static final String HOST_PREFIX = "autoconfig.";
 
   private final MailClientEndpoints servers;
 
@@ -27,11 +27,12 @@ public final class ThunderbirdAutoconfigRoute extends WebRoute {
   @Override
   public Route route() {
     return concat(
-        pathPrefix("mail", () -> path(FILE, this::file)),
+        pathPrefix("mail", () -> path(FILE_NAME, this::file)),
         pathPrefix(
             ".well-known",
             () ->
-                pathPrefix("autoconfig", () -> pathPrefix("mail", () -> path(FILE, this::file)))));
+                pathPrefix(
+                    "autoconfig", () -> pathPrefix("mail", () -> path(FILE_NAME, this::file)))));
   }
 
   private Route file() {
@@ -50,7 +51,9 @@ public final class ThunderbirdAutoconfigRoute extends WebRoute {
             .or(
                 () ->
                     MailClientEndpoints.domain(
-                        host.startsWith(HOST) ? host.substring(HOST.length()) : host));
+                        host.startsWith(HOST_PREFIX)
+                            ? host.substring(HOST_PREFIX.length())
+                            : host));
     return domain
         .map(name -> XmlResponses.response(document(name, servers)))
         .orElseGet(() -> text(StatusCodes.NOT_FOUND, "there are no settings for this name"));

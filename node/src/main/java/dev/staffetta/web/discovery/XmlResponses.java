@@ -13,9 +13,8 @@ final class XmlResponses {
   private XmlResponses() {}
 
   /** Untrusted text, escaped for use between two tags. */
-  static String escape(String words) {
-    return words
-        .replace("&", "&amp;")
+  static String escape(String text) {
+    return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
         .replace("\"", "&quot;");
@@ -25,7 +24,7 @@ final class XmlResponses {
     return HttpResponse.create().withEntity(TYPE, document.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A document of a type of its own. */
+  /** A response with the media type {@code application/SUBTYPE}. */
   static HttpResponse response(String subtype, String document) {
     return HttpResponse.create()
         .withEntity(

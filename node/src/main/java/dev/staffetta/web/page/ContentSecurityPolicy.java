@@ -3,7 +3,7 @@ package dev.staffetta.web.page;
 /** What a document may load and do (Content Security Policy Level 3). */
 enum ContentSecurityPolicy {
   /**
-   * A page: its own files only, and no script that stands in a document. A blob: frame shows a PDF
+   * An application page: only its own files, and no inline scripts. A blob: frame shows a PDF
    * attachment in the browser's viewer.
    */
   PAGE(
@@ -11,34 +11,34 @@ enum ContentSecurityPolicy {
           + " connect-src 'self'; frame-src 'self' blob:; manifest-src 'self'; base-uri 'none';"
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script';"
           + " trusted-types lit-html dompurify"),
-  /** Untrusted content: nothing is loaded, nothing runs. */
-  LETTER(letter("blob: data:")),
-  /** The same after its reader wanted to see its pictures. */
-  LETTER_WITH_PICTURES(letter("blob: data: https: http:"));
+  /** A message body, which is untrusted: nothing is loaded and no script runs. */
+  LETTER(messagePolicy("blob: data:")),
+  /** A message body after the user has allowed remote images. */
+  LETTER_WITH_PICTURES(messagePolicy("blob: data: https: http:"));
 
-  private final String text;
+  private final String headerValue;
 
-  ContentSecurityPolicy(String text) {
-    this.text = text;
+  ContentSecurityPolicy(String headerValue) {
+    this.headerValue = headerValue;
   }
 
   /**
-   * The page that shows it reaches into it and measures it, which its scripts never could: there
-   * are none. Printing the frame needs {@code allow-modals}.
+   * The parent page may access the frame to measure it; this is safe because the frame runs no
+   * scripts. Printing the frame needs {@code allow-modals}.
    */
-  private static String letter(String pictures) {
+  private static String messagePolicy(String imageSources) {
     return "default-src 'none'; style-src 'unsafe-inline'; img-src "
-        + pictures
+        + imageSources
         + "; base-uri 'none'; form-action 'none'; frame-ancestors 'self';"
         + " sandbox allow-same-origin allow-modals allow-popups allow-popups-to-escape-sandbox";
   }
 
-  /** For the header {@code Content-Security-Policy}. */
+  /** The value of the {@code Content-Security-Policy} header. */
   String text() {
-    return text;
+    return headerValue;
   }
 
-  /** That of a file. */
+  /** The policy for a static file. */
   static ContentSecurityPolicy of(String name) {
     return switch (name) {
       case "letter.html" -> LETTER;

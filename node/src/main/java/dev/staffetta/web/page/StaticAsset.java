@@ -20,10 +20,10 @@ import org.apache.pekko.util.ByteString;
 /**
  * A static file of webmail or the admin console, ready to be sent.
  *
- * @param headers that go with it wherever it is asked for
+ * @param headers sent with every response for this file
  */
 record StaticAsset(ContentType type, ByteString plain, ByteString gzip, List<HttpHeader> headers) {
-  private static final HttpHeader COMPRESSED = RawHeader.create("Content-Encoding", "gzip");
+  private static final HttpHeader GZIP_ENCODING = RawHeader.create("Content-Encoding", "gzip");
 
   static StaticAsset of(String name, byte[] bytes) {
     return of(type(name), bytes, ContentSecurityPolicy.of(name).text());
@@ -41,11 +41,11 @@ record StaticAsset(ContentType type, ByteString plain, ByteString gzip, List<Htt
             RawHeader.create("Referrer-Policy", "no-referrer"),
             RawHeader.create("Vary", "Accept-Encoding"),
             RawHeader.create("X-Content-Type-Options", "nosniff"),
-            // Else a browser looks up the hosts of links before anybody follows one.
+            // Browsers would otherwise resolve the hosts of links before anybody clicks one.
             RawHeader.create("X-DNS-Prefetch-Control", "off")));
   }
 
-  /** A page that may ask other nodes, too, whether they are there. */
+  /** A copy of this page that may also connect to other nodes, to check whether they are up. */
   StaticAsset withNodeOrigins(List<String> nodes) {
     String all = String.join(" ", nodes);
     return of(
@@ -78,22 +78,22 @@ record StaticAsset(ContentType type, ByteString plain, ByteString gzip, List<Htt
     return compressed.toByteArray();
   }
 
-  /** The answer to a request for it. */
-  HttpResponse response(HttpRequest request, String caching) {
-    boolean takesGzip =
+  /** The response with this file, compressed if the client accepts gzip. */
+  HttpResponse response(HttpRequest request, String cacheControl) {
+    boolean acceptsGzip =
         request
             .getHeader("Accept-Encoding")
             .filter(all -> all.value().contains("gzip"))
             .isPresent();
     HttpResponse response =
         HttpResponse.create()
-            .withEntity(HttpEntities.create(type, takesGzip ? gzip : plain))
+            .withEntity(HttpEntities.create(type, acceptsGzip ? gzip : plain))
             .addHeaders(headers)
-            .addHeader(RawHeader.create("Cache-Control", caching));
-    return takesGzip ? response.addHeader(COMPRESSED) : response;
+            .addHeader(RawHeader.create("Cache-Control", cacheControl));
+    return acceptsGzip ? response.addHeader(GZIP_ENCODING) : response;
   }
 
-  /** Compressed once, sent often. */
+  /** Uses the highest compression level, since a file is compressed once and sent often. */
   private static final class BestGzip extends GZIPOutputStream {
     BestGzip(OutputStream out) throws IOException {
       super(out);

@@ -41,7 +41,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 public final class StaticAssets extends AllDirectives {
   private static final String FOLDER = "page";
 
-  /** Files of the libraries' artifacts, which stand as {@code lib/ARTIFACT/FILE}. */
+  /** The files taken from each library artifact; they are served as {@code lib/ARTIFACT/FILE}. */
   private static final Map<String, List<String>> LIBRARIES =
       Map.of(
           "lit-html",
@@ -55,10 +55,13 @@ public final class StaticAssets extends AllDirectives {
           "dompurify",
           List.of("dist/purify.es.mjs"));
 
-  /** In a page: which folders' modules it is going to load. */
-  private static final Pattern MODULES = Pattern.compile("<!-- modules of ([a-z /-]+) -->");
+  /** Matches the marker in a page that names the folders whose modules it will load. */
+  private static final Pattern MODULES_MARKER = Pattern.compile("<!-- modules of ([a-z /-]+) -->");
 
-  /** Our modules have no string or regular expression that looks like the start of one. */
+  /**
+   * Matches JavaScript comments. Our modules have no string or regular expression that looks like
+   * the start of a comment.
+   */
   private static final Pattern COMMENT =
       Pattern.compile("/\\*\\*\\s.*?\\*/|^ *// [^\n]*", Pattern.DOTALL | Pattern.MULTILINE);
 
@@ -83,7 +86,7 @@ public final class StaticAssets extends AllDirectives {
                                 : file.getValue())));
   }
 
-  /** Those of this build, read when they are first asked for. */
+  /** The assets of this build, loaded on first use. */
   public static StaticAssets ofThisBuild() {
     return LazyHolder.FILES;
   }
@@ -105,20 +108,20 @@ public final class StaticAssets extends AllDirectives {
     return new StaticAssets(contents);
   }
 
-  /** They lie in a folder, or in a jar when the product is packaged. */
+  /** Reads our own files from a directory, or from the jar when the product is packaged. */
   private static void readOwn(SortedMap<String, byte[]> contents) throws IOException {
-    // One of the files, since others may have a folder of this name.
-    URL one = resource(FOLDER + "/mail.html");
+    // Look up a file rather than the folder, since other jars may have a folder of this name.
+    URL knownFile = resource(FOLDER + "/mail.html");
     try {
-      if (one.openConnection() instanceof JarURLConnection jar) {
+      if (knownFile.openConnection() instanceof JarURLConnection jar) {
         try (FileSystem packed = FileSystems.newFileSystem(Path.of(jar.getJarFileURL().toURI()))) {
           readFolder(packed.getPath(FOLDER), contents);
         }
       } else {
-        readFolder(Path.of(one.toURI()).getParent(), contents);
+        readFolder(Path.of(knownFile.toURI()).getParent(), contents);
       }
     } catch (URISyntaxException e) {
-      throw new IOException("no file can be found at " + one, e);
+      throw new IOException("no file can be found at " + knownFile, e);
     }
   }
 
@@ -141,16 +144,19 @@ public final class StaticAssets extends AllDirectives {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** As artifacts of mvnpm have them: in a folder named by the version. */
+  /**
+   * Reads a library's files from its mvnpm artifact, where they are in a folder named after the
+   * version.
+   */
   private static void readLibrary(
       String artifact, List<String> names, SortedMap<String, byte[]> contents) throws IOException {
-    Properties about = new Properties();
+    Properties pomProperties = new Properties();
     try (InputStream in =
         resource("META-INF/maven/org.mvnpm/" + artifact + "/pom.properties").openStream()) {
-      about.load(in);
+      pomProperties.load(in);
     }
     String folder =
-        "META-INF/resources/_static/" + artifact + "/" + about.getProperty("version") + "/";
+        "META-INF/resources/_static/" + artifact + "/" + pomProperties.getProperty("version") + "/";
     for (String name : names) {
       try (InputStream in = resource(folder + name).openStream()) {
         contents.put(
@@ -173,12 +179,12 @@ public final class StaticAssets extends AllDirectives {
   }
 
   /**
-   * A page that knows where its files are, and has its modules loaded at once, not one after the
-   * other as each names the next.
+   * Inserts the assets' path into a page, and adds preload links so that its modules load in
+   * parallel.
    */
-  private byte[] page(byte[] written, SortedMap<String, byte[]> contents) {
-    String located = new String(written, StandardCharsets.UTF_8).replace("{files}", path());
-    return MODULES
+  private byte[] page(byte[] template, SortedMap<String, byte[]> contents) {
+    String located = new String(template, StandardCharsets.UTF_8).replace("{files}", path());
+    return MODULES_MARKER
         .matcher(located)
         .replaceAll(
             named ->
@@ -201,10 +207,11 @@ public final class StaticAssets extends AllDirectives {
   }
 
   /**
-   * A page at {@code /}, and the files of all below {@code /page}.
+   * Serves a page at {@code /}, and all assets below {@code /page}.
    *
-   * @param name of the page's file
-   * @param nodes where else the page may go on at that moment, as {@code https://mail2.example.com}
+   * @param name the page's file name
+   * @param nodes the origins that the page may fail over to, such as {@code
+   *     https://mail2.example.com}
    */
   public Route route(String name, Supplier<CompletionStage<List<String>>> nodes) {
     return concat(
@@ -215,7 +222,7 @@ public final class StaticAssets extends AllDirectives {
                 pathPrefix(
                     PathMatchers.segment(),
                     version ->
-                        path(PathMatchers.remaining(), part -> get(() -> part(version, part))))));
+                        path(PathMatchers.remaining(), part -> get(() -> asset(version, part))))));
   }
 
   /** Only the page of {@link #route}, at any path. */
@@ -225,21 +232,25 @@ public final class StaticAssets extends AllDirectives {
         () ->
             onSuccess(
                 nodes.get(),
-                there ->
+                origins ->
                     extractRequest(
                         request ->
                             complete(
-                                page.withNodeOrigins(there).response(request, CACHE_REVALIDATE)))));
+                                page.withNodeOrigins(origins)
+                                    .response(request, CACHE_REVALIDATE)))));
   }
 
-  /** While a cluster is upgraded, another node's page may ask here: it gets what there is. */
-  private Route part(String version, String name) {
-    String caching = version.equals(hash) ? CACHE_IMMUTABLE : CACHE_REVALIDATE;
+  /**
+   * Serves one asset. During an upgrade, a page of another version may ask; it gets this version's
+   * file, which it must revalidate.
+   */
+  private Route asset(String version, String name) {
+    String cacheControl = version.equals(hash) ? CACHE_IMMUTABLE : CACHE_REVALIDATE;
     return extractRequest(
         request ->
             complete(
                 Optional.ofNullable(files.get(name))
-                    .map(file -> file.response(request, caching))
+                    .map(file -> file.response(request, cacheControl))
                     .orElseGet(StaticAssets::noSuchFile)));
   }
 

@@ -28,7 +28,10 @@ public final class WebmailRoute extends WebRoute {
         StaticAssets.ofThisBuild().route("mail.html", () -> nodes));
   }
 
-  /** For a page whose own node is dead: it asks the others, and may know that one answers. */
+  /**
+   * The liveness probe that webmail sends to other nodes when its own is down. Any origin may read
+   * the response.
+   */
   private static HttpResponse alive() {
     return HttpResponse.create()
         .withStatus(StatusCodes.NO_CONTENT)
