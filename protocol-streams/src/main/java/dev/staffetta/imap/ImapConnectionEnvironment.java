@@ -58,41 +58,41 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   private final ImapSettings settings;
   private final ImapPorts ports;
   private final Materializer materializer;
-  private final SearchThreadResolver named;
-  private final MessageSearcher search;
-  private final MessageSorter sort;
-  private final MessageThreader threads;
-  private final ReplyConsumptionTracker taken;
-  private final SelectionGuard guard;
+  private final SearchThreadResolver threadResolver;
+  private final MessageSearcher searcher;
+  private final MessageSorter sorter;
+  private final MessageThreader threader;
+  private final ReplyConsumptionTracker replyConsumption;
+  private final SelectionGuard selectionGuard;
   private final VisibleFoldersReader visibleFolders;
-  private final Map<Long, MailboxViewTracker> followers = new HashMap<>();
+  private final Map<Long, MailboxViewTracker> viewTrackers = new HashMap<>();
   private final SessionBackchannel<SessionInput<ImapStepBuilder>> session;
 
-  /** The message that comes in, until it is on its way into a mailbox. */
-  private Optional<Spool.Writer> message = Optional.empty();
+  /** The APPEND message being received, until it is handed over to be stored in a mailbox. */
+  private Optional<Spool.Writer> incomingMessage = Optional.empty();
 
-  /** Made at the first NOTIFY. */
+  /** Created at the first NOTIFY. */
   private Optional<FolderWatchers> watchers = Optional.empty();
 
-  /** Read by whoever answers an opening. */
+  /** Volatile because the thread that completes the opening of a mailbox reads it. */
   private volatile boolean isClosed;
 
   ImapConnectionEnvironment(
       ImapSettings settings,
       ImapPorts ports,
       Materializer materializer,
-      ReplyConsumptionTracker taken,
-      SelectionGuard guard,
+      ReplyConsumptionTracker replyConsumption,
+      SelectionGuard selectionGuard,
       SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
     this.settings = settings;
     this.ports = ports;
     this.materializer = materializer;
-    this.named = new SearchThreadResolver(ports.mails());
-    this.search = new MessageSearcher(ports.contents(), materializer);
-    this.sort = new MessageSorter(search, ports.contents(), materializer);
-    this.threads = new MessageThreader(search, ports.contents(), materializer);
-    this.taken = taken;
-    this.guard = guard;
+    this.threadResolver = new SearchThreadResolver(ports.mails());
+    this.searcher = new MessageSearcher(ports.contents(), materializer);
+    this.sorter = new MessageSorter(searcher, ports.contents(), materializer);
+    this.threader = new MessageThreader(searcher, ports.contents(), materializer);
+    this.replyConsumption = replyConsumption;
+    this.selectionGuard = selectionGuard;
     this.visibleFolders =
         new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.accountData());
     this.session = session;
@@ -125,7 +125,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
 
   @Override
   public void watchRights(AccountId user, FolderAccess mailbox, long subscription) {
-    guard.watch(
+    selectionGuard.watch(
         user,
         mailbox,
         rights -> session.tell(new SelectedMailboxEvent.RightsChanged(subscription, rights)));
@@ -133,7 +133,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
 
   @Override
   public void stopWatchingRights() {
-    guard.stop();
+    selectionGuard.stop();
   }
 
   @Override
@@ -181,18 +181,18 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   @Override
   public CompletionStage<OpenMailbox> open(
       MailboxId mailbox, Mailboxes.Access access, long subscription) {
-    MailboxViewTracker follower =
+    MailboxViewTracker viewTracker =
         new MailboxViewTracker(subscription, mailbox, ports.mailboxes(), session::tell);
-    // Only one is followed at a time.
-    followers.clear();
-    followers.put(subscription, follower);
+    // A connection tracks only one mailbox at a time.
+    viewTrackers.clear();
+    viewTrackers.put(subscription, viewTracker);
     return ports
         .mailboxes()
-        .open(mailbox, access, follower::onEvent)
+        .open(mailbox, access, viewTracker::onEvent)
         .thenApply(
             open -> {
               if (open.view().messages().isLoaded()) {
-                follower.onOpened(open);
+                viewTracker.onOpened(open);
               }
               if (isClosed) {
                 open.close();
@@ -203,54 +203,58 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
 
   @Override
   public void follow(long subscription, OpenMailbox open) {
-    followers.get(subscription).onOpened(open);
+    viewTrackers.get(subscription).onOpened(open);
   }
 
   @Override
   public Spool.Writer startMessage(boolean isBinary) {
     Spool.Writer writer =
         ports.spool().openMail(isBinary ? BinaryPolicy.STORED_WITHOUT_NUL : BinaryPolicy.STORED);
-    message = Optional.of(writer);
+    incomingMessage = Optional.of(writer);
     return writer;
   }
 
   @Override
   public void handOver(Spool.Writer writer) {
-    message = Optional.empty();
+    incomingMessage = Optional.empty();
   }
 
   @Override
   public CompletionStage<UidSet> search(SearchRequest request) {
-    return reportingProgress(named.resolve(request).thenCompose(search::search));
+    return reportingProgress(threadResolver.resolve(request).thenCompose(searcher::search));
   }
 
   @Override
   public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order) {
-    return reportingProgress(named.resolve(request).thenCompose(known -> sort.sort(known, order)));
+    return reportingProgress(
+        threadResolver.resolve(request).thenCompose(resolved -> sorter.sort(resolved, order)));
   }
 
   @Override
   public CompletionStage<List<ThreadNode>> thread(
       SearchRequest request, ThreadAlgorithm algorithm) {
     return reportingProgress(
-        named.resolve(request).thenCompose(known -> threads.thread(known, algorithm)));
+        threadResolver
+            .resolve(request)
+            .thenCompose(resolved -> threader.thread(resolved, algorithm)));
   }
 
   @Override
   public CompletionStage<SelectedMailboxEvent.ViewUpdated> viewAt(long subscription, long modseq) {
-    return followers.get(subscription).awaitViewAt(modseq, settings.viewTimeout());
+    return viewTrackers.get(subscription).awaitViewAt(modseq, settings.viewTimeout());
   }
 
   @Override
   public CompletionStage<ImapEffect.FetchOutcome> awaitConsumed(long ticket) {
-    CompletionStage<ImapEffect.FetchOutcome> outcome = taken.outcomeOf(ticket);
-    taken.forget(ticket);
+    CompletionStage<ImapEffect.FetchOutcome> outcome = replyConsumption.outcomeOf(ticket);
+    replyConsumption.forget(ticket);
     return outcome;
   }
 
   /**
-   * The socket is not read during a command, and a client that has only closed its side may still
-   * want the reply. Writing is how the server finds that it has gone, which cancels the search.
+   * Sends progress reports while a search runs. The socket is not read during a command, and a
+   * half-closed client may still want the reply, so only a write reveals that the client has
+   * disconnected, which cancels the search.
    */
   private <T> CompletionStage<T> reportingProgress(CompletionStage<T> result) {
     if (result.toCompletableFuture().isDone()) {
@@ -268,14 +272,14 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
     return result.whenComplete((found, failure) -> reports.cancel());
   }
 
-  /** The connection is gone. */
+  /** Releases the connection's resources after it has closed. */
   void close() {
     isClosed = true;
     watchers.ifPresent(FolderWatchers::close);
-    guard.stop();
-    message.ifPresent(Spool.Writer::discard);
-    search.close();
-    sort.close();
-    threads.close();
+    selectionGuard.stop();
+    incomingMessage.ifPresent(Spool.Writer::discard);
+    searcher.close();
+    sorter.close();
+    threader.close();
   }
 }

@@ -22,16 +22,16 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
       AccountDataCodec.protobuf(AccountDataTypes.METADATA, StoredAnnotations.Annotations.parser())
           .map(MetadataAnnotations::fromProto, MetadataAnnotations::toProto);
 
-  /** In place of a mailbox's number: the account's own. */
+  /** The pseudo mailbox number of the account's own (server) annotations. */
   public static final long ACCOUNT = 0;
 
   /** The longest value, in octets. */
   public static final int MAX_VALUE_LENGTH = 16 * 1024;
 
-  /** Values of an account. */
+  /** The maximum number of values per account. */
   static final int MAX_VALUES = 1000;
 
-  /** Names and values of an account, in octets. */
+  /** The maximum total size of an account's entry names and values. */
   static final int MAX_OCTETS = 256 * 1024;
 
   public MetadataAnnotations {
@@ -68,24 +68,27 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
     return all.build();
   }
 
-  /** A mailbox's values by the names of their entries. */
+  /** Returns a mailbox's values by entry name. */
   public SortedMap<String, ByteString> of(long mailbox) {
     return byMailbox.getOrDefault(mailbox, Collections.emptySortedMap());
   }
 
-  /** Without those of mailboxes that are not there any more. */
+  /** Drops the annotations of all mailboxes except these, keeping the account's own. */
   public MetadataAnnotations retainMailboxes(Set<Long> mailboxes) {
-    SortedMap<Long, SortedMap<String, ByteString>> left = new TreeMap<>(byMailbox);
-    left.keySet().removeIf(number -> number != ACCOUNT && !mailboxes.contains(number));
-    return new MetadataAnnotations(left);
+    SortedMap<Long, SortedMap<String, ByteString>> retained = new TreeMap<>(byMailbox);
+    retained.keySet().removeIf(number -> number != ACCOUNT && !mailboxes.contains(number));
+    return new MetadataAnnotations(retained);
   }
 
-  /** The same only if they exceed the limits, since a deleted folder may yet be undeleted. */
+  /**
+   * Like {@link #retainMailboxes}, but only if the limits are exceeded, since a deleted folder may
+   * still be restored.
+   */
   public MetadataAnnotations makeRoom(Set<Long> mailboxes) {
     return isWithinLimits() ? this : retainMailboxes(mailboxes);
   }
 
-  /** With other values of a mailbox; an entry without one goes. */
+  /** Returns a copy with some of a mailbox's entries changed; an empty value removes its entry. */
   public MetadataAnnotations with(long mailbox, Map<String, Optional<ByteString>> values) {
     SortedMap<String, ByteString> entries = new TreeMap<>(of(mailbox));
     values.forEach(
@@ -100,12 +103,12 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
     return new MetadataAnnotations(all);
   }
 
-  /** Whether no entry can have this value. */
+  /** Whether a value exceeds {@link #MAX_VALUE_LENGTH}. */
   public static boolean isTooLong(ByteString value) {
     return value.size() > MAX_VALUE_LENGTH;
   }
 
-  /** Whether an account may have so many. */
+  /** Whether the annotations are within the per-account limits on count and size. */
   public boolean isWithinLimits() {
     long octets = 0;
     int values = 0;

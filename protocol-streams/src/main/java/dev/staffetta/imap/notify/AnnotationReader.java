@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 /** Reads the metadata entries that are watched (RFC 5465 5.6, 5.7). */
 record AnnotationReader(FolderScan.Target target, WatchedFolders folders) {
 
-  /** The entries by mailbox, also of mailboxes that have none. */
+  /** Reads the entries by mailbox, including mailboxes that have none. */
   CompletionStage<Map<MailboxId, Map<String, ByteString>>> read() {
     List<MailboxId> watched =
         new ArrayList<>(folders.withEvent(NotifyEvent.MAILBOX_METADATA_CHANGE));
@@ -25,7 +25,7 @@ record AnnotationReader(FolderScan.Target target, WatchedFolders folders) {
     }
     Map<MailboxId, Map<String, ByteString>> entries = new LinkedHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (List<MailboxId> ofOwner :
+    for (List<MailboxId> ownerMailboxes :
         watched.stream().collect(Collectors.groupingBy(MailboxId::account)).values()) {
       all =
           all.thenCompose(
@@ -33,13 +33,17 @@ record AnnotationReader(FolderScan.Target target, WatchedFolders folders) {
                       target
                           .ports()
                           .accountData()
-                          .read(ofOwner.get(0).account(), MetadataAnnotations.CODEC))
-              .thenAccept(stored -> ofOwner.forEach(id -> entries.put(id, entriesOf(id, stored))));
+                          .read(ownerMailboxes.get(0).account(), MetadataAnnotations.CODEC))
+              .thenAccept(
+                  stored -> ownerMailboxes.forEach(id -> entries.put(id, entriesOf(id, stored))));
     }
     return all.thenApply(done -> entries);
   }
 
-  /** The private entries of a shared folder are its owner's. */
+  /**
+   * Returns the entries visible to the user. The private entries of a shared folder belong to its
+   * owner.
+   */
   private Map<String, ByteString> entriesOf(MailboxId mailbox, MetadataAnnotations stored) {
     Map<String, ByteString> entries = new TreeMap<>(stored.of(mailbox.number()));
     if (!mailbox.account().equals(target.user())) {

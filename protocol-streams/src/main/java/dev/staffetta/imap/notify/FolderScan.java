@@ -21,26 +21,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One look at the watched folders. It reads the versions of the accounts that have changed, and
- * then only the trees and mailboxes whose versions differ. Versions are read before what they stand
- * for, so a concurrent change is seen by this scan or the next. Its stages run one after another.
+ * One scan of the watched folders. It reads the versions of the accounts that have changed, and
+ * then only the trees and mailboxes whose versions differ. Versions are read before the data they
+ * describe, so a concurrent change is seen by this scan or the next. Its stages run one after
+ * another.
  */
 final class FolderScan {
-  /** The most mailboxes whose messages one connection watches. */
+  /** The maximum number of mailboxes whose messages one connection watches. */
   static final int MAX_MAILBOXES = 10_000;
 
   /**
-   * Without the STATUS option the first scan loads only so many mailboxes. The first change to any
-   * other is reported even if it is of a kind that the client has not asked for.
+   * Without the STATUS option, the first scan loads only this many mailboxes. The first change to
+   * any other is reported even if it is of a kind that the client has not asked for.
    */
   private static final int MAX_PRELOADED = 50;
 
   private static final int MAX_CONCURRENT_READS = 16;
 
-  /** What all scans of a watcher have in common. */
+  /** The parameters shared by all scans of one watcher. */
   record Target(ImapPorts ports, AccountId user, MailboxFilter filter, boolean needsAllStatuses) {}
 
-  /** What a scan has found, and the next one starts from. */
+  /** The result of a scan, from which the next scan starts. */
   record Result(
       FolderSnapshot snapshot,
       List<Access> grants,
@@ -51,28 +52,28 @@ final class FolderScan {
 
   private final Target target;
   private final ImapPorts ports;
-  private final Result before;
+  private final Result previous;
   private final Map<AccountId, Long> treeVersions;
-  private final Map<MailboxId, Long> versions;
+  private final Map<MailboxId, Long> mailboxVersions;
   private final Map<MailboxId, MailboxStatus> statuses;
   private List<Access> grants = List.of();
   private WatchedFolders folders;
 
-  FolderScan(Target target, Result before) {
+  FolderScan(Target target, Result previous) {
     this.target = target;
     this.ports = target.ports();
-    this.before = before;
-    this.treeVersions = new ConcurrentHashMap<>(before.treeVersions());
-    this.versions = new ConcurrentHashMap<>(before.versions());
-    this.statuses = new ConcurrentHashMap<>(before.snapshot().statuses);
-    this.folders = before.snapshot().folders;
+    this.previous = previous;
+    this.treeVersions = new ConcurrentHashMap<>(previous.treeVersions());
+    this.mailboxVersions = new ConcurrentHashMap<>(previous.versions());
+    this.statuses = new ConcurrentHashMap<>(previous.snapshot().statuses);
+    this.folders = previous.snapshot().folders;
   }
 
   /**
-   * Runs the scan, once. Refused with LIMIT if too many mailboxes are watched.
+   * Runs the scan; call only once. Refused with LIMIT if too many mailboxes are watched.
    *
-   * @param hasChanged whether an account's feed has called since the last scan began
-   * @param haveNotesChanged the same for any account's notes
+   * @param hasChanged whether an account's change feed has fired since the last scan began
+   * @param haveNotesChanged whether any account's notes may have changed since then
    */
   CompletionStage<Result> run(Predicate<AccountId> hasChanged, boolean haveNotesChanged) {
     return readGrants()
@@ -82,19 +83,19 @@ final class FolderScan {
         .thenCompose(done -> inBatches(staleMailboxes(), this::readStatus))
         .thenCompose(
             done ->
-                haveNotesChanged || !folders.equals(before.snapshot().folders)
+                haveNotesChanged || !folders.equals(previous.snapshot().folders)
                     ? new AnnotationReader(target, folders).read()
-                    : CompletableFuture.completedStage(before.snapshot().annotations))
+                    : CompletableFuture.completedStage(previous.snapshot().annotations))
         .thenApply(
             annotations ->
                 new Result(
-                    before.snapshot().next(folders, statuses, annotations),
+                    previous.snapshot().next(folders, statuses, annotations),
                     grants,
                     treeVersions,
-                    versions));
+                    mailboxVersions));
   }
 
-  /** Asked for each scan, so that nothing is read under a revoked grant. */
+  /** Reads the grants on every scan, so that nothing is read under a revoked grant. */
   private CompletionStage<Void> readGrants() {
     return target.filter().mayMatchShared()
         ? ports.sharing().sharedWith(target.user()).thenAccept(found -> grants = found)
@@ -106,7 +107,7 @@ final class FolderScan {
     grants.forEach(access -> accounts.add(access.owner()));
     treeVersions.keySet().retainAll(accounts);
     accounts.removeIf(account -> treeVersions.containsKey(account) && !hasChanged.test(account));
-    Map<AccountId, List<MailboxId>> known = byAccount(versions.keySet().stream());
+    Map<AccountId, List<MailboxId>> known = byAccount(mailboxVersions.keySet().stream());
     return inBatches(
         List.copyOf(accounts),
         account ->
@@ -114,7 +115,7 @@ final class FolderScan {
                 .thenAccept(tree -> treeVersions.put(account, tree)));
   }
 
-  /** Returns the version of the account's tree. */
+  /** Reads the versions of these mailboxes and returns the version of the account's folder tree. */
   private CompletionStage<Long> readVersions(AccountId account, List<MailboxId> mailboxes) {
     return ports
         .changeFeed()
@@ -122,16 +123,19 @@ final class FolderScan {
         .thenApply(
             found -> {
               for (int i = 0; i < mailboxes.size(); i++) {
-                versions.put(mailboxes.get(i), found.mailboxes().get(i));
+                mailboxVersions.put(mailboxes.get(i), found.mailboxes().get(i));
               }
               return found.tree();
             });
   }
 
-  /** Subscriptions to shared folders are in a note. */
+  /**
+   * Rereads the folders if needed. Notes matter because they hold the subscriptions to shared
+   * folders.
+   */
   private CompletionStage<Void> readFolders(boolean haveNotesChanged) {
-    if (treeVersions.equals(before.treeVersions())
-        && grants.equals(before.grants())
+    if (treeVersions.equals(previous.treeVersions())
+        && grants.equals(previous.grants())
         && (grants.isEmpty() || !haveNotesChanged)) {
       return CompletableFuture.completedStage(null);
     }
@@ -149,23 +153,23 @@ final class FolderScan {
       throw new Refusal(
           Refusal.Code.LIMIT, "NOTIFY can watch at most " + MAX_MAILBOXES + " mailboxes");
     }
-    versions.keySet().retainAll(watched);
+    mailboxVersions.keySet().retainAll(watched);
     statuses.keySet().retainAll(watched);
     Map<AccountId, List<MailboxId>> missing =
-        byAccount(watched.stream().filter(id -> !versions.containsKey(id)));
+        byAccount(watched.stream().filter(id -> !mailboxVersions.containsKey(id)));
     return inBatches(
         List.copyOf(missing.keySet()), account -> readVersions(account, missing.get(account)));
   }
 
   private List<MailboxId> staleMailboxes() {
-    boolean isFirst = before.treeVersions().isEmpty();
+    boolean isFirst = previous.treeVersions().isEmpty();
     if (isFirst && target.needsAllStatuses()) {
-      return List.copyOf(versions.keySet());
+      return List.copyOf(mailboxVersions.keySet());
     }
-    return versions.keySet().stream()
+    return mailboxVersions.keySet().stream()
         .filter(
             id ->
-                !versions.get(id).equals(before.versions().getOrDefault(id, 0L))
+                !mailboxVersions.get(id).equals(previous.versions().getOrDefault(id, 0L))
                     || (!isFirst && mayHaveNewUidValidity(id)))
         .sorted(Comparator.comparingLong(MailboxId::number))
         .limit(isFirst ? MAX_PRELOADED : MAX_MAILBOXES)
@@ -174,11 +178,14 @@ final class FolderScan {
 
   /** FlagChange includes the UIDVALIDITY of a mailbox that replaces another (RFC 5465 5.1). */
   private boolean mayHaveNewUidValidity(MailboxId mailbox) {
-    return !before.versions().containsKey(mailbox)
+    return !previous.versions().containsKey(mailbox)
         && folders.isWatched(mailbox, NotifyEvent.FLAG_CHANGE);
   }
 
-  /** A mailbox that was just deleted is left out; the next scan finds its name gone. */
+  /**
+   * Reads a mailbox's status. One that was just deleted is skipped; the next scan detects its
+   * removal.
+   */
   private CompletionStage<Void> readStatus(MailboxId mailbox) {
     return ports
         .mailboxes()

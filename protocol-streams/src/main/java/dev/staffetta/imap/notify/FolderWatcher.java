@@ -30,8 +30,8 @@ public final class FolderWatcher {
   private final FolderScan.Target target;
   private final Consumer<Optional<FolderSnapshot>> listener;
 
-  /** What ends the subscriptions, by account. */
-  private final Map<AccountId, Runnable> subscriptions = new HashMap<>();
+  /** The actions that cancel the subscriptions, by account. */
+  private final Map<AccountId, Runnable> unsubscribeByAccount = new HashMap<>();
 
   private final Set<AccountId> changedAccounts = new HashSet<>();
   private boolean haveNotesChanged;
@@ -41,12 +41,12 @@ public final class FolderWatcher {
   private boolean isBusy = true;
 
   private boolean isClosed;
-  private FolderScan.Result last = FolderScan.Result.NONE;
+  private FolderScan.Result lastResult = FolderScan.Result.NONE;
   private CompletableFuture<FolderSnapshot> lastScan =
       CompletableFuture.completedFuture(FolderSnapshot.NONE);
 
   /**
-   * A watcher that waits for the first {@link #scan} and {@link #resume}.
+   * Creates a watcher, which is inactive until the first {@link #scan} and {@link #resume}.
    *
    * @param listener gets each new snapshot, from any thread; empty if too many mailboxes match
    */
@@ -62,15 +62,15 @@ public final class FolderWatcher {
   }
 
   /**
-   * A snapshot with every change acknowledged before the call. Refused with LIMIT if too many
-   * mailboxes match.
+   * Returns a snapshot that includes every change acknowledged before the call. Refused with LIMIT
+   * if too many mailboxes match.
    */
   public CompletionStage<FolderSnapshot> scan() {
     markAllChanged();
     return enqueueScan();
   }
 
-  /** The session has taken the last snapshot. */
+  /** Allows the next scan, once the session has taken the last snapshot. */
   public void resume() {
     synchronized (this) {
       isBusy = false;
@@ -82,11 +82,11 @@ public final class FolderWatcher {
     synchronized (this) {
       isClosed = true;
     }
-    follow(Set.of());
+    updateSubscriptions(Set.of());
   }
 
   private synchronized void markAllChanged() {
-    changedAccounts.addAll(last.treeVersions().keySet());
+    changedAccounts.addAll(lastResult.treeVersions().keySet());
     haveNotesChanged = true;
   }
 
@@ -114,7 +114,7 @@ public final class FolderWatcher {
               } else if (Refusal.of(failure).code() == Refusal.Code.LIMIT) {
                 listener.accept(Optional.empty());
               } else {
-                later(this::resume);
+                runAfterRetryDelay(this::resume);
               }
             });
   }
@@ -135,7 +135,7 @@ public final class FolderWatcher {
                 scan.complete(snapshot);
               } else {
                 markAllChanged();
-                later(() -> onChange(Optional.empty()));
+                runAfterRetryDelay(() -> onChange(Optional.empty()));
                 scan.completeExceptionally(failure);
               }
             });
@@ -147,7 +147,7 @@ public final class FolderWatcher {
     Set<AccountId> accounts;
     boolean notes;
     synchronized (this) {
-      scan = new FolderScan(target, last);
+      scan = new FolderScan(target, lastResult);
       accounts = Set.copyOf(changedAccounts);
       notes = haveNotesChanged;
       changedAccounts.clear();
@@ -158,56 +158,62 @@ public final class FolderWatcher {
         .thenApply(
             result -> {
               synchronized (this) {
-                last = result;
+                lastResult = result;
               }
-              follow(result.treeVersions().keySet());
+              updateSubscriptions(result.treeVersions().keySet());
               return result.snapshot();
             });
   }
 
-  /** Has subscriptions to exactly these accounts. */
-  private void follow(Set<AccountId> accounts) {
-    List<Runnable> ended = new ArrayList<>();
+  /** Updates the subscriptions to cover exactly these accounts. */
+  private void updateSubscriptions(Set<AccountId> accounts) {
+    List<Runnable> toCancel = new ArrayList<>();
     List<AccountId> added;
     synchronized (this) {
-      for (AccountId account : List.copyOf(subscriptions.keySet())) {
+      for (AccountId account : List.copyOf(unsubscribeByAccount.keySet())) {
         if (!accounts.contains(account)) {
-          ended.add(subscriptions.remove(account));
+          toCancel.add(unsubscribeByAccount.remove(account));
         }
       }
       added =
-          accounts.stream().filter(one -> !isClosed && !subscriptions.containsKey(one)).toList();
+          accounts.stream()
+              .filter(candidate -> !isClosed && !unsubscribeByAccount.containsKey(candidate))
+              .toList();
     }
     for (AccountId account : added) {
-      Runnable end = subscribe(account);
+      Runnable unsubscribe = subscribe(account);
       synchronized (this) {
         if (isClosed) {
-          ended.add(end);
+          toCancel.add(unsubscribe);
         } else {
-          subscriptions.put(account, end);
+          unsubscribeByAccount.put(account, unsubscribe);
         }
       }
     }
-    ended.forEach(Runnable::run);
+    toCancel.forEach(Runnable::run);
   }
 
-  /** The feed's first call causes a scan, which finds what has changed since the last one. */
+  /**
+   * Subscribes to an account's changes. The feed's first callback triggers a scan, which finds what
+   * has changed since the last one.
+   */
   private Runnable subscribe(AccountId account) {
     ImapPorts ports = target.ports();
     Runnable onOtherChange = () -> onChange(Optional.empty());
-    List<Runnable> ends = new ArrayList<>();
-    ends.add(ports.accountData().subscribe(account, onOtherChange));
+    List<Runnable> unsubscribeActions = new ArrayList<>();
+    unsubscribeActions.add(ports.accountData().subscribe(account, onOtherChange));
     if (account.equals(target.user()) && target.filter().mayMatchShared()) {
-      ends.add(ports.sharing().subscribe(account, onOtherChange));
+      unsubscribeActions.add(ports.sharing().subscribe(account, onOtherChange));
     }
     synchronized (this) {
       haveNotesChanged = true;
     }
-    ends.add(ports.changeFeed().subscribe(account, () -> onChange(Optional.of(account))));
-    return () -> ends.forEach(Runnable::run);
+    unsubscribeActions.add(
+        ports.changeFeed().subscribe(account, () -> onChange(Optional.of(account))));
+    return () -> unsubscribeActions.forEach(Runnable::run);
   }
 
-  private static void later(Runnable work) {
+  private static void runAfterRetryDelay(Runnable work) {
     CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS).execute(work);
   }
 }

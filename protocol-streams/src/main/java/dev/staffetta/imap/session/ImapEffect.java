@@ -40,55 +40,55 @@ import org.apache.pekko.util.ByteString;
 /**
  * An operation that a session requests from the ports or from its own connection.
  *
- * @param <T> the answer
+ * @param <T> the type of the result
  */
 public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> {
-  /** Are these credentials valid? */
+  /** Authenticates the client's credentials. */
   record LogIn(ClientCredentials credentials, InetAddress client)
       implements ImapEffect<ConnectionLogin> {
     @Override
-    public CompletionStage<ConnectionLogin> run(ImapEnvironment surroundings) {
-      return surroundings.logIn(credentials, client);
+    public CompletionStage<ConnectionLogin> run(ImapEnvironment environment) {
+      return environment.logIn(credentials, client);
     }
   }
 
-  /** Which mailboxes does the account itself have? See also {@link ReadVisibleFolders}. */
+  /** Reads the account's own folder tree. See also {@link ReadVisibleFolders}. */
   record ReadFolderTree(AccountId account) implements ImapEffect<FolderTree> {
     @Override
-    public CompletionStage<FolderTree> run(ImapEnvironment surroundings) {
-      return surroundings.folders().tree(account);
+    public CompletionStage<FolderTree> run(ImapEnvironment environment) {
+      return environment.folders().tree(account);
     }
   }
 
-  /** What does the account have, and what may it? */
+  /** Reads the account's quota usage and limit. */
   record ReadQuota(AccountId account) implements ImapEffect<Quotas.Quota> {
     @Override
-    public CompletionStage<Quotas.Quota> run(ImapEnvironment surroundings) {
-      return surroundings.quotas().quota(account);
+    public CompletionStage<Quotas.Quota> run(ImapEnvironment environment) {
+      return environment.quotas().quota(account);
     }
   }
 
-  /** Has the account room for so many octets more? */
+  /** Checks whether the account's quota has room for this many more octets. */
   record CheckQuota(AccountId account, long octets) implements ImapEffect<Boolean> {
     @Override
-    public CompletionStage<Boolean> run(ImapEnvironment surroundings) {
-      return surroundings.quotas().hasRoom(account, octets);
+    public CompletionStage<Boolean> run(ImapEnvironment environment) {
+      return environment.quotas().hasRoom(account, octets);
     }
   }
 
-  /** What is noted of the account and its mailboxes? */
+  /** Reads the METADATA annotations of the account and its mailboxes. */
   record ReadAnnotations(AccountId account) implements ImapEffect<MetadataAnnotations> {
     @Override
-    public CompletionStage<MetadataAnnotations> run(ImapEnvironment surroundings) {
-      return surroundings.accountData().read(account, MetadataAnnotations.CODEC);
+    public CompletionStage<MetadataAnnotations> run(ImapEnvironment environment) {
+      return environment.accountData().read(account, MetadataAnnotations.CODEC);
     }
   }
 
   /**
-   * Notes something of a mailbox, unless that would be too much.
+   * Changes a mailbox's annotations; the result is false if that would exceed the limits.
    *
-   * @param values by the names of their entries; an entry without one goes
-   * @param mailboxes all there are
+   * @param values by entry name; an empty value removes the entry
+   * @param mailboxes the numbers of all existing mailboxes
    */
   record Annotate(
       AccountId account,
@@ -97,8 +97,8 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
       Set<Long> mailboxes)
       implements ImapEffect<Boolean> {
     @Override
-    public CompletionStage<Boolean> run(ImapEnvironment surroundings) {
-      return surroundings
+    public CompletionStage<Boolean> run(ImapEnvironment environment) {
+      return environment
           .accountData()
           .change(
               account,
@@ -110,75 +110,74 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
-  /** Makes a mailbox. */
   record CreateMailbox(AccountId account, String name, Optional<SpecialUse> use)
       implements ImapEffect<MailboxId> {
     @Override
-    public CompletionStage<MailboxId> run(ImapEnvironment surroundings) {
-      return surroundings.folders().create(account, name, use);
+    public CompletionStage<MailboxId> run(ImapEnvironment environment) {
+      return environment.folders().create(account, name, use);
     }
   }
 
-  /** Deletes a mailbox. */
   record DeleteMailbox(AccountId account, String name) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      return done(surroundings.folders().delete(account, name));
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      return done(environment.folders().delete(account, name));
     }
   }
 
-  /** Renames a mailbox. */
   record RenameMailbox(AccountId account, String from, String to) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      return done(surroundings.folders().rename(account, from, to));
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      return done(environment.folders().rename(account, from, to));
     }
   }
 
-  /** Says what a mailbox is for. */
+  /** Sets a mailbox's special-use attribute and sort order. */
   record SetSpecialUse(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder)
       implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      return done(surroundings.folders().setUseAndSortOrder(account, name, use, sortOrder));
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      return done(environment.folders().setUseAndSortOrder(account, name, use, sortOrder));
     }
   }
 
-  /** Adds a name to the subscriptions. */
   record Subscribe(AccountId account, String name) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      return done(surroundings.folders().subscribe(account, name));
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      return done(environment.folders().subscribe(account, name));
     }
   }
 
-  /** Takes a name from the subscriptions. */
+  /** Removes a name from the subscriptions. */
   record Unsubscribe(AccountId account, String name) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      return done(surroundings.folders().unsubscribe(account, name));
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      return done(environment.folders().unsubscribe(account, name));
     }
   }
 
   /**
-   * Opens a mailbox; what happens in it comes as {@link SelectedMailboxEvent.ViewUpdated} and
-   * {@link SelectedMailboxEvent.MailboxGone}.
+   * Opens a mailbox, whose changes arrive as {@link SelectedMailboxEvent.ViewUpdated} and {@link
+   * SelectedMailboxEvent.MailboxGone}.
    *
-   * @param subscription a number that no other opening of this session has
+   * @param subscription a number that is unique within the session
    */
   record OpenSelectedMailbox(MailboxId mailbox, Mailboxes.Access access, long subscription)
       implements ImapEffect<OpenMailbox> {
     @Override
-    public CompletionStage<OpenMailbox> run(ImapEnvironment surroundings) {
-      return surroundings.open(mailbox, access, subscription);
+    public CompletionStage<OpenMailbox> run(ImapEnvironment environment) {
+      return environment.open(mailbox, access, subscription);
     }
   }
 
-  /** Does nothing; like any result, its own arrives once the replies before it were sent. */
+  /**
+   * Waits until the earlier replies have been sent. It does nothing itself, since every effect's
+   * result arrives only then.
+   */
   record AwaitSent() implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+    public CompletionStage<Done> run(ImapEnvironment environment) {
       return CompletableFuture.completedFuture(Done.done());
     }
   }
@@ -186,26 +185,29 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   /** Waits until the messages of a table can be read without blocking. */
   record LoadMessages(MessageTable messages) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+    public CompletionStage<Done> run(ImapEnvironment environment) {
       return messages.load().thenApply(loaded -> Done.done());
     }
   }
 
-  /** Lets the events of a mailbox in, whose messages were loaded after it was opened. */
+  /** Starts delivering the events of a mailbox whose messages were loaded after it was opened. */
   record FollowMailbox(long subscription, OpenMailbox open) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      surroundings.follow(subscription, open);
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      environment.follow(subscription, open);
       return CompletableFuture.completedFuture(Done.done());
     }
   }
 
-  /** Follows the rights on a shared mailbox, as {@link SelectedMailboxEvent.RightsChanged}. */
+  /**
+   * Watches the rights on a shared mailbox; changes arrive as {@link
+   * SelectedMailboxEvent.RightsChanged}.
+   */
   record WatchRights(AccountId user, FolderAccess mailbox, long subscription)
       implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      surroundings.watchRights(user, mailbox, subscription);
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      environment.watchRights(user, mailbox, subscription);
       return CompletableFuture.completedFuture(Done.done());
     }
   }
@@ -213,57 +215,57 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   /** Ends {@link WatchRights}. */
   record StopWatchingRights() implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
-      surroundings.stopWatchingRights();
+    public CompletionStage<Done> run(ImapEnvironment environment) {
+      environment.stopWatchingRights();
       return CompletableFuture.completedFuture(Done.done());
     }
   }
 
-  /** Ends an opening. */
+  /** Closes an open mailbox, ending its subscription. */
   record CloseMailbox(OpenMailbox mailbox) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+    public CompletionStage<Done> run(ImapEnvironment environment) {
       mailbox.close();
       return CompletableFuture.completedFuture(Done.done());
     }
   }
 
-  /** How does this mailbox stand, in numbers? */
+  /** Reads a mailbox's counters for STATUS. */
   record Status(MailboxId mailbox) implements ImapEffect<MailboxStatus> {
     @Override
-    public CompletionStage<MailboxStatus> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().status(mailbox);
+    public CompletionStage<MailboxStatus> run(ImapEnvironment environment) {
+      return environment.mailboxes().status(mailbox);
     }
   }
 
-  /** At which modseq does this mailbox stand? */
+  /** Reads a mailbox's highest modseq. */
   record HighestModseq(MailboxId mailbox) implements ImapEffect<Long> {
     @Override
-    public CompletionStage<Long> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().highestModseq(mailbox);
+    public CompletionStage<Long> run(ImapEnvironment environment) {
+      return environment.mailboxes().highestModseq(mailbox);
     }
   }
 
-  /** Starts to take a message in. */
+  /** Starts spooling an incoming message. */
   record StartMessage(boolean isBinary) implements ImapEffect<Spool.Writer> {
     @Override
-    public CompletionStage<Spool.Writer> run(ImapEnvironment surroundings) {
-      return CompletableFuture.completedFuture(surroundings.startMessage(isBinary));
+    public CompletionStage<Spool.Writer> run(ImapEnvironment environment) {
+      return CompletableFuture.completedFuture(environment.startMessage(isBinary));
     }
   }
 
-  /** The next bytes of the message. */
+  /** Writes the next chunk of the message to the spool. */
   record WriteChunk(Spool.Writer message, ByteString bytes) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+    public CompletionStage<Done> run(ImapEnvironment environment) {
       return done(message.append(bytes));
     }
   }
 
   /**
-   * The message is whole: puts it into a mailbox.
+   * Adds a completely spooled message to a mailbox.
    *
-   * @param replaced UID of the message there in whose place it comes
+   * @param replaced the UID of a message in that mailbox that it replaces
    */
   record Append(
       Spool.Writer message,
@@ -273,39 +275,42 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
       Instant internalDate)
       implements ImapEffect<Mailboxes.Appended> {
     @Override
-    public CompletionStage<Mailboxes.Appended> run(ImapEnvironment surroundings) {
+    public CompletionStage<Mailboxes.Appended> run(ImapEnvironment environment) {
       return SpooledMessageFinisher.finishAndStore(
-          surroundings,
+          environment,
           message,
           spooled ->
               replaced.isPresent()
-                  ? surroundings
+                  ? environment
                       .mailboxes()
                       .replace(mailbox, replaced.getAsLong(), spooled, flags, internalDate)
-                  : surroundings.mailboxes().append(mailbox, spooled, flags, internalDate));
+                  : environment.mailboxes().append(mailbox, spooled, flags, internalDate));
     }
   }
 
-  /** The message is whole: keeps it, until all that come with it are there. */
+  /**
+   * Stores the content of a completely spooled MULTIAPPEND message, without adding it to a mailbox
+   * yet.
+   */
   record StoreContent(Spool.Writer message, AccountId account)
       implements ImapEffect<StoredAppendContent> {
     @Override
-    public CompletionStage<StoredAppendContent> run(ImapEnvironment surroundings) {
+    public CompletionStage<StoredAppendContent> run(ImapEnvironment environment) {
       return SpooledMessageFinisher.finishAndStore(
-          surroundings,
+          environment,
           message,
           spooled ->
-              surroundings
+              environment
                   .contents()
                   .keep(account, spooled)
                   .thenApply(done -> new StoredAppendContent(spooled.content(), spooled.size())));
     }
   }
 
-  /** A content that is kept, though no mailbox has it. */
+  /** Content that is stored but not yet in any mailbox. */
   record StoredAppendContent(ContentId content, long size) {}
 
-  /** Puts messages that were kept into a mailbox, all or none. */
+  /** Adds already stored messages to a mailbox atomically. */
   record AppendAll(MailboxId mailbox, List<Message> messages)
       implements ImapEffect<Mailboxes.Appended> {
     public AppendAll {
@@ -313,15 +318,15 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
 
     @Override
-    public CompletionStage<Mailboxes.Appended> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().append(mailbox, messages, ContentId.random());
+    public CompletionStage<Mailboxes.Appended> run(ImapEnvironment environment) {
+      return environment.mailboxes().append(mailbox, messages, ContentId.random());
     }
   }
 
-  /** Gives a message up. */
+  /** Discards a spooled message. */
   record Discard(Spool.Writer message) implements ImapEffect<Done> {
     @Override
-    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+    public CompletionStage<Done> run(ImapEnvironment environment) {
       message.discard();
       return CompletableFuture.completedFuture(Done.done());
     }
@@ -336,98 +341,95 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
       Optional<Long> unchangedSince)
       implements ImapEffect<Mailboxes.Stored> {
     @Override
-    public CompletionStage<Mailboxes.Stored> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().store(mailbox, uids, mode, flags, unchangedSince);
+    public CompletionStage<Mailboxes.Stored> run(ImapEnvironment environment) {
+      return environment.mailboxes().store(mailbox, uids, mode, flags, unchangedSince);
     }
   }
 
-  /** Removes messages. */
   record Expunge(MailboxId mailbox, Mailboxes.Expunge which)
       implements ImapEffect<Mailboxes.Expunged> {
     @Override
-    public CompletionStage<Mailboxes.Expunged> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().expunge(mailbox, which);
+    public CompletionStage<Mailboxes.Expunged> run(ImapEnvironment environment) {
+      return environment.mailboxes().expunge(mailbox, which);
     }
   }
 
-  /** Copies messages. */
   record Copy(MailboxId from, UidSet uids, MailboxId to) implements ImapEffect<Mailboxes.Copied> {
     @Override
-    public CompletionStage<Mailboxes.Copied> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().copy(from, uids, to, ContentId.random());
+    public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
+      return environment.mailboxes().copy(from, uids, to, ContentId.random());
     }
   }
 
-  /** Moves messages. */
   record Move(MailboxId from, UidSet uids, MailboxId to) implements ImapEffect<Mailboxes.Copied> {
     @Override
-    public CompletionStage<Mailboxes.Copied> run(ImapEnvironment surroundings) {
-      return surroundings.mailboxes().move(from, uids, to, ContentId.random());
+    public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
+      return environment.mailboxes().move(from, uids, to, ContentId.random());
     }
   }
 
-  /** Which messages match? Answered by their UIDs. */
+  /** Searches a mailbox; the result is the matching UIDs. */
   record Search(SearchRequest request) implements ImapEffect<UidSet> {
     @Override
-    public CompletionStage<UidSet> run(ImapEnvironment surroundings) {
-      return surroundings.search(request);
+    public CompletionStage<UidSet> run(ImapEnvironment environment) {
+      return environment.search(request);
     }
   }
 
-  /** Which messages match, in which order? Answered by their sequence numbers. */
+  /** Searches and sorts; the result is the matching sequence numbers in order. */
   record Sort(SearchRequest request, List<SortKey> order) implements ImapEffect<List<Integer>> {
     public Sort {
       order = List.copyOf(order);
     }
 
     @Override
-    public CompletionStage<List<Integer>> run(ImapEnvironment surroundings) {
-      return surroundings.sort(request, order);
+    public CompletionStage<List<Integer>> run(ImapEnvironment environment) {
+      return environment.sort(request, order);
     }
   }
 
-  /** Which conversations do the messages make that match? */
+  /** Searches a mailbox and groups the matching messages into threads. */
   record Threads(SearchRequest request, ThreadAlgorithm algorithm)
       implements ImapEffect<List<ThreadNode>> {
     @Override
-    public CompletionStage<List<ThreadNode>> run(ImapEnvironment surroundings) {
-      return surroundings.thread(request, algorithm);
+    public CompletionStage<List<ThreadNode>> run(ImapEnvironment environment) {
+      return environment.thread(request, algorithm);
     }
   }
 
   /**
-   * Waits until events have told how the mailbox stood at a modseq or later, but not for ever.
-   * Answered by how it stands as far as they told.
+   * Waits until the session's view has reached a modseq, or a timeout passes. The result is the
+   * latest known view.
    */
   record AwaitView(long subscription, long modseq)
       implements ImapEffect<SelectedMailboxEvent.ViewUpdated> {
     @Override
-    public CompletionStage<SelectedMailboxEvent.ViewUpdated> run(ImapEnvironment surroundings) {
-      return surroundings.viewAt(subscription, modseq);
+    public CompletionStage<SelectedMailboxEvent.ViewUpdated> run(ImapEnvironment environment) {
+      return environment.viewAt(subscription, modseq);
     }
   }
 
-  /** Waits until the client has taken the reply with this ticket. */
+  /** Waits until the client has consumed the reply with this ticket. */
   record AwaitConsumed(long ticket) implements ImapEffect<FetchOutcome> {
     @Override
-    public CompletionStage<FetchOutcome> run(ImapEnvironment surroundings) {
-      return surroundings.awaitConsumed(ticket);
+    public CompletionStage<FetchOutcome> run(ImapEnvironment environment) {
+      return environment.awaitConsumed(ticket);
     }
   }
 
   /**
-   * What became of the responses to a FETCH.
+   * The outcome of sending the responses to a FETCH.
    *
-   * @param isBroken they failed, before their first byte
-   * @param isUndecodable some are not among them for the transfer encoding of a part
-   * @param missing sequence numbers of messages that are not among them for another reason
+   * @param isBroken whether the responses failed before their first byte
+   * @param isUndecodable whether some messages were omitted because of a part's transfer encoding
+   * @param missing the sequence numbers of messages omitted for another reason
    */
   record FetchOutcome(boolean isBroken, boolean isUndecodable, List<Integer> missing) {
     public FetchOutcome {
       missing = List.copyOf(missing);
     }
 
-    /** Whether the client has all that it asked for. */
+    /** Whether every requested response was sent. */
     boolean isComplete() {
       return !isBroken && !isUndecodable && missing.isEmpty();
     }

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  * connection.
  */
 public interface ImapEnvironment {
-  /** Is this the password? Then the login is the session's. */
+  /** Authenticates the credentials and, on success, ties the login to this session. */
   CompletionStage<ConnectionLogin> logIn(ClientCredentials credentials, InetAddress client);
 
   Folders folders();
@@ -42,12 +42,15 @@ public interface ImapEnvironment {
 
   CrossAccountCopy crossAccountCopy();
 
-  /** Makes the user's rights on a selected mailbox of another account the session's inputs. */
+  /**
+   * Watches the user's rights on a selected mailbox of another account; changes become session
+   * inputs.
+   */
   void watchRights(AccountId user, FolderAccess mailbox, long subscription);
 
   void stopWatchingRights();
 
-  /** Whether the connection is gone; thread-safe. */
+  /** Whether the connection has closed; thread-safe. */
   boolean isClosed();
 
   Quotas quotas();
@@ -69,31 +72,33 @@ public interface ImapEnvironment {
    */
   CompletionStage<OpenMailbox> open(MailboxId mailbox, Mailboxes.Access access, long subscription);
 
-  /** The messages of a mailbox that was opened without them are loaded now. */
+  /** Starts delivering the events of a mailbox whose messages were loaded after it was opened. */
   void follow(long subscription, OpenMailbox open);
 
   /**
-   * Starts a message, which is discarded if the connection ends before it is placed.
+   * Starts spooling a message, which is discarded if the connection ends before {@link #handOver}.
    *
-   * @param isBinary whether a NUL in it means something
+   * @param isBinary whether NUL octets in the message are significant
    */
   Spool.Writer startMessage(boolean isBinary);
 
-  /** The message is whole; whoever places it frees it. */
+  /** Transfers a complete message to the caller, who must store and free it. */
   void handOver(Spool.Writer message);
 
-  /** Searches; stops when the connection ends. */
+  /** Returns the UIDs of the matching messages; aborted when the connection ends. */
   CompletionStage<UidSet> search(SearchRequest request);
 
-  /** Searches and sorts: sequence numbers; stops when the connection ends. */
+  /**
+   * Returns the sorted sequence numbers of the matching messages; aborted when the connection ends.
+   */
   CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order);
 
-  /** Searches and makes conversations; stops when the connection ends. */
+  /** Groups the matching messages into threads; aborted when the connection ends. */
   CompletionStage<List<ThreadNode>> thread(SearchRequest request, ThreadAlgorithm algorithm);
 
-  /** How a mailbox stands once the events of a subscription got to a modseq, or time is up. */
+  /** Returns a subscription's view once it has reached a modseq, or the latest view on timeout. */
   CompletionStage<SelectedMailboxEvent.ViewUpdated> viewAt(long subscription, long modseq);
 
-  /** What became of the reply with a ticket. */
+  /** Returns the outcome of the reply with this ticket, once the client has consumed it. */
   CompletionStage<ImapEffect.FetchOutcome> awaitConsumed(long ticket);
 }

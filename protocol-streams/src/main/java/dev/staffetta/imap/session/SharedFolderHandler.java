@@ -22,18 +22,21 @@ import java.util.stream.Stream;
 final class SharedFolderHandler {
   private SharedFolderHandler() {}
 
-  /** Goes on one way if all names are in the user's own account, and the other way if not. */
+  /**
+   * Continues with {@code own} if all names are in the user's own account, and otherwise with
+   * {@code shared}.
+   */
   static void route(
-      ImapStepBuilder turn,
+      ImapStepBuilder step,
       Consumer<ImapStepBuilder> own,
       Continuation<ImapStepBuilder, VisibleFolders> shared,
       String... names) {
     if (Stream.of(names).noneMatch(OtherUsersNamespace::contains)) {
-      own.accept(turn);
+      own.accept(step);
       return;
     }
-    turn.ask(
-        ReadVisibleFolders.named(turn.account(), names),
+    step.ask(
+        ReadVisibleFolders.named(step.account(), names),
         (t, folders) -> {
           if (Stream.of(names).anyMatch(folders::isShared)) {
             shared.resume(t, folders);
@@ -44,30 +47,34 @@ final class SharedFolderHandler {
   }
 
   /** The refusal is the same whether or not the parent, or its account, exists. */
-  static void create(ImapStepBuilder turn, VisibleFolders folders, String name, boolean hasUse) {
-    Optional<Location> place = creatable(folders, name);
-    if (place.isEmpty()) {
-      refuseCreation(turn);
+  static void create(ImapStepBuilder step, VisibleFolders folders, String name, boolean hasUse) {
+    Optional<Location> location = creatable(folders, name);
+    if (location.isEmpty()) {
+      refuseCreation(step);
     } else if (hasUse) {
-      turn.no(ImapResponseCode.USEATTR, "Only its owner can give a mailbox a special use");
+      step.no(ImapResponseCode.USEATTR, "Only its owner can give a mailbox a special use");
     } else {
-      turn.ask(
-          new ImapEffect.CreateMailbox(place.get().owner(), place.get().name(), Optional.empty()),
+      step.ask(
+          new ImapEffect.CreateMailbox(
+              location.get().owner(), location.get().name(), Optional.empty()),
           (t, mailbox) -> MailboxManagementHandler.created(t, name, mailbox));
     }
   }
 
-  static void delete(ImapStepBuilder turn, VisibleFolders folders, String name) {
-    RightsCheck.require(turn, folders, name, Rights.DELETE_FOLDER)
+  static void delete(ImapStepBuilder step, VisibleFolders folders, String name) {
+    RightsCheck.require(step, folders, name, Rights.DELETE_FOLDER)
         .ifPresent(
             folder ->
-                turn.ask(
+                step.ask(
                     new DeleteById(folders.locate(name).orElseThrow().name(), folder.id()),
                     (t, done) -> MailboxManagementHandler.deleted(t, Optional.of(folder.id()))));
   }
 
-  /** Needs x on the folder and k on its new parent; its inferiors go with it (RFC 4314 4). */
-  static void rename(ImapStepBuilder turn, VisibleFolders folders, ImapCommand.Rename command) {
+  /**
+   * Renames a shared folder with its children, which needs x on the folder and k on its new parent
+   * (RFC 4314 4).
+   */
+  static void rename(ImapStepBuilder step, VisibleFolders folders, ImapCommand.Rename command) {
     Optional<Location> from = folders.locate(command.from());
     boolean isMovableParent =
         from.filter(
@@ -76,79 +83,84 @@ final class SharedFolderHandler {
                         && source.account().tree().folders().containsKey(source.name()))
             .isPresent();
     if (!isMovableParent
-        && RightsCheck.require(turn, folders, command.from(), Rights.DELETE_FOLDER).isEmpty()) {
+        && RightsCheck.require(step, folders, command.from(), Rights.DELETE_FOLDER).isEmpty()) {
       return;
     }
     Location source = from.orElseThrow();
     Optional<Location> target = creatable(folders, command.to());
     if (target.isEmpty()) {
-      refuseCreation(turn);
+      refuseCreation(step);
     } else if (!source.account().access().isOwn() && SharedFolderTrash.isInOwnTrash(target.get())) {
-      turn.ask(new SharedFolderTrash(source), (t, name) -> trashed(t, command, source, name));
+      step.ask(new SharedFolderTrash(source), (t, name) -> onTrashed(t, command, source, name));
     } else if (!target.get().owner().equals(source.owner())) {
-      turn.no(
+      step.no(
           ImapResponseCode.CANNOT,
           "A mailbox cannot be renamed into another account; move its messages instead");
     } else if (source.name().equals("INBOX")) {
-      // It would move the messages into a new mailbox, which has the rights of its parent.
-      turn.no(ImapResponseCode.CANNOT, "Only its owner can rename an INBOX");
+      // Renaming INBOX would move its messages into a new mailbox, which has the rights of its
+      // parent.
+      step.no(ImapResponseCode.CANNOT, "Only its owner can rename an INBOX");
     } else {
-      turn.ask(
+      step.ask(
           new ImapEffect.RenameMailbox(source.owner(), source.name(), target.get().name()),
           (t, done) -> MailboxManagementHandler.renamed(t, command));
     }
   }
 
-  private static void trashed(
-      ImapStepBuilder turn, ImapCommand.Rename command, Location source, Optional<String> name) {
+  private static void onTrashed(
+      ImapStepBuilder step, ImapCommand.Rename command, Location source, Optional<String> name) {
     if (name.isPresent()) {
-      String shown = OtherUsersNamespace.rootOf(source.owner()) + FolderTree.DELIMITER + name.get();
-      MailboxManagementHandler.renamed(turn, new ImapCommand.Rename(command.from(), shown));
+      String listedName =
+          OtherUsersNamespace.rootOf(source.owner()) + FolderTree.DELIMITER + name.get();
+      MailboxManagementHandler.renamed(step, new ImapCommand.Rename(command.from(), listedName));
       return;
     }
-    if (turn.state()
+    if (step.state()
         .selection()
         .map(SelectedMailbox::id)
         .filter(id -> source.account().tree().mailbox(source.name()).equals(Optional.of(id)))
         .isPresent()) {
-      turn.unselect();
+      step.unselect();
     }
-    turn.ok("RENAME completed");
+    step.ok("RENAME completed");
   }
 
-  /** A listed parent has no subscription of its own; clients subscribe to those too. */
-  static void subscribe(ImapStepBuilder turn, VisibleFolders folders, String name) {
+  /**
+   * Subscribes to a shared folder. Clients also subscribe to listed parents without a mailbox,
+   * which succeeds without effect.
+   */
+  static void subscribe(ImapStepBuilder step, VisibleFolders folders, String name) {
     Optional<FolderAccess> folder = folders.find(name).filter(FolderAccess::isVisible);
     if (folder.isPresent()) {
-      turn.ask(
-          new SetSubscription(turn.account(), folder.get().id(), true),
+      step.ask(
+          new SetSubscription(step.account(), folder.get().id(), true),
           (t, done) -> t.ok("SUBSCRIBE completed"));
     } else if (folders.tree().hasChildren(name)) {
-      turn.ok("SUBSCRIBE completed");
+      step.ok("SUBSCRIBE completed");
     } else {
-      turn.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
+      step.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
     }
   }
 
   /** Needs no rights; {@code then} drops the name from the account's own subscriptions. */
   static void unsubscribe(
-      ImapStepBuilder turn, VisibleFolders folders, String name, Consumer<ImapStepBuilder> then) {
+      ImapStepBuilder step, VisibleFolders folders, String name, Consumer<ImapStepBuilder> then) {
     Optional<FolderAccess> folder = folders.find(name).filter(FolderAccess::isVisible);
     if (folder.isPresent()) {
-      turn.ask(
-          new SetSubscription(turn.account(), folder.get().id(), false),
+      step.ask(
+          new SetSubscription(step.account(), folder.get().id(), false),
           (t, done) -> then.accept(t));
     } else {
-      then.accept(turn);
+      then.accept(step);
     }
   }
 
   private static Optional<Location> creatable(VisibleFolders folders, String name) {
-    return folders.locate(name).filter(place -> place.account().mayCreate(place.name()));
+    return folders.locate(name).filter(location -> location.account().mayCreate(location.name()));
   }
 
-  private static void refuseCreation(ImapStepBuilder turn) {
-    turn.no(ImapResponseCode.NOPERM, "Permission denied: this needs the right \"k\" on the parent");
+  private static void refuseCreation(ImapStepBuilder step) {
+    step.no(ImapResponseCode.NOPERM, "Permission denied: this needs the right \"k\" on the parent");
   }
 
   /** Deletes the very mailbox on which the rights were checked, even if it was just renamed. */

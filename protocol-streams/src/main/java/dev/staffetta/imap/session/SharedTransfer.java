@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * A COPY or MOVE into another account, or into a mailbox where not all flags may be set. It may
- * take long, so it stops when a right is lost or the connection is gone.
+ * take long, so it stops when a right is lost or the connection closes.
  *
- * @param selected the source as the session knows it
+ * @param selected the session's view of the source mailbox
  */
 record SharedTransfer(
     AccountId user, MailboxView selected, UidSet uids, FolderAccess to, boolean isMove)
