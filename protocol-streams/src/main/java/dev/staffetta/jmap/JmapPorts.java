@@ -43,7 +43,7 @@ public record JmapPorts(
     Sharing sharing,
     Materializer materializer,
     long recoveryEpoch) {
-  /** Ports over a store that was never rolled back. */
+  /** Creates the ports for a store that was never rolled back. */
   public JmapPorts(
       Accounts accounts,
       Folders folders,
@@ -80,7 +80,8 @@ public record JmapPorts(
   }
 
   /**
-   * The ports for a user in an account, whose mail and folders are limited to what is granted.
+   * Returns the ports for a user of an account, with mail and folders restricted to what is
+   * granted.
    *
    * @param tracksShareWith see {@link SharedEmailIndex}
    */

@@ -30,44 +30,49 @@ import java.util.function.Function;
  */
 final class EmailMove {
   /** A source mailbox, and the first mailbox that its emails are copied to. */
-  private record Route(long from, long to) {}
+  private record Route(long sourceMailbox, long targetMailbox) {}
 
-  private final JmapCallContext from;
-  private final JmapCallContext to;
-  private final PendingMoves pending;
-  private final long id = ThreadLocalRandom.current().nextLong();
-  private final Map<Route, SortedSet<Long>> uids = new HashMap<>();
-  private final Map<Route, CompletionStage<Set<Long>>> begun = new HashMap<>();
+  private final JmapCallContext sourceContext;
+  private final JmapCallContext targetContext;
+  private final PendingMoves pendingMoves;
+  private final long moveId = ThreadLocalRandom.current().nextLong();
+  private final Map<Route, SortedSet<Long>> uidsByRoute = new HashMap<>();
+  private final Map<Route, CompletionStage<Set<Long>>> begunRoutes = new HashMap<>();
   private final Set<ContentId> originals = new HashSet<>();
 
-  /** Whether a copy failed, and may have been stored all the same. */
-  private boolean isUncertain;
+  /** Whether a copy failed but may nevertheless have been stored. */
+  private boolean hasUncertainCopy;
 
-  EmailMove(JmapCallContext from, JmapCallContext to) {
-    this.from = from;
-    this.to = to;
-    this.pending =
-        new PendingMoves(from.ports().accountData(), from.ports().mailboxes(), Clock.systemUTC());
+  EmailMove(JmapCallContext sourceContext, JmapCallContext targetContext) {
+    this.sourceContext = sourceContext;
+    this.targetContext = targetContext;
+    this.pendingMoves =
+        new PendingMoves(
+            sourceContext.ports().accountData(),
+            sourceContext.ports().mailboxes(),
+            Clock.systemUTC());
   }
 
   /**
-   * Adds an email before any is copied.
+   * Adds an email to the move; call before any email is copied.
    *
    * @throws SetErrorException if the user may not destroy it
    */
   void add(Email original, long target) {
-    new EmailRights(from.access()).requireDestroy(original);
+    new EmailRights(sourceContext.access()).requireDestroy(original);
     originals.add(original.id());
-    for (MessageLocation place : original.places()) {
-      uids.computeIfAbsent(new Route(place.mailbox(), target), route -> new TreeSet<>())
-          .add(place.uid());
+    for (MessageLocation location : original.places()) {
+      uidsByRoute
+          .computeIfAbsent(new Route(location.mailbox(), target), route -> new TreeSet<>())
+          .add(location.uid());
     }
   }
 
   /**
-   * Saves the copy of an email, once its move is recorded.
+   * Saves the copy of an email once its move is recorded.
    *
-   * @param save is given the id that the copy must have; none if the email was not added
+   * @param save receives the id that the copy must have; empty if the email was not added to the
+   *     move
    */
   <T> CompletionStage<T> copy(
       Email original, long target, Function<Optional<ContentId>, CompletionStage<T>> save) {
@@ -75,29 +80,30 @@ final class EmailMove {
       return save.apply(Optional.empty());
     }
     CompletionStage<Void> recorded = CompletableFuture.completedStage(null);
-    for (MessageLocation place : original.places()) {
+    for (MessageLocation location : original.places()) {
       recorded =
           recorded
-              .thenCompose(before -> begin(new Route(place.mailbox(), target)))
+              .thenCompose(before -> begin(new Route(location.mailbox(), target)))
               .thenAccept(
                   alreadyMoved -> {
-                    if (alreadyMoved.contains(place.uid())) {
+                    if (alreadyMoved.contains(location.uid())) {
                       throw SetErrorException.notFound();
                     }
                   });
     }
     return recorded.thenCompose(
         done ->
-            save.apply(Optional.of(PendingMoves.idOfCopy(original.id(), id)))
-                .whenComplete((saved, failure) -> isUncertain |= failure != null));
+            save.apply(Optional.of(PendingMoves.idOfCopy(original.id(), moveId)))
+                .whenComplete((saved, failure) -> hasUncertainCopy |= failure != null));
   }
 
   /**
-   * Takes the response of the implicit {@code Email/set}, and forgets the move if nothing is left
-   * to complete. An original that is gone already, as in a slow call, is reported as destroyed.
+   * Handles the response of the implicit {@code Email/set}, and deletes the move record if nothing
+   * is left to complete. An original that is already gone, as can happen in a slow call, is
+   * reported as destroyed.
    */
   CompletionStage<Void> finish(ObjectNode response) {
-    boolean isComplete = !isUncertain;
+    boolean isComplete = !hasUncertainCopy;
     if (response.get("notDestroyed") instanceof ObjectNode refused) {
       for (Map.Entry<String, JsonNode> each : List.copyOf(refused.properties())) {
         String email = each.getKey();
@@ -117,19 +123,19 @@ final class EmailMove {
         response.putNull("notDestroyed");
       }
     }
-    return isComplete && !begun.isEmpty()
-        ? pending.end(from.account(), id)
+    return isComplete && !begunRoutes.isEmpty()
+        ? pendingMoves.end(sourceContext.account(), moveId)
         : CompletableFuture.completedStage(null);
   }
 
   private CompletionStage<Set<Long>> begin(Route route) {
-    return begun.computeIfAbsent(
+    return begunRoutes.computeIfAbsent(
         route,
         any ->
-            pending.begin(
-                id,
-                new MailboxId(from.account(), route.from()),
-                List.copyOf(uids.get(route)),
-                new MailboxId(to.account(), route.to())));
+            pendingMoves.begin(
+                moveId,
+                new MailboxId(sourceContext.account(), route.sourceMailbox()),
+                List.copyOf(uidsByRoute.get(route)),
+                new MailboxId(targetContext.account(), route.targetMailbox())));
   }
 }

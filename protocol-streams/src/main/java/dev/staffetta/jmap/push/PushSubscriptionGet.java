@@ -24,8 +24,8 @@ public final class PushSubscriptionGet implements JmapMethod {
   private static final List<String> PROPERTIES =
       List.of("id", "deviceClientId", "verificationCode", "expires", "types");
 
-  /** They would let others send to the device. */
-  private static final Set<String> SECRET = Set.of("url", "keys");
+  /** Properties that are never returned, because they would let others push to the device. */
+  private static final Set<String> SECRET_PROPERTIES = Set.of("url", "keys");
 
   @Override
   public String name() {
@@ -41,7 +41,7 @@ public final class PushSubscriptionGet implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     if (arguments.optionalStrings("properties").orElse(List.of()).stream()
-        .anyMatch(SECRET::contains)) {
+        .anyMatch(SECRET_PROPERTIES::contains)) {
       throw new JmapMethodException("forbidden", "url and keys cannot be read back");
     }
     GetArguments call =
@@ -64,7 +64,7 @@ public final class PushSubscriptionGet implements JmapMethod {
             });
   }
 
-  /** The same arguments, for what reads those of accounts. */
+  /** Adds the user's {@code accountId}, which the standard argument parsers require. */
   static MethodArguments withAccountId(MethodArguments arguments, JmapCallContext context) {
     return new MethodArguments(arguments.json().deepCopy().put("accountId", context.accountId()));
   }

@@ -38,16 +38,20 @@ import java.util.stream.StreamSupport;
  * third parties.
  */
 public final class PushSubscriptionSet implements JmapMethod {
-  /** A client renews its subscription, or it was lost with the device (RFC 8620 7.2). */
+  /**
+   * A subscription expires unless the client renews it, since the device may be lost (RFC 8620
+   * 7.2).
+   */
   private static final Duration MAX_LIFETIME = Duration.ofDays(7);
 
   private static final int MAX_URL_LENGTH = 2000;
-  private static final Set<String> CREATED =
+  private static final Set<String> CREATE_PROPERTIES =
       Set.of("deviceClientId", "url", "keys", "expires", "types", "verificationCode");
-  private static final Set<String> CHANGED = Set.of("verificationCode", "expires", "types");
+  private static final Set<String> UPDATE_PROPERTIES =
+      Set.of("verificationCode", "expires", "types");
 
-  /** What a client has of one. */
-  private static final Set<String> KNOWN =
+  /** The properties of a subscription that a client knows. */
+  private static final Set<String> CLIENT_PROPERTIES =
       Set.of("id", "deviceClientId", "url", "keys", "expires", "types", "verificationCode");
 
   @Override
@@ -79,10 +83,11 @@ public final class PushSubscriptionSet implements JmapMethod {
             call.create().isEmpty() ? Optional.empty() : Optional.of(now),
             all -> {
               all.removeExpired(now);
-              // Made anew when somebody else was quicker.
+              // Created inside the callback, which runs again after a concurrent change.
               SetResponse response = new SetResponse(context);
               call.create()
-                  .forEach((id, wanted) -> create(id, wanted, credential, all, now, response));
+                  .forEach(
+                      (id, properties) -> create(id, properties, credential, all, now, response));
               call.update()
                   .forEach((id, patch) -> update(id, patch, credential, all, now, response));
               for (String id : call.destroy()) {
@@ -105,42 +110,44 @@ public final class PushSubscriptionSet implements JmapMethod {
 
   private static void create(
       String creationId,
-      ObjectNode wanted,
+      ObjectNode properties,
       String credential,
       PushSubscriptions all,
       Instant now,
       SetResponse response) {
-    Optional<SetError> fault =
+    Optional<SetError> error =
         all.byId().size() >= PushSubscriptions.MAX_SUBSCRIPTIONS
             ? Optional.of(
                 new SetError(
                     "rateLimit", "at most " + PushSubscriptions.MAX_SUBSCRIPTIONS + " devices"))
-            : unknown(wanted, CREATED).or(() -> fault(wanted)).or(() -> faultOfChange(wanted));
-    if (fault.isPresent()) {
-      response.notCreated(creationId, fault.get());
+            : checkProperties(properties, CREATE_PROPERTIES)
+                .or(() -> validateCreation(properties))
+                .or(() -> validateUpdate(properties));
+    if (error.isPresent()) {
+      response.notCreated(creationId, error.get());
       return;
     }
     byte[] code = new byte[16];
     new SecureRandom().nextBytes(code);
     String id = "P" + ContentId.random();
     ObjectNode subscription =
-        wanted
+        properties
             .deepCopy()
             .put("id", id)
             .put(PushSubscriptions.CREDENTIAL, credential)
             .put("code", HexFormat.of().formatHex(code))
-            .put("expires", expires(wanted, now).toString());
+            .put("expires", expires(properties, now).toString());
     subscription.putNull("verificationCode");
-    ObjectNode told = JmapJson.object().put("id", id);
-    told.put("expires", subscription.path("expires").asText());
+    ObjectNode serverSet = JmapJson.object().put("id", id);
+    serverSet.put("expires", subscription.path("expires").asText());
     if (!subscription.has("types")) {
       subscription.putNull("types");
     }
     all.byId().set(id, subscription);
     Stream.of("keys", "types", "verificationCode")
-        .filter(name -> !wanted.has(name))
-        .forEach(told::putNull);
-    response.created(creationId, told);
+        .filter(name -> !properties.has(name))
+        .forEach(serverSet::putNull);
+    response.created(creationId, serverSet);
   }
 
   private static void update(
@@ -150,27 +157,30 @@ public final class PushSubscriptionSet implements JmapMethod {
       PushSubscriptions all,
       Instant now,
       SetResponse response) {
-    Optional<ObjectNode> there =
+    Optional<ObjectNode> existing =
         all.find(id, now).filter(found -> PushSubscriptions.belongsTo(found, credential));
     ObjectNode patch =
         PatchObject.withoutUnchanged(
-            there.map(is -> is.deepCopy().retain(KNOWN)).orElseGet(JmapJson::object), given);
-    Optional<SetError> fault =
-        there.isEmpty()
+            existing
+                .map(current -> current.deepCopy().retain(CLIENT_PROPERTIES))
+                .orElseGet(JmapJson::object),
+            given);
+    Optional<SetError> error =
+        existing.isEmpty()
             ? Optional.of(SetError.notFound())
-            : unknown(patch, CHANGED).or(() -> faultOfChange(patch));
-    if (fault.isEmpty()
+            : checkProperties(patch, UPDATE_PROPERTIES).or(() -> validateUpdate(patch));
+    if (error.isEmpty()
         && patch.has("verificationCode")
-        && !patch.get("verificationCode").equals(there.get().get("code"))) {
-      fault =
+        && !patch.get("verificationCode").equals(existing.get().get("code"))) {
+      error =
           Optional.of(
               SetError.invalidProperties("wrong verification code", List.of("verificationCode")));
     }
-    if (fault.isPresent()) {
-      response.notUpdated(id, fault.get());
+    if (error.isPresent()) {
+      response.notUpdated(id, error.get());
       return;
     }
-    ObjectNode subscription = there.get();
+    ObjectNode subscription = existing.get();
     subscription.setAll(patch);
     if (patch.has("expires")) {
       String expires = expires(patch, now).toString();
@@ -181,7 +191,7 @@ public final class PushSubscriptionSet implements JmapMethod {
     }
   }
 
-  private static Optional<SetError> unknown(ObjectNode object, Set<String> known) {
+  private static Optional<SetError> checkProperties(ObjectNode object, Set<String> known) {
     List<String> others =
         object.properties().stream()
             .map(Map.Entry::getKey)
@@ -192,19 +202,19 @@ public final class PushSubscriptionSet implements JmapMethod {
         : Optional.of(SetError.invalidProperties("this property cannot be set", others));
   }
 
-  private static Optional<SetError> fault(ObjectNode wanted) {
-    if (wanted.path("deviceClientId").asText().isEmpty()) {
+  private static Optional<SetError> validateCreation(ObjectNode properties) {
+    if (properties.path("deviceClientId").asText().isEmpty()) {
       return invalid("required property is missing", "deviceClientId");
     }
-    if (!isHttps(wanted.path("url").asText())) {
+    if (!isHttps(properties.path("url").asText())) {
       return invalid("the URL must begin with https:// and include a host", "url");
     }
-    if (wanted.hasNonNull("verificationCode")) {
+    if (properties.hasNonNull("verificationCode")) {
       return invalid(
           "cannot be set on creation: the server first sends the code to the URL",
           "verificationCode");
     }
-    JsonNode keys = wanted.path("keys");
+    JsonNode keys = properties.path("keys");
     if (!keys.isMissingNode() && !keys.isNull()) {
       try {
         if (!PushEncryption.areValidKeys(
@@ -219,7 +229,7 @@ public final class PushSubscriptionSet implements JmapMethod {
     return Optional.empty();
   }
 
-  /** As clients write them: URL-safe, with or without padding. */
+  /** Decodes URL-safe Base64, with or without padding. */
   public static byte[] decodeBase64Url(String text) {
     return Base64.getUrlDecoder().decode(CharMatcher.is('=').trimTrailingFrom(text));
   }
@@ -236,7 +246,7 @@ public final class PushSubscriptionSet implements JmapMethod {
     }
   }
 
-  private static Optional<SetError> faultOfChange(ObjectNode patch) {
+  private static Optional<SetError> validateUpdate(ObjectNode patch) {
     JsonNode types = patch.path("types");
     boolean isList =
         types.isArray()
@@ -252,18 +262,18 @@ public final class PushSubscriptionSet implements JmapMethod {
     }
   }
 
-  /** As the client wishes, but no longer than is good. */
+  /** The expiry time that the client requested, capped at the maximum lifetime. */
   private static Instant expires(ObjectNode object, Instant now) {
     Instant latest = now.plus(MAX_LIFETIME);
-    JsonNode wish = object.path("expires");
-    if (!wish.isTextual()) {
+    JsonNode requested = object.path("expires");
+    if (!requested.isTextual()) {
       return latest;
     }
-    Instant wished = Instant.parse(wish.textValue());
-    return wished.isBefore(latest) ? wished : latest;
+    Instant requestedTime = Instant.parse(requested.textValue());
+    return requestedTime.isBefore(latest) ? requestedTime : latest;
   }
 
-  private static Optional<SetError> invalid(String why, String property) {
-    return Optional.of(SetError.invalidProperties(why, List.of(property)));
+  private static Optional<SetError> invalid(String description, String property) {
+    return Optional.of(SetError.invalidProperties(description, List.of(property)));
   }
 }

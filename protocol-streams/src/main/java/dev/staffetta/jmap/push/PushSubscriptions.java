@@ -44,13 +44,20 @@ public record PushSubscriptions(ObjectNode byId) {
 
   static final int MAX_SUBSCRIPTIONS = 20;
 
-  /** Missing in subscriptions of release 6960ab24, which belong to any credential. */
+  /**
+   * The property that holds the credential id. It is missing in subscriptions from release
+   * 6960ab24, which belong to any credential.
+   */
   static final String CREDENTIAL = "credential";
 
-  /** Destroys those of an account whose credential is no longer valid; returns the others. */
+  /**
+   * Destroys an account's subscriptions whose credential is no longer valid, and returns the
+   * others.
+   */
   public static CompletionStage<PushSubscriptions> withoutRevoked(
       AccountId account, JmapPorts ports) {
-    // Credentials are read second, so that they include that of every subscription read.
+    // Read the credentials after the subscriptions, so that they cover every subscription that was
+    // read.
     return ports
         .accountData()
         .read(account, CODEC)
@@ -80,7 +87,7 @@ public record PushSubscriptions(ObjectNode byId) {
             .thenApply(done -> new PushSubscriptions(byId.deepCopy().remove(revoked)));
   }
 
-  /** Whether a client that logged in by this credential may see and change it. */
+  /** Whether a client that logged in with this credential may see and change the subscription. */
   static boolean belongsTo(JsonNode subscription, String credential) {
     return !subscription.has(CREDENTIAL)
         || subscription.get(CREDENTIAL).asText().equals(credential);
@@ -96,12 +103,11 @@ public record PushSubscriptions(ObjectNode byId) {
         account, CODEC, all -> new Change<>(Optional.of(all), due, change.apply(all)));
   }
 
-  /** One of them; empty: there is no such one, or it is over. */
+  /** Looks up a subscription; empty if it does not exist or has expired. */
   public Optional<ObjectNode> find(String id, Instant now) {
     return Optional.ofNullable((ObjectNode) byId.get(id)).filter(each -> isValid(each, now));
   }
 
-  /** Takes out what is over. */
   public void removeExpired(Instant now) {
     byId.properties().removeIf(each -> !isValid((ObjectNode) each.getValue(), now));
   }
@@ -110,12 +116,12 @@ public record PushSubscriptions(ObjectNode byId) {
     return Instant.parse(subscription.path("expires").asText()).isAfter(now);
   }
 
-  /** Whether its client has shown that it gets what is sent there. */
+  /** Whether the client has returned the verification code that was pushed to the URL. */
   public static boolean isVerified(ObjectNode subscription) {
     return subscription.path("verificationCode").equals(subscription.path("code"));
   }
 
-  /** Whether it wants to hear of a type. */
+  /** Whether a subscription covers a data type. */
   public static boolean wants(ObjectNode subscription, String type) {
     JsonNode types = subscription.path("types");
     if (!types.isArray()) {
@@ -129,7 +135,7 @@ public record PushSubscriptions(ObjectNode byId) {
     return false;
   }
 
-  /** All, by their ids. */
+  /** All subscriptions by id. */
   public Map<String, JsonNode> all() {
     Map<String, JsonNode> all = new LinkedHashMap<>();
     byId.properties().forEach(each -> all.put(each.getKey(), each.getValue()));

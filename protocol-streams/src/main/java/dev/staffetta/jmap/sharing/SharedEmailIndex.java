@@ -78,8 +78,9 @@ public record SharedEmailIndex(
   }
 
   @Override
-  public CompletionStage<FolderChanges> folderChanges(AccountId owner, String since, int most) {
-    return visibleFolders(owner).thenApply(folders -> folders.changesSince(since, most));
+  public CompletionStage<FolderChanges> folderChanges(
+      AccountId owner, String since, int maxChanges) {
+    return visibleFolders(owner).thenApply(folders -> folders.changesSince(since, maxChanges));
   }
 
   private CompletionStage<MailboxStateCodec> visibleFolders(AccountId owner) {
@@ -92,14 +93,14 @@ public record SharedEmailIndex(
                       ? all.thenApply(FolderList::folders)
                       : all.thenCombine(
                           SharedSubscriptions.read(accountData, user),
-                          (list, own) -> visible(list, shares, own));
+                          (list, subscriptions) -> visible(list, shares, subscriptions));
               return visible.thenApply(
                   folders -> new MailboxStateCodec(folders, shares.fingerprints(folders)));
             });
   }
 
   private static List<Folder> visible(
-      FolderList all, MailboxShares shares, SharedSubscriptions own) {
+      FolderList all, MailboxShares shares, SharedSubscriptions subscriptions) {
     List<Folder> visible =
         all.folders().stream()
             .filter(folder -> shares.rightsOn(folder).has(Rights.LOOKUP))
@@ -114,7 +115,7 @@ public record SharedEmailIndex(
                     names.shown(folder.name()).orElseThrow(),
                     folder.use(),
                     folder.sortOrder(),
-                    own.isSubscribed(
+                    subscriptions.isSubscribed(
                         shares.access(), new MailboxId(shares.access().owner(), folder.id())),
                     folder.counts()))
         .sorted(Comparator.comparing(Folder::name))
@@ -132,13 +133,14 @@ public record SharedEmailIndex(
   }
 
   @Override
-  public CompletionStage<EmailChangeList> changes(AccountId owner, String since, int most) {
-    return readable(owner).thenCompose(index -> index.changes(owner, since, most));
+  public CompletionStage<EmailChangeList> changes(AccountId owner, String since, int maxChanges) {
+    return readable(owner).thenCompose(index -> index.changes(owner, since, maxChanges));
   }
 
   @Override
-  public CompletionStage<ThreadChanges> threadChanges(AccountId owner, String since, int most) {
-    return readable(owner).thenCompose(index -> index.threadChanges(owner, since, most));
+  public CompletionStage<ThreadChanges> threadChanges(
+      AccountId owner, String since, int maxChanges) {
+    return readable(owner).thenCompose(index -> index.threadChanges(owner, since, maxChanges));
   }
 
   @Override
@@ -149,8 +151,13 @@ public record SharedEmailIndex(
 
   @Override
   public CompletionStage<QueryDelta> findChanges(
-      AccountId owner, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
-    return readable(owner).thenCompose(index -> index.findChanges(owner, query, since, upTo, most));
+      AccountId owner,
+      EmailSearchQuery query,
+      String since,
+      Optional<ContentId> upTo,
+      int maxChanges) {
+    return readable(owner)
+        .thenCompose(index -> index.findChanges(owner, query, since, upTo, maxChanges));
   }
 
   @Override

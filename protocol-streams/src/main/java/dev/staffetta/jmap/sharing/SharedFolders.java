@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 public record SharedFolders(
     Folders folders, AccountDataStore accountData, Sharing sharing, AccountId user)
     implements Folders {
-  /** The owner's tree and the user's rights at one moment. */
+  /** A snapshot of the owner's tree and the user's rights. */
   private record View(FolderTree tree, Access access, VisibleFolderNames names) {
     static View of(FolderTree tree, Access access) {
       Set<String> visible =
@@ -44,7 +44,10 @@ public record SharedFolders(
       return tree.mailbox(real).map(access::rightsOn).orElseGet(access::accountRights);
     }
 
-    /** The real name of a folder on which the user has these rights; empty names the top level. */
+    /**
+     * Checks the user's rights on a folder and returns its real name. An empty name means the top
+     * level.
+     */
     String require(String shown, Rights needed, String action) {
       String real =
           shown.isEmpty()
@@ -59,7 +62,7 @@ public record SharedFolders(
       return real;
     }
 
-    /** The real name for a folder that is to appear under this name. */
+    /** Checks that a folder may be created under this visible name, and returns its real name. */
     String requireNew(String shown) {
       String parent =
           require(VisibleFolderNames.parent(shown), Rights.CREATE, "create a mailbox there");
@@ -70,23 +73,24 @@ public record SharedFolders(
       return require(shown, Rights.DELETE_FOLDER, "change this mailbox");
     }
 
-    /** A role may be taken from any other folder, so it needs rights on all of them. */
+    /** Assigning a role may take it from any other folder, so it requires rights on all of them. */
     void requireRoleChange() {
       require("", Rights.DELETE_FOLDER, "change the roles of this account's mailboxes");
     }
   }
 
-  private <T> CompletionStage<T> with(AccountId owner, Function<View, CompletionStage<T>> action) {
+  private <T> CompletionStage<T> withView(
+      AccountId owner, Function<View, CompletionStage<T>> action) {
     return folders
         .tree(owner)
         .thenCombine(sharing.access(user, owner), View::of)
         .thenCompose(action);
   }
 
-  /** Without subscriptions, which {@link SharedEmailIndex#folders} has. */
+  /** The visible tree, without subscriptions; {@link SharedEmailIndex#folders} provides those. */
   @Override
   public CompletionStage<FolderTree> tree(AccountId owner) {
-    return with(
+    return withView(
         owner,
         view -> {
           SortedMap<String, FolderTree.Folder> shown = new TreeMap<>();
@@ -101,7 +105,7 @@ public record SharedFolders(
 
   @Override
   public CompletionStage<MailboxId> create(AccountId owner, String name, Optional<SpecialUse> use) {
-    return with(
+    return withView(
         owner,
         view -> {
           use.ifPresent(role -> view.requireRoleChange());
@@ -111,13 +115,13 @@ public record SharedFolders(
 
   @Override
   public CompletionStage<Void> delete(AccountId owner, String name) {
-    return with(owner, view -> folders.delete(owner, view.requireRenamable(name)));
+    return withView(owner, view -> folders.delete(owner, view.requireRenamable(name)));
   }
 
   @Override
   public CompletionStage<Boolean> destroy(
       AccountId owner, String name, Optional<MailboxId> mailbox, boolean withMessages) {
-    return with(
+    return withView(
         owner,
         view -> {
           String real = view.require(name, Rights.DELETE_FOLDER, "delete this mailbox");
@@ -130,7 +134,7 @@ public record SharedFolders(
 
   @Override
   public CompletionStage<Void> rename(AccountId owner, String from, String to) {
-    return with(
+    return withView(
         owner,
         view -> {
           String source = view.requireRenamable(from);
@@ -145,7 +149,7 @@ public record SharedFolders(
 
   @Override
   public CompletionStage<Void> swapNames(AccountId owner, String one, String other) {
-    return with(
+    return withView(
         owner,
         view -> {
           String first = view.requireRenamable(one);
@@ -160,7 +164,7 @@ public record SharedFolders(
   @Override
   public CompletionStage<Void> setUseAndSortOrder(
       AccountId owner, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
-    return with(
+    return withView(
         owner,
         view -> {
           String real = view.requireRenamable(name);
@@ -182,7 +186,7 @@ public record SharedFolders(
   }
 
   private CompletionStage<Void> setSubscribed(AccountId owner, String name, boolean isSubscribed) {
-    return with(
+    return withView(
         owner,
         view -> {
           MailboxId mailbox =

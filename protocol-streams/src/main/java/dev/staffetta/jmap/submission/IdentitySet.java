@@ -26,7 +26,8 @@ import java.util.stream.StreamSupport;
 
 /** {@code Identity/set} (RFC 8621 6.3). */
 final class IdentitySet implements JmapMethod {
-  private static final List<String> TEXTS = List.of("name", "textSignature", "htmlSignature");
+  private static final List<String> STRING_PROPERTIES =
+      List.of("name", "textSignature", "htmlSignature");
 
   @Override
   public String name() {
@@ -69,10 +70,10 @@ final class IdentitySet implements JmapMethod {
 
   private static CompletionStage<Void> create(
       String creationId, ObjectNode wanted, SetResponse response, JmapCallContext context) {
-    Consumer<SetError> refuse = error -> response.notCreated(creationId, error);
+    Consumer<SetError> onError = error -> response.notCreated(creationId, error);
     Optional<MailAddress> address = DirectSubmission.address(wanted.path("email").asText());
     if (address.isEmpty()) {
-      refuse.accept(SetError.invalidProperties("email must be an address", List.of("email")));
+      onError.accept(SetError.invalidProperties("email must be an address", List.of("email")));
       return CompletableFuture.completedStage(null);
     }
     return context
@@ -82,7 +83,7 @@ final class IdentitySet implements JmapMethod {
         .thenCompose(
             mayUse -> {
               if (!mayUse) {
-                refuse.accept(
+                onError.accept(
                     new SetError(
                         "forbiddenFrom", "you are not allowed to send as " + address.get()));
                 return CompletableFuture.completedStage(null);
@@ -92,16 +93,17 @@ final class IdentitySet implements JmapMethod {
                   SenderIdentities.newIdentity(id, address.get().toString(), true);
               identity.setAll(wanted);
               withDefaults(identity);
-              Optional<SetError> fault = fault(identity, wanted);
-              if (fault.isPresent()) {
-                refuse.accept(fault.get());
+              Optional<SetError> problem = validate(identity, wanted);
+              if (problem.isPresent()) {
+                onError.accept(problem.get());
                 return CompletableFuture.completedStage(null);
               }
               return store(context, id, Optional.of(identity))
-                  .thenAccept(done -> response.created(creationId, unknown(identity, wanted)))
+                  .thenAccept(
+                      done -> response.created(creationId, serverSetProperties(identity, wanted)))
                   .exceptionally(
                       failure -> {
-                        refuse.accept(SetError.of(failure));
+                        onError.accept(SetError.of(failure));
                         return null;
                       });
             });
@@ -114,25 +116,26 @@ final class IdentitySet implements JmapMethod {
       SetResponse response,
       JmapCallContext context) {
     Optional<ObjectNode> old = Optional.ofNullable(before.all().get(id));
-    Optional<SetError> fault;
+    Optional<SetError> problem;
     ObjectNode identity = JmapJson.object();
     try {
       ObjectNode changes = PatchObject.withoutUnchanged(old.orElseGet(JmapJson::object), patch);
-      identity = old.map(there -> PatchObject.apply(there, changes)).orElseGet(JmapJson::object);
+      identity =
+          old.map(existing -> PatchObject.apply(existing, changes)).orElseGet(JmapJson::object);
       withDefaults(identity);
-      fault =
+      problem =
           old.isEmpty()
               ? Optional.of(SetError.notFound())
               : !identity.path("email").equals(old.get().path("email"))
                   ? Optional.of(
                       SetError.invalidProperties(
                           "this property cannot be changed", List.of("email")))
-                  : fault(identity, changes);
+                  : validate(identity, changes);
     } catch (PatchObject.InvalidPatchException e) {
-      fault = Optional.of(e.error());
+      problem = Optional.of(e.error());
     }
-    if (fault.isPresent()) {
-      response.notUpdated(id, fault.get());
+    if (problem.isPresent()) {
+      response.notUpdated(id, problem.get());
       return CompletableFuture.completedStage(null);
     }
     return store(context, id, Optional.of(identity))
@@ -146,11 +149,11 @@ final class IdentitySet implements JmapMethod {
 
   private static CompletionStage<Void> destroy(
       String id, SenderIdentities before, SetResponse response, JmapCallContext context) {
-    Optional<ObjectNode> there = Optional.ofNullable(before.all().get(id));
-    if (there.isEmpty() || !there.get().path("mayDelete").asBoolean()) {
+    Optional<ObjectNode> existing = Optional.ofNullable(before.all().get(id));
+    if (existing.isEmpty() || !existing.get().path("mayDelete").asBoolean()) {
       response.notDestroyed(
           id,
-          there.isEmpty()
+          existing.isEmpty()
               ? SetError.notFound()
               : new SetError(
                   "forbidden",
@@ -166,57 +169,58 @@ final class IdentitySet implements JmapMethod {
             });
   }
 
-  /** RFC 8620 5.3: null stands for the default, which is no text (RFC 8621 6). */
+  /** RFC 8620 5.3: null means the default, which is an empty string (RFC 8621 6). */
   private static void withDefaults(ObjectNode identity) {
-    for (String name : TEXTS) {
+    for (String name : STRING_PROPERTIES) {
       if (identity.path(name).isNull()) {
         identity.put(name, "");
       }
     }
   }
 
-  /** What the client did not say, or otherwise (RFC 8620 5.3, created). */
-  private static ObjectNode unknown(ObjectNode identity, ObjectNode said) {
-    ObjectNode unknown = identity.deepCopy();
-    said.properties().stream()
+  /** The properties that the client omitted or that the server changed (RFC 8620 5.3, created). */
+  private static ObjectNode serverSetProperties(ObjectNode identity, ObjectNode clientProperties) {
+    ObjectNode serverSet = identity.deepCopy();
+    clientProperties.properties().stream()
         .filter(each -> each.getValue().equals(identity.get(each.getKey())))
-        .forEach(each -> unknown.remove(each.getKey()));
-    return unknown;
+        .forEach(each -> serverSet.remove(each.getKey()));
+    return serverSet;
   }
 
-  private static boolean isPeople(JsonNode people) {
-    return people.isArray()
-        && StreamSupport.stream(people.spliterator(), false)
-            .allMatch(one -> one.path("email").isTextual());
+  private static boolean isAddressList(JsonNode addresses) {
+    return addresses.isArray()
+        && StreamSupport.stream(addresses.spliterator(), false)
+            .allMatch(value -> value.path("email").isTextual());
   }
 
-  /** What of it is of a wrong type, or is not the client's to say. */
-  private static Optional<SetError> fault(ObjectNode identity, ObjectNode said) {
-    List<String> wrong = new ArrayList<>();
-    for (String name : TEXTS) {
+  /** The error for properties that have the wrong type or that the client may not set. */
+  private static Optional<SetError> validate(ObjectNode identity, ObjectNode clientProperties) {
+    List<String> invalid = new ArrayList<>();
+    for (String name : STRING_PROPERTIES) {
       if (!identity.path(name).isTextual()) {
-        wrong.add(name);
+        invalid.add(name);
       }
     }
     for (String name : List.of("replyTo", "bcc")) {
-      JsonNode people = identity.path(name);
-      if (!people.isNull() && !isPeople(people)) {
-        wrong.add(name);
+      JsonNode addresses = identity.path(name);
+      if (!addresses.isNull() && !isAddressList(addresses)) {
+        invalid.add(name);
       }
     }
-    said.fieldNames()
+    clientProperties
+        .fieldNames()
         .forEachRemaining(
             name -> {
               if (!SenderIdentities.PROPERTIES.contains(name.replaceFirst("/.*", ""))
                   || name.equals("id")
                   || name.equals("mayDelete")) {
-                wrong.add(name);
+                invalid.add(name);
               }
             });
-    return wrong.isEmpty()
+    return invalid.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            SetError.invalidProperties("this property cannot be set to this value", wrong));
+            SetError.invalidProperties("this property cannot be set to this value", invalid));
   }
 
   private static CompletionStage<Void> store(
@@ -228,7 +232,7 @@ final class IdentitySet implements JmapMethod {
             context.account(),
             SenderIdentities.CODEC,
             all -> {
-              identity.ifPresentOrElse(one -> all.set(id, one), () -> all.remove(id));
+              identity.ifPresentOrElse(value -> all.set(id, value), () -> all.remove(id));
               return all;
             });
   }

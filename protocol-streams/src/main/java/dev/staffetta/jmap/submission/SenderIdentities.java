@@ -51,7 +51,7 @@ record SenderIdentities(Map<String, ObjectNode> all) {
                   .orElseGet(JmapJson::object),
           all -> Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all))));
 
-  /** All there are now, the account's own first. */
+  /** The current identities for a call, the account's own address first. */
   static CompletionStage<SenderIdentities> of(JmapCallContext context) {
     return context.access().isOwn()
         ? of(context.account(), context.ports())
@@ -59,8 +59,8 @@ record SenderIdentities(Map<String, ObjectNode> all) {
   }
 
   /**
-   * As the account's own user sees them. A team that they may send as but only read has an identity
-   * here, because they cannot save a draft in its account.
+   * The identities as the account's own user sees them. A team that they may send as but only read
+   * has an identity here, because they cannot save a draft in its account.
    */
   static CompletionStage<SenderIdentities> of(AccountId account, JmapPorts ports) {
     CompletionStage<List<MailAddress>> teams =
@@ -96,7 +96,9 @@ record SenderIdentities(Map<String, ObjectNode> all) {
             (addresses, stored) -> of(account, addresses, stored));
   }
 
-  /** The account's address, and the aliases that lead to it, also through other aliases. */
+  /**
+   * The account's address and the aliases that resolve to it, directly or through other aliases.
+   */
   private static List<String> addresses(AccountId account, List<Alias> aliases) {
     ListMultimap<String, Alias> byTarget = ArrayListMultimap.create();
     for (Alias alias : aliases) {
@@ -120,17 +122,17 @@ record SenderIdentities(Map<String, ObjectNode> all) {
     return AccountId.fold(address.localPart()) + "@" + address.domain();
   }
 
-  private static SenderIdentities of(AccountId account, List<String> addresses, ObjectNode set) {
+  private static SenderIdentities of(AccountId account, List<String> addresses, ObjectNode stored) {
     Map<String, ObjectNode> all = new LinkedHashMap<>();
     for (String address : addresses) {
       String id = idOf(account, address);
       ObjectNode identity = newIdentity(id, address, false);
-      if (set.get(id) instanceof ObjectNode changed) {
+      if (stored.get(id) instanceof ObjectNode changed) {
         identity.setAll(changed);
       }
       all.put(id, identity);
     }
-    for (Map.Entry<String, JsonNode> each : set.properties()) {
+    for (Map.Entry<String, JsonNode> each : stored.properties()) {
       if (each.getValue().path("mayDelete").asBoolean()) {
         all.put(each.getKey(), (ObjectNode) each.getValue());
       }
@@ -138,7 +140,10 @@ record SenderIdentities(Map<String, ObjectNode> all) {
     return new SenderIdentities(all);
   }
 
-  /** The account's own identity is named by its key, so its name and signature survive a rename. */
+  /**
+   * The id of the account's own identity derives from its key, so that its name and signature
+   * survive a rename.
+   */
   private static String idOf(AccountId account, String address) {
     if (address.equals(account.address())) {
       return hashedId(account.key());
@@ -151,14 +156,14 @@ record SenderIdentities(Map<String, ObjectNode> all) {
         + Hashing.sha256().hashString(address, StandardCharsets.UTF_8).toString().substring(0, 16);
   }
 
-  /** One of which nothing is set yet. */
+  /** A new identity with default values. */
   static ObjectNode newIdentity(String id, String address, boolean mayDelete) {
     ObjectNode identity = JmapJson.object().put("id", id).put("name", "").put("email", address);
     identity.putNull("replyTo").putNull("bcc");
     return identity.put("textSignature", "").put("htmlSignature", "").put("mayDelete", mayDelete);
   }
 
-  /** Changes when any of them does. */
+  /** The state string, which changes when any identity does. */
   String state() {
     return IdentityStateToken.of(all).text();
   }

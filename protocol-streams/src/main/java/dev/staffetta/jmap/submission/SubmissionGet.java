@@ -42,7 +42,7 @@ final class SubmissionGet implements JmapMethod {
         .thenApply(log -> JmapMethodResult.of(call.response(context, log.state(), log.all())));
   }
 
-  /** As it is now. */
+  /** Loads the account's current submission log. */
   static CompletionStage<SubmissionLog> log(JmapCallContext context) {
     return context.ports().accountData().read(context.account(), SubmissionLog.CODEC);
   }

@@ -27,10 +27,10 @@ final class SubmissionLog {
           SubmissionLog::decode,
           log -> Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(log.json))));
 
-  /** Entries that are sent, and ids of those that are gone. */
+  /** The maximum number of non-pending entries kept, and of removed ids kept. */
   private static final int MAX_RETAINED = 200;
 
-  /** Mails that wait at a time. */
+  /** The maximum number of pending submissions. */
   static final int MAX_PENDING = 200;
 
   private final ObjectNode json;
@@ -73,7 +73,7 @@ final class SubmissionLog {
     return Optional.ofNullable((ObjectNode) entries().path(id).get("submission"));
   }
 
-  /** How many wait to be sent. */
+  /** The number of submissions waiting to be sent. */
   long pendingCount() {
     return all().values().stream().filter(SubmissionLog::isPending).count();
   }
@@ -82,18 +82,18 @@ final class SubmissionLog {
     return submission.path("undoStatus").asText().equals("pending");
   }
 
-  /** Adds one, or has another in its place. */
+  /** Adds or replaces a submission. */
   void put(ObjectNode submission) {
     String id = submission.get("id").asText();
-    long now = next();
+    long now = incrementState();
     ObjectNode entry = JmapJson.object();
     entry.put("created", entries().path(id).path("created").asLong(now)).put("changed", now);
     entry.set("submission", submission);
     entries().set(id, entry);
-    forgetOld();
+    pruneOldEntries();
   }
 
-  private void forgetOld() {
+  private void pruneOldEntries() {
     List<String> sent = new ArrayList<>();
     all()
         .forEach(
@@ -105,27 +105,27 @@ final class SubmissionLog {
     sent.stream().limit(Math.max(0, sent.size() - MAX_RETAINED)).forEach(this::remove);
   }
 
-  /** Takes one out. */
+  /** Removes a submission and records its id as destroyed. */
   void remove(String id) {
     entries().remove(id);
-    ArrayNode gone = (ArrayNode) json.get("gone");
-    gone.addObject().put("id", id).put("at", next());
-    while (gone.size() > MAX_RETAINED) {
-      json.put("forgotten", gone.remove(0).path("at").asLong());
+    ArrayNode destroyed = (ArrayNode) json.get("gone");
+    destroyed.addObject().put("id", id).put("at", incrementState());
+    while (destroyed.size() > MAX_RETAINED) {
+      json.put("forgotten", destroyed.remove(0).path("at").asLong());
     }
   }
 
-  private long next() {
+  private long incrementState() {
     long next = json.path("state").asLong() + 1;
     json.put("state", next);
     return next;
   }
 
   /**
-   * What happened after a state.
+   * The changes since a state.
    *
-   * @param state that a client has with it
-   * @param hasMore whether more happened
+   * @param state the client's state after applying them
+   * @param hasMore whether more changes follow
    */
   record SubmissionDelta(
       String state,
@@ -134,52 +134,52 @@ final class SubmissionLog {
       Collection<String> updated,
       Collection<String> gone) {}
 
-  /** One thing that happened, and in which of the lists it is told. */
-  private record Event(long at, String id, List<String> list) {}
+  /** One change, with the state at which it happened and the result list it belongs to. */
+  private record Event(long state, String id, List<String> list) {}
 
   /**
-   * Empty: nobody knows any more.
+   * The changes since a state, oldest first; empty if the state is invalid or too old.
    *
-   * @param most ids, the oldest changes first
+   * @param maxChanges the maximum number of ids to report
    */
-  Optional<SubmissionDelta> changesSince(String state, int most) {
-    long then;
+  Optional<SubmissionDelta> changesSince(String state, int maxChanges) {
+    long since;
     try {
-      then = Long.parseLong(state);
+      since = Long.parseLong(state);
     } catch (NumberFormatException e) {
       return Optional.empty();
     }
-    if (then > json.path("state").asLong() || then < json.path("forgotten").asLong()) {
+    if (since > json.path("state").asLong() || since < json.path("forgotten").asLong()) {
       return Optional.empty();
     }
     List<String> created = new ArrayList<>();
     List<String> updated = new ArrayList<>();
-    List<String> gone = new ArrayList<>();
+    List<String> destroyed = new ArrayList<>();
     List<Event> events = new ArrayList<>();
     for (Map.Entry<String, JsonNode> each : entries().properties()) {
       long first = each.getValue().path("created").asLong();
       long last = each.getValue().path("changed").asLong();
-      if (first > then) {
+      if (first > since) {
         events.add(new Event(first, each.getKey(), created));
-      } else if (last > then) {
+      } else if (last > since) {
         events.add(new Event(last, each.getKey(), updated));
       }
     }
     for (JsonNode each : json.get("gone")) {
-      if (each.path("at").asLong() > then) {
-        events.add(new Event(each.path("at").asLong(), each.path("id").asText(), gone));
+      if (each.path("at").asLong() > since) {
+        events.add(new Event(each.path("at").asLong(), each.path("id").asText(), destroyed));
       }
     }
-    events.sort(Comparator.comparingLong(Event::at));
-    boolean hasMore = events.size() > most;
-    List<Event> told = hasMore ? events.subList(0, most) : events;
-    told.forEach(event -> event.list().add(event.id()));
+    events.sort(Comparator.comparingLong(Event::state));
+    boolean hasMore = events.size() > maxChanges;
+    List<Event> page = hasMore ? events.subList(0, maxChanges) : events;
+    page.forEach(event -> event.list().add(event.id()));
     return Optional.of(
         new SubmissionDelta(
-            hasMore ? Long.toString(told.get(most - 1).at()) : state(),
+            hasMore ? Long.toString(page.get(maxChanges - 1).state()) : state(),
             hasMore,
             created,
             updated,
-            gone));
+            destroyed));
   }
 }

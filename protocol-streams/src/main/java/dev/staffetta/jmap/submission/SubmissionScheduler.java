@@ -31,13 +31,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends emails, immediately or at their scheduled time. Pending submissions are stored with that
- * time, and whichever node is then the leader of the account's partition sends them. Each has its
- * own id, which prevents a second delivery to where it was already delivered before a crash.
+ * time, and the node that then leads the account's partition sends them. Each has its own id, which
+ * prevents duplicate delivery to recipients that were reached before a crash.
  */
 public final class SubmissionScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(SubmissionScheduler.class);
 
-  /** Contents that nothing refers to are kept for an hour: so long before, they are renewed. */
+  /**
+   * Unreferenced content is kept for an hour, so the content of a pending submission is renewed
+   * well before that.
+   */
   private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(30);
 
   private final JmapPorts ports;
@@ -48,14 +51,15 @@ public final class SubmissionScheduler {
     this.clock = clock;
   }
 
-  /** Has this node send what is due. */
+  /** Starts sending due submissions on this node. */
   public static void start(JmapPorts ports, Clock clock) {
-    SubmissionScheduler outbox = new SubmissionScheduler(ports, clock);
+    SubmissionScheduler scheduler = new SubmissionScheduler(ports, clock);
     ports
         .accountData()
         .onDue(
             AccountDataTypes.SUBMISSIONS,
-            account -> ports.directory().withCurrentAddress(account).thenCompose(outbox::look));
+            account ->
+                ports.directory().withCurrentAddress(account).thenCompose(scheduler::processDue));
   }
 
   /**
@@ -68,7 +72,7 @@ public final class SubmissionScheduler {
     return (sendAt.isBefore(renewal) ? sendAt : renewal).plus(ports.accountData().clockLead());
   }
 
-  /** Sends a mail now. */
+  /** Sends a submission immediately. */
   static CompletionStage<Void> send(JmapPorts ports, AccountId account, ObjectNode submission) {
     ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
     List<MailAddress> recipients = new ArrayList<>();
@@ -100,16 +104,16 @@ public final class SubmissionScheduler {
         .orElseThrow(() -> new IllegalStateException("invalid stored address: " + text));
   }
 
-  /** {@code S} and the id of the sending. */
+  /** The delivery id, which follows the {@code S} in the submission's id. */
   private static ContentId idOf(ObjectNode submission) {
     String hex = submission.path("id").asText().substring(1);
     return new ContentId(
         HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
   }
 
-  /** Something of an account is due. */
-  private CompletionStage<Void> look(AccountId account) {
-    return take(account)
+  /** Sends an account's due submissions and renews the pending ones. */
+  private CompletionStage<Void> processDue(AccountId account) {
+    return claimDue(account)
         .thenCompose(
             due -> {
               CompletionStage<Void> all = CompletableFuture.completedStage(null);
@@ -121,8 +125,11 @@ public final class SubmissionScheduler {
         .thenCompose(sent -> renew(account));
   }
 
-  /** From here on it cannot be taken back: what is due, and what a crash has left half sent. */
-  private CompletionStage<List<ObjectNode>> take(AccountId account) {
+  /**
+   * Marks due submissions as final, so that they can no longer be cancelled. Returns them with any
+   * that a crash left half sent.
+   */
+  private CompletionStage<List<ObjectNode>> claimDue(AccountId account) {
     return ports
         .accountData()
         .change(
@@ -145,7 +152,7 @@ public final class SubmissionScheduler {
             });
   }
 
-  /** A clock that has jumped ahead sends nothing early. */
+  /** The time minus the clock's lead, so that a clock that has jumped ahead sends nothing early. */
   private Instant now() {
     return clock.instant().minus(ports.accountData().clockLead());
   }
@@ -160,25 +167,29 @@ public final class SubmissionScheduler {
             (sent, failure) -> {
               if (failure == null) {
                 return TeamSubmission.fileCopy(ports, account, submission, false)
-                    .thenCompose(filed -> done(account, submission, "250 2.0.0 accepted"));
+                    .thenCompose(filed -> recordResult(account, submission, "250 2.0.0 accepted"));
               }
-              Optional<String> why = finalFault(failure);
-              if (why.isEmpty()) {
+              Optional<String> reason = permanentFailure(failure);
+              if (reason.isEmpty()) {
                 return CompletableFuture.<Void>failedStage(failure);
               }
               LOG.info(
-                  "cannot send submission {} of {}: {}", submission.path("id"), account, why.get());
-              return tell(account, submission, why.get())
-                  .thenCompose(told -> done(account, submission, "550 5.0.0 " + why.get()));
+                  "cannot send submission {} of {}: {}",
+                  submission.path("id"),
+                  account,
+                  reason.get());
+              return sendBounce(account, submission, reason.get())
+                  .thenCompose(
+                      bounced -> recordResult(account, submission, "550 5.0.0 " + reason.get()));
             })
         .thenCompose(done -> done);
   }
 
-  /** Why it will never be sent; empty: it may be later. */
-  private static Optional<String> finalFault(Throwable failure) {
+  /** The reason if the failure is permanent; empty if it is temporary. */
+  private static Optional<String> permanentFailure(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof DirectSubmission.SubmissionRejectedException notTaken) {
-        return Optional.of(notTaken.getMessage());
+      if (t instanceof DirectSubmission.SubmissionRejectedException rejected) {
+        return Optional.of(rejected.getMessage());
       }
     }
     Refusal refusal = Refusal.of(failure);
@@ -187,7 +198,8 @@ public final class SubmissionScheduler {
         : Optional.empty();
   }
 
-  private CompletionStage<Void> done(AccountId account, ObjectNode submission, String reply) {
+  private CompletionStage<Void> recordResult(
+      AccountId account, ObjectNode submission, String reply) {
     return ports
         .accountData()
         .update(
@@ -196,8 +208,8 @@ public final class SubmissionScheduler {
             log -> {
               log.find(submission.path("id").asText())
                   .ifPresent(
-                      there -> {
-                        ObjectNode sent = there.deepCopy();
+                      stored -> {
+                        ObjectNode sent = stored.deepCopy();
                         sent.remove("isSending");
                         sent.set("deliveryStatus", deliveryStatus(sent, reply));
                         log.put(sent);
@@ -206,7 +218,7 @@ public final class SubmissionScheduler {
             });
   }
 
-  /** What has become of a mail for each recipient, as far as it is known here. */
+  /** The {@code deliveryStatus} of each recipient, as far as this server knows it. */
   static ObjectNode deliveryStatus(ObjectNode submission, String reply) {
     ObjectNode status = JmapJson.object();
     submission
@@ -222,9 +234,13 @@ public final class SubmissionScheduler {
     return status;
   }
 
-  /** The client that wrote it may be gone: its writer gets a report, as from other servers. */
-  private CompletionStage<Void> tell(AccountId account, ObjectNode submission, String why) {
-    MailAddress writer = account.mailAddress();
+  /**
+   * Delivers a bounce to the sender, since the client that scheduled the message may no longer be
+   * connected.
+   */
+  private CompletionStage<Void> sendBounce(
+      AccountId account, ObjectNode submission, String reason) {
+    MailAddress sender = account.mailAddress();
     List<RecipientReport> recipients = new ArrayList<>();
     submission
         .path("envelope")
@@ -238,13 +254,13 @@ public final class SubmissionScheduler {
                         DeliveryStatusNotification.Action.FAILED,
                         "5.0.0",
                         Optional.empty(),
-                        Optional.of(why),
+                        Optional.of(reason),
                         Optional.empty(),
                         Optional.empty())));
     DeliveryStatusNotification report =
         new DeliveryStatusNotification(
             ports.submission().hostName(),
-            writer,
+            sender,
             submission.path("id").asText(),
             clock.instant(),
             Optional.empty(),
@@ -261,7 +277,7 @@ public final class SubmissionScheduler {
             message ->
                 ports
                     .deliveries()
-                    .deliver(new Envelope(Optional.empty(), List.of(writer)), message)
+                    .deliver(new Envelope(Optional.empty(), List.of(sender)), message)
                     .whenComplete((done, failure) -> message.release()))
         .whenComplete(
             (done, failure) -> {
@@ -271,7 +287,10 @@ public final class SubmissionScheduler {
             });
   }
 
-  /** Whatever waits on needs its mail, which may be deleted meanwhile. */
+  /**
+   * Renews the content of pending submissions, whose emails may have been deleted, and schedules
+   * the next check.
+   */
   private CompletionStage<Void> renew(AccountId account) {
     return ports
         .accountData()
@@ -305,7 +324,7 @@ public final class SubmissionScheduler {
                             log -> new Change<SubmissionLog, Void>(Optional.empty(), next, null)));
   }
 
-  /** Has a mail's bytes stay for another hour. */
+  /** Keeps an email's content for another hour. */
   static CompletionStage<Void> renewContent(
       JmapPorts ports, AccountId account, ObjectNode submission) {
     ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();

@@ -32,11 +32,11 @@ import java.util.function.Function;
 
 /** {@code EmailSubmission/set} (RFC 8621 7.5): sends email and cancels pending submissions. */
 final class SubmissionSet implements JmapMethod {
-  /** What a client says of a new one, beside the envelope, which the server may choose. */
-  private static final List<String> SETTABLE = List.of("identityId", "emailId");
+  /** The properties that a client sets on a new submission, apart from the optional envelope. */
+  private static final List<String> SETTABLE_PROPERTIES = List.of("identityId", "emailId");
 
-  /** The only change there is. */
-  private static final ObjectNode CANCEL = JmapJson.object().put("undoStatus", "canceled");
+  /** The only valid update. */
+  private static final ObjectNode CANCEL_PATCH = JmapJson.object().put("undoStatus", "canceled");
 
   @Override
   public String name() {
@@ -52,14 +52,15 @@ final class SubmissionSet implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     SetArguments call = SetArguments.read(arguments, context);
-    // Before anything is sent: who hears that his call is wrong will send it again.
+    // Validate these before anything is sent: a client that gets an error will retry the whole
+    // call.
     OnSuccess onSuccess =
         new OnSuccess(
             arguments.optionalObject("onSuccessUpdateEmail").orElseGet(JmapJson::object),
             arguments.optionalStrings("onSuccessDestroyEmail").orElse(List.of()));
     SetResponse response = new SetResponse(context);
-    // Which mail each submission is of that was created, changed or destroyed.
-    Map<String, String> mails = new HashMap<>();
+    // The email id of each submission that was created, updated or destroyed.
+    Map<String, String> emailIds = new HashMap<>();
     return SubmissionGet.log(context)
         .thenCombine(
             SenderIdentities.of(context),
@@ -82,39 +83,41 @@ final class SubmissionSet implements JmapMethod {
                                         return null;
                                       }
                                       String mail = submission.path("emailId").asText();
-                                      mails.put("#" + each.getKey(), mail);
-                                      mails.put(submission.path("id").asText(), mail);
-                                      response.created(each.getKey(), told(submission));
+                                      emailIds.put("#" + each.getKey(), mail);
+                                      emailIds.put(submission.path("id").asText(), mail);
+                                      response.created(
+                                          each.getKey(), serverSetProperties(submission));
                                       return null;
                                     }));
               }
               for (Map.Entry<String, ObjectNode> each : call.update().entrySet()) {
                 all =
                     all.thenCompose(
-                        done -> update(each.getKey(), each.getValue(), mails, response, context));
+                        done ->
+                            update(each.getKey(), each.getValue(), emailIds, response, context));
               }
               for (String id : call.destroy()) {
-                all = all.thenCompose(done -> destroy(id, mails, response, context));
+                all = all.thenCompose(done -> destroy(id, emailIds, response, context));
               }
               return all.thenCompose(done -> SubmissionGet.log(context))
                   .thenApply(
                       after ->
                           new JmapMethodResult(
                               response.json(before.state(), after.state()),
-                              implied(onSuccess, mails, context)));
+                              implicitCalls(onSuccess, emailIds, context)));
             })
-        .thenCompose(answer -> answer);
+        .thenCompose(result -> result);
   }
 
   /**
-   * What is to become of mails that were sent.
+   * The changes to make to emails whose submissions succeed.
    *
-   * @param update by the ids of submissions
-   * @param destroy ids of submissions
+   * @param update patches by submission id
+   * @param destroy submission ids
    */
   private record OnSuccess(ObjectNode update, List<String> destroy) {}
 
-  /** What a team has sent goes to its Sent folder, unless the client files it itself. */
+  /** Files a team's sent email into its Sent folder, unless the client files it itself. */
   private static CompletionStage<ObjectNode> fileCopy(
       String reference, ObjectNode submission, OnSuccess onSuccess, JmapCallContext context) {
     boolean willBeDestroyed = onSuccess.destroy().contains(reference);
@@ -130,18 +133,18 @@ final class SubmissionSet implements JmapMethod {
             .thenApply(filed -> submission);
   }
 
-  /** What the client cannot know. */
-  private static ObjectNode told(ObjectNode submission) {
-    return submission.deepCopy().remove(SETTABLE).without(TeamSubmission.SENT_BY);
+  /** The server-set properties to return for a new submission. */
+  private static ObjectNode serverSetProperties(ObjectNode submission) {
+    return submission.deepCopy().remove(SETTABLE_PROPERTIES).without(TeamSubmission.SENT_BY);
   }
 
   private static CompletionStage<ObjectNode> create(
-      ObjectNode wanted, SenderIdentities identities, JmapCallContext context) {
+      ObjectNode creation, SenderIdentities identities, JmapCallContext context) {
     try {
-      requireNothingElse(wanted);
-      ObjectNode identity = SubmissionRequest.identity(wanted, identities, context);
-      String emailId = context.created().resolveOrKeep(wanted.path("emailId").asText());
-      ContentId content = JmapMailIds.parseEmailId(emailId).orElseThrow(SubmissionSet::noSuchMail);
+      requireNothingElse(creation);
+      ObjectNode identity = SubmissionRequest.identity(creation, identities, context);
+      String emailId = context.created().resolveOrKeep(creation.path("emailId").asText());
+      ContentId content = JmapMailIds.parseEmailId(emailId).orElseThrow(SubmissionSet::noSuchEmail);
       return context
           .ports()
           .mails()
@@ -149,7 +152,7 @@ final class SubmissionSet implements JmapMethod {
           .thenCompose(
               found -> {
                 Email mail =
-                    found.mails().stream().findFirst().orElseThrow(SubmissionSet::noSuchMail);
+                    found.mails().stream().findFirst().orElseThrow(SubmissionSet::noSuchEmail);
                 return context
                     .ports()
                     .contents()
@@ -162,7 +165,7 @@ final class SubmissionSet implements JmapMethod {
                                   .truncatedTo(ChronoUnit.SECONDS);
                           SubmissionRequest submission =
                               SubmissionRequest.read(
-                                  wanted, identity, summaries.get(0).envelope(), now);
+                                  creation, identity, summaries.get(0).envelope(), now);
                           ObjectNode json =
                               JmapJson.object()
                                   .put("id", "S" + ContentId.random())
@@ -184,12 +187,15 @@ final class SubmissionSet implements JmapMethod {
     }
   }
 
-  /** Who says when it is to be sent, say, must not have it sent at once. */
-  private static void requireNothingElse(ObjectNode wanted) {
+  /**
+   * Rejects other properties: a client that sets {@code sendAt}, for example, must not have its
+   * email sent at once.
+   */
+  private static void requireNothingElse(ObjectNode creation) {
     List<String> others =
-        names(wanted).stream()
-            .filter(name -> wanted.hasNonNull(name))
-            .filter(name -> !SETTABLE.contains(name) && !name.equals("envelope"))
+        names(creation).stream()
+            .filter(name -> creation.hasNonNull(name))
+            .filter(name -> !SETTABLE_PROPERTIES.contains(name) && !name.equals("envelope"))
             .toList();
     if (!others.isEmpty()) {
       throw new SubmissionRequest.InvalidSubmissionException(
@@ -197,7 +203,7 @@ final class SubmissionSet implements JmapMethod {
     }
   }
 
-  private static SubmissionRequest.InvalidSubmissionException noSuchMail() {
+  private static SubmissionRequest.InvalidSubmissionException noSuchEmail() {
     return new SubmissionRequest.InvalidSubmissionException(
         SetError.invalidProperties("no such email", List.of("emailId")));
   }
@@ -210,8 +216,8 @@ final class SubmissionSet implements JmapMethod {
               submission.set(
                   "deliveryStatus",
                   SubmissionScheduler.deliveryStatus(submission, "250 2.0.0 accepted"));
-              // It is sent, whether that can be noted or not.
-              return note(submission, Optional.empty(), context)
+              // The email has been sent, so report success even if recording it fails.
+              return store(submission, Optional.empty(), context)
                   .exceptionally(failure -> submission);
             });
   }
@@ -228,10 +234,10 @@ final class SubmissionSet implements JmapMethod {
             submitter ->
                 submitter.check(context.account(), submission.sender(), submission.to(), size))
         .thenCompose(
-            right -> SubmissionScheduler.renewContent(context.ports(), context.account(), json))
+            checked -> SubmissionScheduler.renewContent(context.ports(), context.account(), json))
         .thenCompose(
             held ->
-                note(
+                store(
                     json,
                     Optional.of(
                         SubmissionScheduler.nextCheckTime(
@@ -239,7 +245,7 @@ final class SubmissionSet implements JmapMethod {
                     context));
   }
 
-  private static CompletionStage<ObjectNode> note(
+  private static CompletionStage<ObjectNode> store(
       ObjectNode submission, Optional<Instant> due, JmapCallContext context) {
     return context
         .ports()
@@ -258,41 +264,41 @@ final class SubmissionSet implements JmapMethod {
             });
   }
 
-  /** The only thing that changes is that a mail is not to be sent after all. */
+  /** Updates a submission; the only allowed change is to cancel it. */
   private static CompletionStage<Void> update(
       String id,
       ObjectNode patch,
-      Map<String, String> mails,
+      Map<String, String> emailIds,
       SetResponse response,
       JmapCallContext context) {
     return change(
             context,
             log -> {
-              ObjectNode there =
+              ObjectNode stored =
                   TeamSubmission.requireChangeable(
                       log.find(id).orElseThrow(SubmissionSet::notFound), context);
-              // Who says nothing else wants it taken back, which happens once.
+              // A bare cancel is not treated as unchanged, so cancelling twice fails.
               ObjectNode changes =
-                  patch.equals(CANCEL) ? patch : PatchObject.withoutUnchanged(there, patch);
+                  patch.equals(CANCEL_PATCH) ? patch : PatchObject.withoutUnchanged(stored, patch);
               if (changes.isEmpty()) {
-                return there;
+                return stored;
               }
-              if (!changes.equals(CANCEL)) {
+              if (!changes.equals(CANCEL_PATCH)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     SetError.invalidProperties(
                         "only undoStatus can be changed, and only to canceled", names(changes)));
               }
-              if (!SubmissionLog.isPending(there)) {
+              if (!SubmissionLog.isPending(stored)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("cannotUnsend", "the message has already been sent"));
               }
-              log.put(there.deepCopy().put("undoStatus", "canceled"));
-              return there;
+              log.put(stored.deepCopy().put("undoStatus", "canceled"));
+              return stored;
             })
         .handle(
             (submission, failure) -> {
               if (failure == null) {
-                mails.put(id, submission.path("emailId").asText());
+                emailIds.put(id, submission.path("emailId").asText());
                 response.updated(id);
               } else {
                 response.notUpdated(id, error(failure));
@@ -305,26 +311,29 @@ final class SubmissionSet implements JmapMethod {
     return object.properties().stream().map(Map.Entry::getKey).toList();
   }
 
-  /** What still waits would be sent all the same (RFC 8621 7.5), and nobody could take it back. */
+  /**
+   * Destroys a submission. A pending one is refused: it would still be sent (RFC 8621 7.5) and
+   * could no longer be cancelled.
+   */
   private static CompletionStage<Void> destroy(
-      String id, Map<String, String> mails, SetResponse response, JmapCallContext context) {
+      String id, Map<String, String> emailIds, SetResponse response, JmapCallContext context) {
     return change(
             context,
             log -> {
-              ObjectNode there =
+              ObjectNode stored =
                   TeamSubmission.requireChangeable(
                       log.find(id).orElseThrow(SubmissionSet::notFound), context);
-              if (SubmissionLog.isPending(there) || there.has("isSending")) {
+              if (SubmissionLog.isPending(stored) || stored.has("isSending")) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("forbidden", "the submission is pending; cancel it first"));
               }
               log.remove(id);
-              return there;
+              return stored;
             })
         .handle(
             (submission, failure) -> {
               if (failure == null) {
-                mails.put(id, submission.path("emailId").asText());
+                emailIds.put(id, submission.path("emailId").asText());
                 response.destroyed(id);
               } else {
                 response.notDestroyed(id, error(failure));
@@ -347,47 +356,47 @@ final class SubmissionSet implements JmapMethod {
 
   private static SetError error(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof SubmissionRequest.InvalidSubmissionException unfit) {
-        return unfit.error();
+      if (t instanceof SubmissionRequest.InvalidSubmissionException invalid) {
+        return invalid.error();
       }
-      if (t instanceof SubmissionRejectedException notTaken) {
-        return error(notTaken);
+      if (t instanceof SubmissionRejectedException rejected) {
+        return error(rejected);
       }
     }
     return SetError.of(failure);
   }
 
-  private static SetError error(SubmissionRejectedException notTaken) {
+  private static SetError error(SubmissionRejectedException rejected) {
     ObjectNode details = JmapJson.object();
-    switch (notTaken.reason()) {
-      case RECIPIENTS -> details.set("invalidRecipients", JmapJson.strings(notTaken.recipients()));
-      case TOO_MANY_RECIPIENTS -> details.put("maxRecipients", notTaken.limit());
-      case TOO_LARGE -> details.put("maxSize", notTaken.limit());
+    switch (rejected.reason()) {
+      case RECIPIENTS -> details.set("invalidRecipients", JmapJson.strings(rejected.recipients()));
+      case TOO_MANY_RECIPIENTS -> details.put("maxRecipients", rejected.limit());
+      case TOO_LARGE -> details.put("maxSize", rejected.limit());
       case SENDER, AUTHOR -> {}
     }
     return new SetError(
-        switch (notTaken.reason()) {
+        switch (rejected.reason()) {
           case SENDER -> "forbiddenMailFrom";
           case AUTHOR -> "forbiddenFrom";
           case RECIPIENTS -> "invalidRecipients";
           case TOO_MANY_RECIPIENTS -> "tooManyRecipients";
           case TOO_LARGE -> "tooLarge";
         },
-        notTaken.getMessage(),
+        rejected.getMessage(),
         details);
   }
 
-  /** What is to become of the mails themselves, of those submissions that went well. */
-  private static List<JmapMethodResult.ImplicitCall> implied(
-      OnSuccess onSuccess, Map<String, String> mails, JmapCallContext context) {
+  /** The implicit {@code Email/set} call for the emails of the successful submissions. */
+  private static List<JmapMethodResult.ImplicitCall> implicitCalls(
+      OnSuccess onSuccess, Map<String, String> emailIds, JmapCallContext context) {
     ObjectNode update = JmapJson.object();
     for (Map.Entry<String, JsonNode> each : onSuccess.update().properties()) {
-      Optional.ofNullable(mails.get(each.getKey()))
+      Optional.ofNullable(emailIds.get(each.getKey()))
           .ifPresent(mail -> update.set(mail, each.getValue()));
     }
     ArrayNode destroy = JmapJson.array();
     for (String id : onSuccess.destroy()) {
-      Optional.ofNullable(mails.get(id)).ifPresent(destroy::add);
+      Optional.ofNullable(emailIds.get(id)).ifPresent(destroy::add);
     }
     if (update.isEmpty() && destroy.isEmpty()) {
       return List.of();

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletionStage;
 public final class SubmissionStates {
   private SubmissionStates() {}
 
-  /** Of {@code EmailSubmission}. */
+  /** The state string of {@code EmailSubmission}. */
   public static CompletionStage<String> submissions(AccountId account, JmapPorts ports) {
     return ports.accountData().read(account, SubmissionLog.CODEC).thenApply(SubmissionLog::state);
   }
 
-  /** Of {@code Identity}. All aliases of the account's domain are read for it. */
+  /** The state string of {@code Identity}. Reads all aliases of the account's domain. */
   public static CompletionStage<String> identities(AccountId account, JmapPorts ports) {
     return SenderIdentities.of(account, ports).thenApply(SenderIdentities::state);
   }
