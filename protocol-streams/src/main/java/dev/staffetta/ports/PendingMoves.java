@@ -43,7 +43,7 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-  /** By then a step's append has arrived or never will. */
+  /** After this time, a step's append has either arrived or never will. */
   private static final Duration EXPIRY = Duration.ofMinutes(2);
 
   /**
@@ -82,12 +82,14 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
     }
   }
 
-  /** For a move whose copies must not have the id of their originals. */
-  public static ContentId idOfCopy(ContentId original, long move) {
-    return original.derived("moved", Long.toString(move));
+  /**
+   * Derives a copy's content id, for a move whose copies must not have the id of their originals.
+   */
+  public static ContentId idOfCopy(ContentId original, long moveId) {
+    return original.derived("moved", Long.toString(moveId));
   }
 
-  /** Completes interrupted moves from now on. Once for each node. */
+  /** Starts completing interrupted moves. Call once per node. */
   public void start() {
     accountData.onDue(AccountDataTypes.PENDING_MOVES, this::completeAll);
   }
@@ -95,15 +97,15 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
   /**
    * Records a step. A client that repeats an interrupted move gets no second copies.
    *
-   * @param move a random number; steps that share it end together
+   * @param moveId a random number; steps that share it end together
    * @param uids ascending
    * @return the UIDs that an interrupted attempt had copied, and that are expunged now
    */
   public CompletionStage<Set<Long>> begin(
-      long move, MailboxId from, List<Long> uids, MailboxId to) {
+      long moveId, MailboxId from, List<Long> uids, MailboxId to) {
     return mailboxes
         .status(to)
-        .thenApply(status -> new Step(move, clock.millis(), from, uids, to, status.uidNext()))
+        .thenApply(status -> new Step(moveId, clock.millis(), from, uids, to, status.uidNext()))
         .thenCompose(
             step ->
                 change(from.account(), steps -> with(steps, step), true)
@@ -111,18 +113,24 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
                         earlier ->
                             complete(
                                 earlier.stream()
-                                    .filter(one -> one.from().equals(from) && one.to().equals(to))
+                                    .filter(
+                                        recorded ->
+                                            recorded.from().equals(from)
+                                                && recorded.to().equals(to))
                                     .toList())));
   }
 
   /** Forgets steps that are done. Never fails: one that is left behind expires. */
-  public CompletionStage<Void> end(AccountId source, long move) {
-    return change(source, steps -> steps.stream().filter(one -> one.id() != move).toList(), false)
+  public CompletionStage<Void> end(AccountId source, long moveId) {
+    return change(
+            source,
+            steps -> steps.stream().filter(recorded -> recorded.id() != moveId).toList(),
+            false)
         .handle((before, failure) -> null);
   }
 
   private CompletionStage<Void> completeAll(AccountId source) {
-    long expired = clock.instant().minus(EXPIRY).toEpochMilli();
+    long expiredBeforeMillis = clock.instant().minus(EXPIRY).toEpochMilli();
     return accountData
         .read(source, codec(source))
         .thenCompose(
@@ -137,15 +145,15 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
                                     steps ->
                                         steps.stream()
                                             .filter(
-                                                one ->
-                                                    one.begunMillis() > expired
-                                                        || !seen.contains(one))
+                                                recorded ->
+                                                    recorded.begunMillis() > expiredBeforeMillis
+                                                        || !seen.contains(recorded))
                                             .toList(),
                                     true)))
         .thenAccept(before -> {});
   }
 
-  /** Returns the UIDs that it has expunged. */
+  /** Completes these steps, and returns the UIDs that were expunged. */
   private CompletionStage<Set<Long>> complete(List<Step> steps) {
     CompletionStage<Set<Long>> all = CompletableFuture.completedStage(Set.of());
     for (Step step : steps) {
@@ -177,7 +185,10 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** A copy that is marked as deleted does not count: somebody may be removing the duplicate. */
+  /**
+   * Returns the source UIDs whose copies are in the target. A copy with \Deleted does not count,
+   * since someone may be removing the duplicate.
+   */
   private static List<Long> copied(Step step, MailboxView source, MailboxView target) {
     Multiset<ContentId> copies = HashMultiset.create();
     target.messages().stream(new UidSet(List.of(new UidSet.Range(step.firstCopyUid(), MAX_UID))))
@@ -212,7 +223,7 @@ public record PendingMoves(AccountDataStore accountData, Mailboxes mailboxes, Cl
         });
   }
 
-  /** Rounded, so that the steps of a busy account share their checks. */
+  /** The time of the next check, rounded so that the steps of a busy account share their checks. */
   private Instant nextCheck() {
     long interval = CHECK_INTERVAL.toMillis();
     return Instant.ofEpochMilli((clock.millis() / interval + 2) * interval);

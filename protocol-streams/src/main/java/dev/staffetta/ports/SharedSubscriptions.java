@@ -22,20 +22,20 @@ public final class SharedSubscriptions {
   public static final AccountDataCodec<SharedSubscriptions> CODEC =
       AccountDataCodec.lines(AccountDataTypes.SHARED_SUBSCRIPTIONS)
           .map(
-              lines -> new SharedSubscriptions(new LinkedHashSet<>(lines)),
-              all -> List.copyOf(all.lines));
+              choiceLines -> new SharedSubscriptions(new LinkedHashSet<>(choiceLines)),
+              all -> List.copyOf(all.choiceLines));
 
-  /** No choice is made. */
+  /** The subscriptions of a user who has made no choices. */
   public static final SharedSubscriptions DEFAULT = new SharedSubscriptions(Set.of());
 
   /** Beyond this many choices the oldest is forgotten, so deleted folders do not pile up. */
   static final int MAX_CHOICES = 5000;
 
-  /** Oldest first. */
-  private final Set<String> lines;
+  /** The user's choices, one note line each, oldest first. */
+  private final Set<String> choiceLines;
 
-  private SharedSubscriptions(Set<String> lines) {
-    this.lines = lines;
+  private SharedSubscriptions(Set<String> choiceLines) {
+    this.choiceLines = choiceLines;
   }
 
   /** A user's subscriptions. It costs a read of the store, so ask only for a user with grants. */
@@ -51,21 +51,21 @@ public final class SharedSubscriptions {
         user,
         CODEC,
         before -> {
-          Set<String> lines = new LinkedHashSet<>(before.lines);
-          lines.removeAll(List.of(line(folder, true), line(folder, false)));
-          lines.add(line(folder, isSubscribed));
-          if (lines.size() > MAX_CHOICES) {
-            lines.remove(lines.iterator().next());
+          Set<String> choiceLines = new LinkedHashSet<>(before.choiceLines);
+          choiceLines.removeAll(List.of(line(folder, true), line(folder, false)));
+          choiceLines.add(line(folder, isSubscribed));
+          if (choiceLines.size() > MAX_CHOICES) {
+            choiceLines.remove(choiceLines.iterator().next());
           }
-          return Change.to(new SharedSubscriptions(lines), isSubscribed);
+          return Change.to(new SharedSubscriptions(choiceLines), isSubscribed);
         });
   }
 
   /** Whether the user of an access is subscribed to one of its owner's folders. */
   public boolean isSubscribed(Access access, MailboxId folder) {
     return access.team().isPresent()
-        ? !lines.contains(line(folder, false))
-        : lines.contains(line(folder, true));
+        ? !choiceLines.contains(line(folder, false))
+        : choiceLines.contains(line(folder, true));
   }
 
   private static String line(MailboxId folder, boolean isSubscribed) {
