@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /** Records which accounts are active on this node, and how much. Thread-safe. */
 final class ActivityTracker {
-  /** An account is alone if no other has asked for anything for this long. */
+  /** An account counts as alone if no other account has been active for this long. */
   static final Duration ACTIVE_FOR = Duration.ofSeconds(5);
 
   /** The time constant of the load's exponential decay. */
@@ -22,18 +22,19 @@ final class ActivityTracker {
   private static final int MAX_ACCOUNTS = 20_000;
 
   private final LongSupplier nanoTime;
-  private final Cache<AccountId, Usage> accounts =
+  private final Cache<AccountId, Usage> usageByAccount =
       CacheBuilder.newBuilder().expireAfterAccess(FORGET_AFTER).maximumSize(MAX_ACCOUNTS).build();
 
-  // The account that was active last, and when any other one was. Guarded by this.
-  private String lastKey = "";
-  private long lastAtNanos;
-  private long otherAtNanos;
+  // The key of the account that was active last; the next two fields say when it and any other
+  // account were. Guarded by this.
+  private String lastActiveKey = "";
+  private long lastActiveNanos;
+  private long otherActiveNanos;
 
   ActivityTracker(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.lastAtNanos = nanoTime.getAsLong() - ACTIVE_FOR.toNanos();
-    this.otherAtNanos = lastAtNanos;
+    this.lastActiveNanos = nanoTime.getAsLong() - ACTIVE_FOR.toNanos();
+    this.otherActiveNanos = lastActiveNanos;
   }
 
   /** Counts an operation as pending, until {@link Usage#finish} or {@link Usage#refuse}. */
@@ -45,17 +46,19 @@ final class ActivityTracker {
   }
 
   Usage of(AccountId account) {
-    Usage known = accounts.getIfPresent(account);
-    return known != null ? known : accounts.asMap().computeIfAbsent(account, key -> new Usage());
+    Usage known = usageByAccount.getIfPresent(account);
+    return known != null
+        ? known
+        : usageByAccount.asMap().computeIfAbsent(account, key -> new Usage());
   }
 
   synchronized boolean isAlone(AccountId account) {
-    long othersAt = account.key().equals(lastKey) ? otherAtNanos : lastAtNanos;
+    long othersAt = account.key().equals(lastActiveKey) ? otherActiveNanos : lastActiveNanos;
     return nanoTime.getAsLong() - othersAt >= ACTIVE_FOR.toNanos();
   }
 
   synchronized boolean hasSeveralActiveAccounts() {
-    return nanoTime.getAsLong() - otherAtNanos < ACTIVE_FOR.toNanos();
+    return nanoTime.getAsLong() - otherActiveNanos < ACTIVE_FOR.toNanos();
   }
 
   /** The accounts with the highest load, and then those with the most sessions. */
@@ -63,7 +66,7 @@ final class ActivityTracker {
     Map<AccountId, AccountLoad> all = new HashMap<>();
     sessions.forEach(
         (account, count) -> all.put(account, new AccountLoad(account, count, 0, 0, 0)));
-    accounts
+    usageByAccount
         .asMap()
         .forEach(
             (account, usage) ->
@@ -78,11 +81,11 @@ final class ActivityTracker {
   }
 
   private synchronized void markActive(AccountId account) {
-    if (!account.key().equals(lastKey)) {
-      lastKey = account.key();
-      otherAtNanos = lastAtNanos;
+    if (!account.key().equals(lastActiveKey)) {
+      lastActiveKey = account.key();
+      otherActiveNanos = lastActiveNanos;
     }
-    lastAtNanos = nanoTime.getAsLong();
+    lastActiveNanos = nanoTime.getAsLong();
   }
 
   /** The counters of one account. */
@@ -97,7 +100,7 @@ final class ActivityTracker {
       pending++;
     }
 
-    /** A pending operation has got its turn. */
+    /** Notes that a pending operation has started. */
     synchronized void start() {
       updateLoad();
       running++;
@@ -109,7 +112,7 @@ final class ActivityTracker {
       pending--;
     }
 
-    /** A pending operation will not get a turn. */
+    /** Notes that a pending operation was refused. */
     synchronized void refuse() {
       pending--;
       refused++;

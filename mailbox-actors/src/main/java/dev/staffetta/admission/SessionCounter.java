@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class SessionCounter {
   private final AdmissionSettings settings;
 
-  // Guarded by this.
-  private final Map<AccountId, Integer> byAccount = new HashMap<>();
-  private final Map<String, Integer> byDomain = new HashMap<>();
+  // This map and the next are guarded by this.
+  private final Map<AccountId, Integer> sessionsByAccount = new HashMap<>();
+  private final Map<String, Integer> sessionsByDomain = new HashMap<>();
 
   SessionCounter(AdmissionSettings settings) {
     this.settings = settings;
@@ -22,15 +22,18 @@ final class SessionCounter {
   /**
    * Counts one more session.
    *
-   * @return ends it; may be run twice
+   * @return closes the session; idempotent
    * @throws Refusal with {@link Refusal.Code#UNAVAILABLE} beyond a limit
    */
   synchronized Runnable open(AccountId account) {
-    requireRoom(byAccount.getOrDefault(account, 0), settings.maxSessionsPerAccount(), "account");
     requireRoom(
-        byDomain.getOrDefault(account.domain(), 0), settings.maxSessionsPerDomain(), "domain");
-    byAccount.merge(account, 1, Integer::sum);
-    byDomain.merge(account.domain(), 1, Integer::sum);
+        sessionsByAccount.getOrDefault(account, 0), settings.maxSessionsPerAccount(), "account");
+    requireRoom(
+        sessionsByDomain.getOrDefault(account.domain(), 0),
+        settings.maxSessionsPerDomain(),
+        "domain");
+    sessionsByAccount.merge(account, 1, Integer::sum);
+    sessionsByDomain.merge(account.domain(), 1, Integer::sum);
     AtomicBoolean isOpen = new AtomicBoolean(true);
     return () -> {
       if (isOpen.getAndSet(false)) {
@@ -40,7 +43,7 @@ final class SessionCounter {
   }
 
   synchronized Map<AccountId, Integer> byAccount() {
-    return new HashMap<>(byAccount);
+    return new HashMap<>(sessionsByAccount);
   }
 
   private static void requireRoom(int open, int limit, String owner) {
@@ -52,7 +55,8 @@ final class SessionCounter {
   }
 
   private synchronized void close(AccountId account) {
-    byAccount.computeIfPresent(account, (key, count) -> count == 1 ? null : count - 1);
-    byDomain.computeIfPresent(account.domain(), (key, count) -> count == 1 ? null : count - 1);
+    sessionsByAccount.computeIfPresent(account, (key, count) -> count == 1 ? null : count - 1);
+    sessionsByDomain.computeIfPresent(
+        account.domain(), (key, count) -> count == 1 ? null : count - 1);
   }
 }
