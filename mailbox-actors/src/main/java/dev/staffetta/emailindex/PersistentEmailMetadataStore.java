@@ -32,14 +32,14 @@ import org.apache.pekko.Done;
  * partition.
  */
 record PersistentEmailMetadataStore(Store store, AccountId account) implements EmailMetadataStore {
-  /** Threads in one write: some 100 bytes each. */
+  /** The number of thread assignments per write, at some 100 bytes each. */
   private static final int WRITE_BATCH_SIZE = 2000;
 
   private int partition() {
     return store.partitionOf(account.key());
   }
 
-  /** Numbers of events: whatever is changed writes one. */
+  /** The versions are journal sequence numbers, since every change writes an event. */
   @Override
   public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
     List<Long> numbers = List.copyOf(mailboxes);
@@ -62,62 +62,65 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
   }
 
   @Override
-  public CompletionStage<Done> threads(Consumer<ThreadAssignment> known) {
+  public CompletionStage<Done> threads(Consumer<ThreadAssignment> consumer) {
     return store.read(
         partition(),
         reader -> {
           try (KeyValueScan scan = reader.scan(StoreKeys.threads(account.key()))) {
             scan.forEachRemaining(
-                pair -> known.accept(threaded(StoreKeys.idAtEnd(pair.key()), pair.value())));
+                pair ->
+                    consumer.accept(decodeAssignment(StoreKeys.idAtEnd(pair.key()), pair.value())));
           }
           return Done.getInstance();
         });
   }
 
   @Override
-  public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails) {
-    return mails.isEmpty()
+  public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> emails) {
+    return emails.isEmpty()
         ? CompletableFuture.completedStage(List.of())
         : store.read(
             partition(),
             reader ->
-                mails.stream()
+                emails.stream()
                     .map(
-                        mail ->
+                        email ->
                             reader
-                                .get(StoreKeys.thread(account.key(), mail))
-                                .map(value -> threaded(mail, value)))
+                                .get(StoreKeys.thread(account.key(), email))
+                                .map(value -> decodeAssignment(email, value)))
                     .toList());
   }
 
-  /** The thread, then the links, 8 bytes each. */
-  private static ThreadAssignment threaded(ContentId mail, byte[] value) {
+  /** Decodes an assignment: the thread id, then the links, 8 bytes each. */
+  private static ThreadAssignment decodeAssignment(ContentId email, byte[] value) {
     ByteBuffer numbers = ByteBuffer.wrap(value);
     long thread = numbers.getLong();
     List<Long> links = new ArrayList<>();
     while (numbers.remaining() >= Long.BYTES) {
       links.add(numbers.getLong());
     }
-    return new ThreadAssignment(mail, thread, links);
+    return new ThreadAssignment(email, thread, links);
   }
 
   @Override
   public CompletionStage<Done> saveThreads(List<ThreadAssignment> threads) {
     if (threads.isEmpty() || store.diskState() != DiskState.ROOMY) {
-      // Mail is read on a full disk too. What was not kept is found again, mostly the same.
+      // Mail must be readable on a full disk too. Unsaved assignments are computed again, usually
+      // with the same result.
       return CompletableFuture.completedStage(Done.getInstance());
     }
-    List<ThreadAssignment> now = threads.subList(0, Math.min(WRITE_BATCH_SIZE, threads.size()));
+    List<ThreadAssignment> firstBatch =
+        threads.subList(0, Math.min(WRITE_BATCH_SIZE, threads.size()));
     WriteBatch.Builder batch = WriteBatch.builder();
-    for (ThreadAssignment one : now) {
-      ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + one.links().size()));
-      value.putLong(one.thread());
-      one.links().forEach(value::putLong);
-      batch.put(StoreKeys.thread(account.key(), one.mail()), value.array());
+    for (ThreadAssignment assignment : firstBatch) {
+      ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + assignment.links().size()));
+      value.putLong(assignment.thread());
+      assignment.links().forEach(value::putLong);
+      batch.put(StoreKeys.thread(account.key(), assignment.mail()), value.array());
     }
     return store
         .write(partition(), batch.build())
-        .thenCompose(done -> saveThreads(threads.subList(now.size(), threads.size())));
+        .thenCompose(done -> saveThreads(threads.subList(firstBatch.size(), threads.size())));
   }
 
   @Override
