@@ -5,7 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits how many cold spam models a node loads for automatic training, which nobody waits for.
- * Loading one costs more than the delivery, and a later message teaches as well. Thread-safe.
+ * Loading one costs more than the delivery, and a later message trains it just as well.
+ * Thread-safe.
  */
 final class AutoTrainingBudget {
   static final int LOADS_PER_SECOND = 2;
@@ -15,7 +16,7 @@ final class AutoTrainingBudget {
 
   private final LongSupplier nanoTime;
 
-  /** When the budget was or will be zero. Guarded by this. */
+  /** When the budget was or will be zero. Guarded by this object's lock. */
   private long emptyAtNanos;
 
   AutoTrainingBudget(LongSupplier nanoTime) {

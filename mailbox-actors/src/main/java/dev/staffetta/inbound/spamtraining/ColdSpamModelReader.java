@@ -27,32 +27,32 @@ import org.pcollections.PSet;
  */
 final class ColdSpamModelReader {
   /**
-   * A model that is wanted so often within {@link RemoteSpamModelCache#ACTIVITY_WINDOW} belongs in
-   * memory.
+   * A model that is requested this often within {@link RemoteSpamModelCache#ACTIVITY_WINDOW} should
+   * be kept in memory.
    */
   private static final int HOT_REQUEST_COUNT = 5;
 
-  private static final int MAX_COUNTED = 10_000;
+  private static final int MAX_TRACKED_MODELS = 10_000;
 
   private final ClassicActorSystemProvider system;
   private final Store store;
-  private final Cache<String, AtomicInteger> requests =
+  private final Cache<String, AtomicInteger> requestCounts =
       CacheBuilder.newBuilder()
-          .maximumSize(MAX_COUNTED)
+          .maximumSize(MAX_TRACKED_MODELS)
           .expireAfterWrite(RemoteSpamModelCache.ACTIVITY_WINDOW)
           .build();
 
-  /** Hot models stay so for as long as they are wanted. */
-  private final Cache<String, Boolean> hot =
+  /** The hot models; they stay hot for as long as they are requested. */
+  private final Cache<String, Boolean> hotModels =
       CacheBuilder.newBuilder()
-          .maximumSize(MAX_COUNTED)
+          .maximumSize(MAX_TRACKED_MODELS)
           .expireAfterAccess(RemoteSpamModelCache.ACTIVITY_WINDOW.dividedBy(HOT_REQUEST_COUNT))
           .build();
 
   /**
    * A part of a model.
    *
-   * @param unread messages that were labelled and are still to be read, which only the entity does
+   * @param unread labelled messages whose features are not loaded yet, which only the entity does
    */
   private record Excerpt(SpamModel model, PSet<ContentId> unread) {
     static final Excerpt EMPTY = new Excerpt(SpamModel.EMPTY, HashTreePSet.empty());
@@ -65,10 +65,10 @@ final class ColdSpamModelReader {
 
   /** Whether a model is in frequent use on this node. */
   boolean isHot(String owner) {
-    return hot.getIfPresent(owner) != null;
+    return hotModels.getIfPresent(owner) != null;
   }
 
-  /** Whether the model has certainly never been trained, up to a moment ago. */
+  /** Whether the model has certainly never been trained, as of a moment ago. */
   CompletionStage<Boolean> isUntrained(String owner) {
     String persistenceId = SpamTrainingEntity.persistenceId(owner);
     return store
@@ -78,11 +78,11 @@ final class ColdSpamModelReader {
         .thenApply(events -> events.filter(read -> read.value() == 0).isPresent());
   }
 
-  /** The model restricted to some features; empty: its entity is to be asked. */
+  /** Reads the model, restricted to some features; empty if its entity must be asked instead. */
   CompletionStage<Optional<SpamModel>> read(String owner, ImmutableIntArray features) {
-    if (requests.asMap().computeIfAbsent(owner, first -> new AtomicInteger()).incrementAndGet()
+    if (requestCounts.asMap().computeIfAbsent(owner, first -> new AtomicInteger()).incrementAndGet()
         >= HOT_REQUEST_COUNT) {
-      hot.put(owner, true);
+      hotModels.put(owner, true);
     }
     String persistenceId = SpamTrainingEntity.persistenceId(owner);
     ReplicaStateReader<Excerpt> states =

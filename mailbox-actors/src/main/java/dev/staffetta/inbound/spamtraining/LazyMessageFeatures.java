@@ -27,40 +27,43 @@ import org.apache.pekko.util.ByteString;
  * Thread-safe.
  */
 public final class LazyMessageFeatures {
-  private final Supplier<MessageContent> text;
+  private final Supplier<MessageContent> contentSupplier;
   private final Materializer materializer;
   private final Supplier<CompletionStage<SpamFeatureSet>> features =
       Suppliers.memoize(this::readFeatures);
-  private final Supplier<CompletionStage<ContactLookupKeys>> correspondence =
-      Suppliers.memoize(this::readCorrespondence);
+  private final Supplier<CompletionStage<ContactLookupKeys>> contactKeys =
+      Suppliers.memoize(this::readContactKeys);
 
-  /** Known once the features are, so that the header is not read again for it. */
+  /**
+   * Set when the features are extracted, so that the header need not be parsed again for the
+   * origin.
+   */
   private volatile Optional<MessageOrigin> origin = Optional.empty();
 
   /**
-   * What there is to be read.
+   * The message to extract features from.
    *
-   * @param inMemory all of it, where it lies there: a stream costs more than a small message does,
-   *     even one that nobody runs
+   * @param inMemory its bytes, if they are in memory; for a small message, even an unused stream
+   *     costs more
    */
   private record MessageContent(
       MessageSummary summary,
       Optional<ByteString> inMemory,
       Supplier<Source<ByteString, NotUsed>> bytes) {}
 
-  private LazyMessageFeatures(Supplier<MessageContent> text, Materializer materializer) {
-    this.text = Suppliers.memoize(text);
+  private LazyMessageFeatures(Supplier<MessageContent> contentSupplier, Materializer materializer) {
+    this.contentSupplier = Suppliers.memoize(contentSupplier);
     this.materializer = materializer;
   }
 
-  /** One that is on its way; to be used as long as that is not released. */
+  /** For a message in the spool; usable only until that message is released. */
   static LazyMessageFeatures of(SpooledMessage message, Materializer materializer) {
     return new LazyMessageFeatures(
         () -> new MessageContent(message.summary(), message.inMemory(), message::bytes),
         materializer);
   }
 
-  /** One that is kept here. */
+  /** For a message stored in an account. */
   static CompletionStage<LazyMessageFeatures> of(
       ContentStore contents,
       AccountId account,
@@ -88,46 +91,46 @@ public final class LazyMessageFeatures {
   }
 
   long size() {
-    return text.get().summary().size();
+    return contentSupplier.get().summary().size();
   }
 
   Source<ByteString, NotUsed> bytes() {
-    return text.get().bytes().get();
+    return contentSupplier.get().bytes().get();
   }
 
-  /** What it is like. */
+  /** The message's spam features. */
   CompletionStage<SpamFeatureSet> features() {
     return features.get();
   }
 
-  /** What its recipient may know of it. */
+  /** The keys to look up in the recipients' contacts. */
   CompletionStage<ContactLookupKeys> contactKeys() {
-    return correspondence.get();
+    return contactKeys.get();
   }
 
   private CompletionStage<SpamFeatureSet> readFeatures() {
-    MessageContent message = text.get();
-    SpamFeatureExtractor reader = new SpamFeatureExtractor(message.summary());
+    MessageContent message = contentSupplier.get();
+    SpamFeatureExtractor extractor = new SpamFeatureExtractor(message.summary());
     if (message.inMemory().isPresent()) {
-      reader.offer(message.inMemory().get());
-      return CompletableFuture.completedStage(finished(reader));
+      extractor.offer(message.inMemory().get());
+      return CompletableFuture.completedStage(finish(extractor));
     }
     return message
         .bytes()
         .get()
-        .takeWhile(chunk -> reader.wantsMore())
-        .runWith(Sink.foreach(reader::offer), materializer)
-        .thenApply(done -> finished(reader));
+        .takeWhile(chunk -> extractor.wantsMore())
+        .runWith(Sink.foreach(extractor::offer), materializer)
+        .thenApply(done -> finish(extractor));
   }
 
-  private SpamFeatureSet finished(SpamFeatureExtractor reader) {
-    SpamFeatureSet found = reader.finish();
-    origin = Optional.of(reader.origin());
+  private SpamFeatureSet finish(SpamFeatureExtractor extractor) {
+    SpamFeatureSet found = extractor.finish();
+    origin = Optional.of(extractor.origin());
     return found;
   }
 
-  private CompletionStage<ContactLookupKeys> readCorrespondence() {
-    MessageContent message = text.get();
+  private CompletionStage<ContactLookupKeys> readContactKeys() {
+    MessageContent message = contentSupplier.get();
     if (origin.isPresent()) {
       return CompletableFuture.completedStage(
           ContactLookupKeys.of(message.summary().envelope(), origin.get()));

@@ -21,114 +21,119 @@ import org.slf4j.LoggerFactory;
 final class RemoteSpamModelCache {
   private static final Logger log = LoggerFactory.getLogger(RemoteSpamModelCache.class);
 
-  /** A model is busy that is wanted so often within {@link #ACTIVITY_WINDOW}. */
+  /** A model is cached once it is requested this often within {@link #ACTIVITY_WINDOW}. */
   static final int HOT_REQUEST_COUNT = 20;
 
-  /** A copy that was not brought up to date for so long makes room for others. */
+  /** The window for counting requests. A copy that was not refreshed for this long is evicted. */
   static final Duration ACTIVITY_WINDOW = Duration.ofSeconds(30);
 
-  /** No mail is judged by what is older. */
+  /** The maximum age of a copy that is used to classify mail. */
   static final Duration MAX_STALENESS = Duration.ofSeconds(5);
 
-  /** Each takes up to 1.8 MB. */
+  /** The maximum number of cached models; each takes up to 1.8 MB. */
   static final int MAX_MODELS = 24;
 
   private static final Duration REFRESH_AFTER = MAX_STALENESS.dividedBy(2);
-  private static final int MAX_COUNTED = 1_000;
+  private static final int MAX_TRACKED_MODELS = 1_000;
 
-  private final ModelSource replicas;
-  private final LongSupplier nanos;
+  private final ModelSource modelSource;
+  private final LongSupplier nanoTime;
 
-  /** Guarded by this, as are the copies and all that they have. */
-  private final Cache<String, RequestCount> wanted =
-      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_COUNTED).build();
+  /**
+   * Recent request counts by model. Guarded by this object's lock, as are the cached models and
+   * their fields.
+   */
+  private final Cache<String, RequestCount> requestCounts =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_TRACKED_MODELS).build();
 
-  private final Map<String, CachedModel> copies = new HashMap<>();
+  private final Map<String, CachedModel> cachedModels = new HashMap<>();
 
-  /** Where copies come from. */
+  /** The source from which models are copied. */
   interface ModelSource {
-    /** Whether a memory lives elsewhere, and can be read here. */
-    boolean has(String memory);
+    /** Whether a model's entity lives on another node, and the model can be read here. */
+    boolean has(String modelId);
 
-    /** What it has now, by what it had. */
+    /** Reads a model's current state, starting from an earlier one. */
     CompletionStage<VersionedState<SpamTrainingState>> since(
-        String memory, VersionedState<SpamTrainingState> earlier);
+        String modelId, VersionedState<SpamTrainingState> earlier);
   }
 
-  private record RequestCount(long sinceNanos, int times) {}
+  private record RequestCount(long sinceNanos, int count) {}
 
   private static final class CachedModel {
-    VersionedState<SpamTrainingState> lessons = new VersionedState<>(0, SpamTrainingState.NONE);
+    VersionedState<SpamTrainingState> trainingState =
+        new VersionedState<>(0, SpamTrainingState.NONE);
     long freshUntilNanos;
-    long readNanos;
-    boolean isBeingRead;
+    long lastRefreshNanos;
+    boolean isRefreshing;
 
     CachedModel(long nowNanos) {
       freshUntilNanos = nowNanos;
-      readNanos = nowNanos - REFRESH_AFTER.toNanos();
+      lastRefreshNanos = nowNanos - REFRESH_AFTER.toNanos();
     }
   }
 
-  RemoteSpamModelCache(ModelSource replicas, LongSupplier nanos) {
-    this.replicas = replicas;
-    this.nanos = nanos;
+  RemoteSpamModelCache(ModelSource modelSource, LongSupplier nanoTime) {
+    this.modelSource = modelSource;
+    this.nanoTime = nanoTime;
   }
 
-  /** Empty: its entity is to be asked. */
-  synchronized Optional<SpamModel> of(String memory) {
-    if (!replicas.has(memory)) {
-      copies.remove(memory);
+  /** The cached model; empty if its entity must be asked instead. */
+  synchronized Optional<SpamModel> of(String modelId) {
+    if (!modelSource.has(modelId)) {
+      cachedModels.remove(modelId);
       return Optional.empty();
     }
-    long now = nanos.getAsLong();
-    CachedModel copy = copies.get(memory);
+    long now = nanoTime.getAsLong();
+    CachedModel copy = cachedModels.get(modelId);
     if (copy == null) {
-      copies.values().removeIf(old -> now - old.readNanos > ACTIVITY_WINDOW.toNanos());
-      if (!isBusy(memory, now) || copies.size() >= MAX_MODELS) {
+      cachedModels.values().removeIf(old -> now - old.lastRefreshNanos > ACTIVITY_WINDOW.toNanos());
+      if (!isHot(modelId, now) || cachedModels.size() >= MAX_MODELS) {
         return Optional.empty();
       }
       copy = new CachedModel(now);
-      copies.put(memory, copy);
+      cachedModels.put(modelId, copy);
     }
-    if (!copy.isBeingRead && now - copy.readNanos >= REFRESH_AFTER.toNanos()) {
-      renew(memory, copy, now);
+    if (!copy.isRefreshing && now - copy.lastRefreshNanos >= REFRESH_AFTER.toNanos()) {
+      refresh(modelId, copy, now);
     }
-    // Only its entity reads what was judged, and that may have died with its node.
-    boolean isWhole = copy.lessons.state().unread().isEmpty();
-    return isWhole && copy.freshUntilNanos - now > 0
-        ? Optional.of(copy.lessons.state().model())
+    // Only the entity loads the features of labelled messages, and it may have died with its node.
+    boolean isComplete = copy.trainingState.state().unread().isEmpty();
+    return isComplete && copy.freshUntilNanos - now > 0
+        ? Optional.of(copy.trainingState.state().model())
         : Optional.empty();
   }
 
-  private boolean isBusy(String memory, long now) {
-    RequestCount before = wanted.getIfPresent(memory);
+  private boolean isHot(String modelId, long now) {
+    RequestCount before = requestCounts.getIfPresent(modelId);
     RequestCount after =
         before == null || now - before.sinceNanos() > ACTIVITY_WINDOW.toNanos()
             ? new RequestCount(now, 1)
-            : new RequestCount(before.sinceNanos(), before.times() + 1);
-    wanted.put(memory, after);
-    return after.times() >= HOT_REQUEST_COUNT;
+            : new RequestCount(before.sinceNanos(), before.count() + 1);
+    requestCounts.put(modelId, after);
+    return after.count() >= HOT_REQUEST_COUNT;
   }
 
-  private void renew(String memory, CachedModel copy, long now) {
-    copy.isBeingRead = true;
-    copy.readNanos = now;
-    replicas
-        .since(memory, copy.lessons)
-        .whenComplete((lessons, failure) -> read(memory, copy, lessons, failure));
+  private void refresh(String modelId, CachedModel copy, long now) {
+    copy.isRefreshing = true;
+    copy.lastRefreshNanos = now;
+    modelSource
+        .since(modelId, copy.trainingState)
+        .whenComplete(
+            (trainingState, failure) -> onRefreshed(modelId, copy, trainingState, failure));
   }
 
-  private synchronized void read(
-      String memory,
+  private synchronized void onRefreshed(
+      String modelId,
       CachedModel copy,
-      VersionedState<SpamTrainingState> lessons,
+      VersionedState<SpamTrainingState> trainingState,
       Throwable failure) {
-    copy.isBeingRead = false;
+    copy.isRefreshing = false;
     if (failure == null) {
-      copy.lessons = lessons;
-      copy.freshUntilNanos = copy.readNanos + MAX_STALENESS.toNanos();
+      copy.trainingState = trainingState;
+      copy.freshUntilNanos = copy.lastRefreshNanos + MAX_STALENESS.toNanos();
     } else {
-      log.debug("{}: cannot read the spam model from the local replica", memory, failure);
+      log.debug("{}: cannot read the spam model from the local replica", modelId, failure);
     }
   }
 }

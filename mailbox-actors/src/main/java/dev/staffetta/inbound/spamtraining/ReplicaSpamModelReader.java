@@ -9,24 +9,24 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  * Reads what a {@link SpamTrainingEntity} on another node has persisted from this node's replica.
  */
 final class ReplicaSpamModelReader implements RemoteSpamModelCache.ModelSource {
-  private final ReplicaStateReader<SpamTrainingState> states;
+  private final ReplicaStateReader<SpamTrainingState> stateReader;
 
   ReplicaSpamModelReader(ClassicActorSystemProvider system) {
-    this.states =
+    this.stateReader =
         new ReplicaStateReader<>(
             system,
             SpamTrainingState.class,
-            (lessons, event) -> ((SpamTrainingChange) event).applyTo(lessons));
+            (state, event) -> ((SpamTrainingChange) event).applyTo(state));
   }
 
   @Override
-  public boolean has(String memory) {
-    return states.follows(SpamTrainingEntity.persistenceId(memory));
+  public boolean has(String modelId) {
+    return stateReader.follows(SpamTrainingEntity.persistenceId(modelId));
   }
 
   @Override
   public CompletionStage<VersionedState<SpamTrainingState>> since(
-      String memory, VersionedState<SpamTrainingState> earlier) {
-    return states.since(SpamTrainingEntity.persistenceId(memory), earlier);
+      String modelId, VersionedState<SpamTrainingState> earlier) {
+    return stateReader.since(SpamTrainingEntity.persistenceId(modelId), earlier);
   }
 }

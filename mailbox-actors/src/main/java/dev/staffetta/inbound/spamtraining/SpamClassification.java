@@ -9,23 +9,26 @@ import java.util.Optional;
  * The verdict of a user's spam model on a message, and the automatic training that follows from it.
  * That is needed because most users only ever mark spam.
  *
- * @param lesson to the reader: whether it is junk; empty: nothing
- * @param isExample whether it shows the others of his domain what good mail is like
+ * @param lesson whether to train the user's model on it as spam or as ham; empty for no training
+ * @param isExample whether to train the domain's model on it as ham
  */
 public record SpamClassification(SpamVerdict verdict, Optional<Boolean> lesson, boolean isExample) {
-  /** Too little was taught. */
+  /** The result when the models have too little training. */
   static final SpamClassification UNKNOWN =
       new SpamClassification(SpamVerdict.UNKNOWN, Optional.empty(), false);
 
   /**
-   * @param own what the reader taught
-   * @param others likewise
+   * Classifies a message.
+   *
+   * @param userModel the user's model
+   * @param domainModel the model shared by the user's domain
    */
-  static SpamClassification of(SpamFeatureSet features, SpamModel own, SpamModel others) {
-    SpamVerdict verdict = own.classify(features, others);
+  static SpamClassification of(
+      SpamFeatureSet features, SpamModel userModel, SpamModel domainModel) {
+    SpamVerdict verdict = userModel.classify(features, domainModel);
     return new SpamClassification(
         verdict,
-        own.autoTrainingLabel(features, verdict),
-        !verdict.isJunk() && others.needsMoreHam());
+        userModel.autoTrainingLabel(features, verdict),
+        !verdict.isJunk() && domainModel.needsMoreHam());
   }
 }

@@ -21,58 +21,63 @@ import org.slf4j.LoggerFactory;
 final class SpamFeedbackDispatcher {
   private static final Logger log = LoggerFactory.getLogger(SpamFeedbackDispatcher.class);
 
-  /** No command waits longer. */
+  /** The longest that a client's command waits for its feedback to be persisted. */
   static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** A memory that did not answer in time is not waited for by the next commands. */
+  /** How long commands stop waiting for an entity that did not respond in time. */
   private static final Duration SLOW_ENTITY_BACKOFF = Duration.ofSeconds(10);
 
   private static final int MAX_SLOW_ENTITIES = 10_000;
 
-  /** Of a node: a client may send commands faster than they are learnt from. */
+  /**
+   * The maximum feedback in flight per node; a client may send commands faster than they are
+   * persisted.
+   */
   static final int MAX_PENDING = 1_000;
 
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
 
   private final Duration timeout;
-  private final AtomicInteger open = new AtomicInteger();
-  private final Cache<AccountId, Boolean> slow =
+  private final AtomicInteger pendingCount = new AtomicInteger();
+  private final Cache<AccountId, Boolean> slowAccounts =
       CacheBuilder.newBuilder()
           .expireAfterWrite(SLOW_ENTITY_BACKOFF)
           .maximumSize(MAX_SLOW_ENTITIES)
           .build();
 
   /**
-   * @param timeout of one command
+   * Creates the dispatcher.
+   *
+   * @param timeout how long one command waits
    */
   SpamFeedbackDispatcher(Duration timeout) {
     this.timeout = timeout;
   }
 
-  /** Has something noted; done when a command of the reader may go on. Never fails. */
-  CompletionStage<Done> submit(AccountId reader, Supplier<CompletionStage<Done>> note) {
-    if (open.incrementAndGet() > MAX_PENDING) {
-      open.decrementAndGet();
-      log.info("{}: spam training skipped, the backlog is full", reader);
+  /** Runs a write of feedback, and completes when the user's command may proceed. Never fails. */
+  CompletionStage<Done> submit(AccountId account, Supplier<CompletionStage<Done>> write) {
+    if (pendingCount.incrementAndGet() > MAX_PENDING) {
+      pendingCount.decrementAndGet();
+      log.info("{}: spam training skipped, the backlog is full", account);
       return DONE;
     }
-    CompletableFuture<Done> noted =
-        DONE.thenCompose(done -> note.get())
+    CompletableFuture<Done> written =
+        DONE.thenCompose(done -> write.get())
             .exceptionally(
                 failure -> {
-                  log.info("{}: spam training failed: {}", reader, failure.toString());
+                  log.info("{}: spam training failed: {}", account, failure.toString());
                   return Done.getInstance();
                 })
-            .whenComplete((done, never) -> open.decrementAndGet())
+            .whenComplete((done, never) -> pendingCount.decrementAndGet())
             .toCompletableFuture();
-    return slow.getIfPresent(reader) == null
-        ? noted
+    return slowAccounts.getIfPresent(account) == null
+        ? written
             .copy()
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(
                 late -> {
-                  slow.put(reader, true);
+                  slowAccounts.put(account, true);
                   return Done.getInstance();
                 })
         : DONE;

@@ -50,155 +50,163 @@ public final class SpamFilterService {
 
   private static final Logger log = LoggerFactory.getLogger(SpamFilterService.class);
 
-  /** A delivery does not wait longer for what somebody taught. */
+  /** How long a delivery waits for classification. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** Whoever taught nothing is not asked at each mail. */
+  /** How long a model is remembered as untrained, so that it is not queried for each message. */
   private static final Duration UNTRAINED_CACHE_TTL = Duration.ofSeconds(10);
 
-  /** On a node: each takes up to 1.8 MB, and one letter to all may want all of them. */
+  /**
+   * The maximum number of entities in memory on a node. Each takes up to 1.8 MB, and one message to
+   * all accounts may need them all.
+   */
   private static final int MAX_ACTIVE_ENTITIES = 100;
 
   private static final int MAX_UNTRAINED_CACHED = 10_000;
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final EntitySharding shards;
+  private final EntitySharding sharding;
   private final IncomingSettings.SpamTraining settings;
   private final ContentStore contents;
   private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
   private final ContactTracker contacts;
-  private final ExternalTrainer others;
+  private final ExternalTrainer externalTrainer;
   private final Materializer materializer;
   private final Clock clock;
-  private final SpamFeedbackDispatcher notes;
-  private final SpamFeedbackDispatcher moves =
+  private final SpamFeedbackDispatcher labelDispatcher;
+  private final SpamFeedbackDispatcher moveDispatcher =
       new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
-  private final LocalStateCache<SpamModel> atHand = new LocalStateCache<>(System::nanoTime);
-  private final RemoteSpamModelCache busy;
-  private final ColdSpamModelReader cold;
-  private final AutoTrainingBudget coldTraining = new AutoTrainingBudget(System::nanoTime);
+  private final LocalStateCache<SpamModel> localModels = new LocalStateCache<>(System::nanoTime);
+  private final RemoteSpamModelCache remoteModels;
+  private final ColdSpamModelReader coldModelReader;
+  private final AutoTrainingBudget coldTrainingBudget = new AutoTrainingBudget(System::nanoTime);
 
-  /** Apart from what readers say, so that it never crowds that out. */
-  private final SpamFeedbackDispatcher unasked;
+  /** Dispatches automatic training separately, so that it never crowds out users' feedback. */
+  private final SpamFeedbackDispatcher autoTrainingDispatcher;
 
-  private final Cache<String, Boolean> knownEmpty =
+  private final Cache<String, Boolean> untrainedModels =
       CacheBuilder.newBuilder()
           .expireAfterWrite(UNTRAINED_CACHE_TTL)
           .maximumSize(MAX_UNTRAINED_CACHED)
           .build();
 
   private SpamFilterService(
-      EntitySharding shards,
+      EntitySharding sharding,
       IncomingSettings.SpamTraining settings,
       ContentStore contents,
       Function<AccountId, CompletionStage<AccountId>> currentAddress,
       ContactTracker contacts,
-      ExternalTrainer others,
+      ExternalTrainer externalTrainer,
       Materializer materializer,
       Clock clock) {
-    this.shards = shards;
+    this.sharding = sharding;
     this.settings = settings;
     this.contents = contents;
     this.currentAddress = currentAddress;
     this.contacts = contacts;
-    this.others = others;
+    this.externalTrainer = externalTrainer;
     this.materializer = materializer;
     this.clock = clock;
-    this.busy =
+    this.remoteModels =
         new RemoteSpamModelCache(
             new ReplicaSpamModelReader(materializer.system()), System::nanoTime);
-    this.cold = new ColdSpamModelReader(materializer.system());
-    this.notes = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
-    this.unasked = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
+    this.coldModelReader = new ColdSpamModelReader(materializer.system());
+    this.labelDispatcher = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
+    this.autoTrainingDispatcher = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
   }
 
   /**
-   * Makes this node ready to remember what readers teach, and whom they write to.
+   * Starts hosting the spam training and contacts entities on this node.
    *
-   * @param contents of the mail that they judge
+   * @param contents holds the messages that users label
    * @param currentAddress tells whose shared filter an account trains
-   * @param others who learn from it too
+   * @param externalTrainer an external filter that is trained too
    */
   public static SpamFilterService start(
-      EntitySharding shards,
+      EntitySharding sharding,
       IncomingSettings.SpamTraining settings,
       ContentStore contents,
       Function<AccountId, CompletionStage<AccountId>> currentAddress,
-      ExternalTrainer others,
+      ExternalTrainer externalTrainer,
       Materializer materializer,
       Clock clock,
-      EntityHostFactory places) {
-    SpamFilterService readers =
+      EntityHostFactory hostFactory) {
+    SpamFilterService service =
         new SpamFilterService(
-            shards,
+            sharding,
             settings,
             contents,
             currentAddress,
-            ContactTracker.start(shards, places),
-            others,
+            ContactTracker.start(sharding, hostFactory),
+            externalTrainer,
             materializer,
             clock);
-    shards.start(
+    sharding.start(
         TYPE,
         SpamTrainingCommand.Signal.STOP,
         MAX_ACTIVE_ENTITIES,
         entity ->
             SpamTrainingEntity.create(
-                entity.getEntityId(), places.of(entity), readers::read, readers.atHand, clock));
-    return readers;
+                entity.getEntityId(),
+                hostFactory.of(entity),
+                service::loadFeatures,
+                service.localModels,
+                clock));
+    return service;
   }
 
-  /** Somebody else who is told what readers teach. */
+  /** An external spam filter that also receives users' training. */
   public interface ExternalTrainer {
-    /** Nobody is. */
+    /** No external filter. */
     ExternalTrainer NONE = (size, bytes, isJunk) -> {};
 
-    /** A message was judged. Neither blocks nor fails. */
+    /** Trains the filter on a labelled message. Neither blocks nor fails. */
     void train(long size, Source<ByteString, NotUsed> bytes, boolean isJunk);
   }
 
-  /** Whom the readers write to. */
+  /** The users' contacts. */
   public ContactTracker contacts() {
     return contacts;
   }
 
-  /** A message on its way to readers, for the other questions here. */
+  /** The lazily extracted features of a message being delivered, for the other methods here. */
   public LazyMessageFeatures featuresOf(SpooledMessage message) {
     return LazyMessageFeatures.of(message, materializer);
   }
 
-  /** The same of one that he has. */
+  /** The lazily extracted features of a message stored in an account. */
   CompletionStage<LazyMessageFeatures> featuresOf(
-      AccountId reader, ContentId content, MessageSummary summary) {
-    return LazyMessageFeatures.of(contents, reader, content, summary, materializer);
+      AccountId recipient, ContentId content, MessageSummary summary) {
+    return LazyMessageFeatures.of(contents, recipient, content, summary, materializer);
   }
 
   /**
-   * What a reader's lessons say of a message for him. His own correspondence is no junk, whatever
-   * they say. Comes soon, and never fails: nothing is said when nobody answers.
+   * Classifies a message with the recipient's model. Mail from the user's contacts is never spam.
+   * Completes quickly and never fails: on a timeout or error, the verdict is unknown.
    */
   public CompletionStage<SpamClassification> classify(
-      AccountId reader, LazyMessageFeatures message) {
+      AccountId recipient, LazyMessageFeatures message) {
 
-    if (!settings.isOn() || isNothingKnown(reader)) {
+    if (!settings.isOn() || hasNoTraining(recipient)) {
       return CompletableFuture.completedStage(SpamClassification.UNKNOWN);
     }
-    return noteUntrained(reader.key())
+    return noteUntrained(recipient.key())
         .thenCombine(
-            isShared(reader) ? noteUntrained(reader.domain()) : DONE,
-            (own, shared) -> isNothingKnown(reader))
+            isShared(recipient) ? noteUntrained(recipient.domain()) : DONE,
+            (own, shared) -> hasNoTraining(recipient))
         .thenCompose(
             isUntrained ->
                 isUntrained
                     ? CompletableFuture.completedStage(SpamClassification.UNKNOWN)
-                    : hear(reader, message))
+                    : score(recipient, message))
         .thenCompose(
-            heard ->
-                heard.verdict().isJunk()
-                    ? isFromContact(reader, message)
-                        .thenApply(isOwn -> isOwn ? SpamClassification.UNKNOWN : heard)
-                    : CompletableFuture.completedStage(heard))
+            classification ->
+                classification.verdict().isJunk()
+                    ? isFromContact(recipient, message)
+                        .thenApply(
+                            isContact -> isContact ? SpamClassification.UNKNOWN : classification)
+                    : CompletableFuture.completedStage(classification))
         .toCompletableFuture()
         .copy()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -206,157 +214,169 @@ public final class SpamFilterService {
             failure -> {
               log.info(
                   "{}: message not scored by the trained spam filter: {}",
-                  reader,
+                  recipient,
                   failure.toString());
-              knownEmpty.put(reader.key(), true);
-              knownEmpty.put(reader.domain(), true);
+              untrainedModels.put(recipient.key(), true);
+              untrainedModels.put(recipient.domain(), true);
               return SpamClassification.UNKNOWN;
             });
   }
 
-  /** Whether a message is by somebody whom the reader writes to, or answers him. */
-  CompletionStage<Boolean> isFromContact(AccountId reader, LazyMessageFeatures message) {
+  /** Whether a message is from someone the user writes to, or replies to a message of theirs. */
+  CompletionStage<Boolean> isFromContact(AccountId recipient, LazyMessageFeatures message) {
     return message
         .contactKeys()
-        .thenCompose(mail -> contacts.knowsCached(reader, mail.withoutForwarders()));
+        .thenCompose(keys -> contacts.knowsCached(recipient, keys.withoutForwarders()));
   }
 
-  /** What a reader's lessons say of a message; fails when nobody answers. */
-  CompletionStage<SpamVerdict> verdict(AccountId reader, LazyMessageFeatures message) {
-    return hear(reader, message).thenApply(SpamClassification::verdict);
+  /** The verdict of the user's model on a message; fails if the model is unavailable. */
+  CompletionStage<SpamVerdict> verdict(AccountId recipient, LazyMessageFeatures message) {
+    return score(recipient, message).thenApply(SpamClassification::verdict);
   }
 
-  private CompletionStage<SpamClassification> hear(AccountId reader, LazyMessageFeatures message) {
+  private CompletionStage<SpamClassification> score(
+      AccountId recipient, LazyMessageFeatures message) {
     return message
         .features()
         .thenCompose(
             features ->
-                recall(reader.key(), features)
+                loadModel(recipient.key(), features)
                     .thenCombine(
-                        isShared(reader)
-                            ? recall(reader.domain(), features)
+                        isShared(recipient)
+                            ? loadModel(recipient.domain(), features)
                             : CompletableFuture.completedStage(SpamModel.EMPTY),
-                        (own, others) -> SpamClassification.of(features, own, others)));
+                        (userModel, domainModel) ->
+                            SpamClassification.of(features, userModel, domainModel)));
   }
 
   /** An inbound message was delivered; the filter may train on it in the background. */
   public void onDelivered(
-      AccountId reader, ContentId content, SpamClassification heard, LazyMessageFeatures message) {
-    heard.lesson().ifPresent(isJunk -> learn(reader, reader.key(), content, message, isJunk));
-    if (heard.isExample()) {
-      learn(reader, reader.domain(), content, message, false);
+      AccountId recipient,
+      ContentId content,
+      SpamClassification classification,
+      LazyMessageFeatures message) {
+    classification
+        .lesson()
+        .ifPresent(isJunk -> autoTrain(recipient, recipient.key(), content, message, isJunk));
+    if (classification.isExample()) {
+      autoTrain(recipient, recipient.domain(), content, message, false);
     }
   }
 
-  /** By a message that was read to be judged. Nobody waits for it. */
-  private void learn(
-      AccountId reader,
-      String memory,
+  /**
+   * Trains a model automatically, on a message whose features were extracted for classification.
+   * Nobody waits for it.
+   */
+  private void autoTrain(
+      AccountId recipient,
+      String modelId,
       ContentId content,
       LazyMessageFeatures message,
       boolean isJunk) {
-    if (!isLoaded(memory) && !coldTraining.tryAcquire()) {
+    if (!isLoaded(modelId) && !coldTrainingBudget.tryAcquire()) {
       return;
     }
-    unasked.submit(
-        reader,
+    autoTrainingDispatcher.submit(
+        recipient,
         () ->
             message
                 .features()
                 .thenCompose(
                     features ->
-                        teach(
-                            memory,
+                        train(
+                            modelId,
                             content,
                             TrainingSample.of(features, isJunk, LocalDate.now(clock)),
                             true)));
   }
 
-  private boolean isNothingKnown(AccountId reader) {
-    return isEmpty(reader.key()) && (!isShared(reader) || isEmpty(reader.domain()));
+  private boolean hasNoTraining(AccountId recipient) {
+    return isEmpty(recipient.key()) && (!isShared(recipient) || isEmpty(recipient.domain()));
   }
 
   /** Finds out cheaply that a model is empty, which saves extracting the message's features. */
-  private CompletionStage<Void> noteUntrained(String memory) {
-    return isEmpty(memory) || isLoaded(memory)
+  private CompletionStage<Void> noteUntrained(String modelId) {
+    return isEmpty(modelId) || isLoaded(modelId)
         ? DONE
-        : cold.isUntrained(memory)
+        : coldModelReader
+            .isUntrained(modelId)
             .thenAccept(
                 isUntrained -> {
                   if (isUntrained) {
-                    knownEmpty.put(memory, true);
+                    untrainedModels.put(modelId, true);
                   }
                 });
   }
 
-  private boolean isLoaded(String memory) {
-    return atHand.of(memory).isPresent() || cold.isHot(memory);
+  private boolean isLoaded(String modelId) {
+    return localModels.of(modelId).isPresent() || coldModelReader.isHot(modelId);
   }
 
-  private boolean isShared(AccountId reader) {
-    return settings.isShared() && !settings.notShared().contains(reader.domain());
+  private boolean isShared(AccountId recipient) {
+    return settings.isShared() && !settings.notShared().contains(recipient.domain());
   }
 
-  private boolean isEmpty(String memory) {
-    return atHand
-        .of(memory)
+  private boolean isEmpty(String modelId) {
+    return localModels
+        .of(modelId)
         .map(SpamModel::isEmpty)
-        .orElseGet(() -> knownEmpty.getIfPresent(memory) != null);
+        .orElseGet(() -> untrainedModels.getIfPresent(modelId) != null);
   }
 
-  private CompletionStage<SpamModel> recall(String memory, SpamFeatureSet features) {
-    Optional<SpamModel> here = atHand.of(memory);
-    if (here.isPresent()) {
-      return CompletableFuture.completedStage(here.get());
+  private CompletionStage<SpamModel> loadModel(String modelId, SpamFeatureSet features) {
+    Optional<SpamModel> local = localModels.of(modelId);
+    if (local.isPresent()) {
+      return CompletableFuture.completedStage(local.get());
     }
-    if (isEmpty(memory)) {
+    if (isEmpty(modelId)) {
       return CompletableFuture.completedStage(SpamModel.EMPTY);
     }
-    Optional<SpamModel> copy = busy.of(memory);
+    Optional<SpamModel> copy = remoteModels.of(modelId);
     if (copy.isPresent()) {
       return CompletableFuture.completedStage(copy.get());
     }
-    return cold.isHot(memory)
-        ? ask(memory, features)
-        : cold.read(memory, features.sortedKeys())
+    return coldModelReader.isHot(modelId)
+        ? askEntity(modelId, features)
+        : coldModelReader
+            .read(modelId, features.sortedKeys())
             .thenCompose(
                 excerpt ->
                     excerpt
                         .map(CompletableFuture::completedStage)
-                        .orElseGet(() -> ask(memory, features)));
+                        .orElseGet(() -> askEntity(modelId, features)));
   }
 
-  private CompletionStage<SpamModel> ask(String memory, SpamFeatureSet features) {
-    return shards
+  private CompletionStage<SpamModel> askEntity(String modelId, SpamFeatureSet features) {
+    return sharding
         .<SpamTrainingCommand, SpamModel>ask(
-            shards.entity(TYPE, memory),
+            sharding.entity(TYPE, modelId),
             replyTo -> new LookUpFeatures(features.sortedKeys(), replyTo))
         .thenApply(
             model -> {
               if (model.isEmpty()) {
-                knownEmpty.put(memory, true);
+                untrainedModels.put(modelId, true);
               }
               return model;
             });
   }
 
   /**
-   * A reader says of messages of his whether they are junk. That is known once this is done,
-   * whatever becomes of the node, unless his memory does not answer soon; they are read afterwards.
-   * Never fails.
+   * Records that a user labelled messages as spam or ham. On completion the labels are persisted,
+   * unless the entity was slow to respond; the features are loaded afterwards. Never fails.
    */
-  CompletionStage<Done> onLabeled(AccountId reader, List<ContentId> messages, boolean isJunk) {
-    return notes.submit(reader, () -> write(reader, messages, isJunk));
+  CompletionStage<Done> onLabeled(AccountId user, List<ContentId> messages, boolean isJunk) {
+    return labelDispatcher.submit(user, () -> writeLabels(user, messages, isJunk));
   }
 
-  private CompletionStage<Done> write(AccountId reader, List<ContentId> messages, boolean isJunk) {
-    return shards
+  private CompletionStage<Done> writeLabels(
+      AccountId user, List<ContentId> messages, boolean isJunk) {
+    return sharding
         .<SpamTrainingCommand, Done>ask(
-            shards.entity(TYPE, reader.key()),
+            sharding.entity(TYPE, user.key()),
             replyTo -> new LabelMessages(messages, isJunk, LocalDate.now(clock), replyTo))
         .thenApply(
             done -> {
-              knownEmpty.invalidate(reader.key());
+              untrainedModels.invalidate(user.key());
               return done;
             });
   }
@@ -365,71 +385,75 @@ public final class SpamFilterService {
    * The user moved messages into Junk or out of it, which decides whether their forwarders are
    * trusted.
    */
-  CompletionStage<Done> onMoved(AccountId reader, List<ContentId> messages, boolean isJunk) {
-    return moves.submit(
-        reader,
+  CompletionStage<Done> onMoved(AccountId user, List<ContentId> messages, boolean isJunk) {
+    return moveDispatcher.submit(
+        user,
         () ->
             Source.from(messages)
-                .mapAsync(1, content -> forwarding(reader, content))
+                .mapAsync(1, content -> contactKeysOf(user, content))
                 .mapAsync(
                     1,
-                    mail ->
+                    keys ->
                         isJunk
-                            ? contacts.distrustForwarders(reader, mail)
-                            : contacts.trustForwarders(reader, mail))
+                            ? contacts.distrustForwarders(user, keys)
+                            : contacts.trustForwarders(user, keys))
                 .run(materializer));
   }
 
-  private CompletionStage<ContactLookupKeys> forwarding(AccountId reader, ContentId content) {
+  private CompletionStage<ContactLookupKeys> contactKeysOf(AccountId user, ContentId content) {
     return contents
-        .summaries(reader, List.of(content))
-        .thenCompose(found -> featuresOf(reader, content, found.get(0)))
+        .summaries(user, List.of(content))
+        .thenCompose(found -> featuresOf(user, content, found.get(0)))
         .thenCompose(LazyMessageFeatures::contactKeys);
   }
 
-  /** A reader answered messages of his. */
-  CompletionStage<Done> onAnswered(AccountId reader, List<ContentId> messages) {
+  /** Records that a user answered messages, which adds their authors to the user's contacts. */
+  CompletionStage<Done> onAnswered(AccountId user, List<ContentId> messages) {
     return contents
-        .summariesOfExisting(reader, messages)
+        .summariesOfExisting(user, messages)
         .thenApply(
             found -> {
               found.stream()
                   .flatMap(Optional::stream)
-                  .forEach(message -> contacts.recordAnswered(reader, message.envelope()));
+                  .forEach(message -> contacts.recordAnswered(user, message.envelope()));
               return Done.getInstance();
             });
   }
 
-  /** What a judged message is like. Others of the domain learn of it, too. */
-  private CompletionStage<Optional<SpamFeatureSet>> read(
+  /**
+   * Loads the features of a labelled message, and trains the domain's model and the external filter
+   * on it too.
+   */
+  private CompletionStage<Optional<SpamFeatureSet>> loadFeatures(
       String account, ContentId content, boolean isJunk) {
-    AccountId reader = AccountId.ofKey(account);
+    AccountId user = AccountId.ofKey(account);
     return contents
-        .summariesOfExisting(reader, List.of(content))
+        .summariesOfExisting(user, List.of(content))
         .thenCompose(
             found ->
                 found.get(0).isEmpty()
                     ? CompletableFuture.completedStage(Optional.empty())
-                    : featuresOf(reader, content, found.get(0).get())
+                    : featuresOf(user, content, found.get(0).get())
                         .thenCompose(
                             message ->
                                 currentAddress
-                                    .apply(reader)
-                                    .thenCompose(named -> read(named, content, message, isJunk)))
+                                    .apply(user)
+                                    .thenCompose(
+                                        named -> loadFeatures(named, content, message, isJunk)))
                         .thenApply(Optional::of));
   }
 
-  private CompletionStage<SpamFeatureSet> read(
-      AccountId reader, ContentId content, LazyMessageFeatures message, boolean isJunk) {
+  private CompletionStage<SpamFeatureSet> loadFeatures(
+      AccountId user, ContentId content, LazyMessageFeatures message, boolean isJunk) {
 
-    others.train(message.size(), message.bytes(), isJunk);
+    externalTrainer.train(message.size(), message.bytes(), isJunk);
     return message
         .features()
         .thenCompose(
             features ->
-                isShared(reader)
-                    ? teach(
-                            reader.domain(),
+                isShared(user)
+                    ? train(
+                            user.domain(),
                             content,
                             TrainingSample.of(features, isJunk, LocalDate.now(clock)),
                             false)
@@ -437,14 +461,15 @@ public final class SpamFilterService {
                     : CompletableFuture.completedStage(features));
   }
 
-  private CompletionStage<Done> teach(
-      String memory, ContentId content, TrainingSample lesson, boolean isUnasked) {
-    return shards
+  private CompletionStage<Done> train(
+      String modelId, ContentId content, TrainingSample sample, boolean isAutomatic) {
+    return sharding
         .<SpamTrainingCommand, Done>ask(
-            shards.entity(TYPE, memory), replyTo -> new Train(content, lesson, isUnasked, replyTo))
+            sharding.entity(TYPE, modelId),
+            replyTo -> new Train(content, sample, isAutomatic, replyTo))
         .thenApply(
             done -> {
-              knownEmpty.invalidate(memory);
+              untrainedModels.invalidate(modelId);
               return done;
             });
   }
@@ -453,17 +478,20 @@ public final class SpamFilterService {
     return settings.isOn();
   }
 
-  /** Nobody of this address teaches any more; who gets it next begins anew. May be repeated. */
-  public CompletionStage<Done> forget(AccountId reader) {
-    return forget(reader.key()).thenCombine(contacts.forget(reader), (done, too) -> done);
+  /**
+   * Deletes an account's training and contacts, so that the next owner of its address starts
+   * afresh. Idempotent.
+   */
+  public CompletionStage<Done> forget(AccountId account) {
+    return forget(account.key()).thenCombine(contacts.forget(account), (done, too) -> done);
   }
 
-  /** The same for a domain, which has no accounts any more. */
+  /** Deletes the shared model of a domain that has no accounts left. */
   public CompletionStage<Done> forgetDomain(String domain) {
     return forget(domain);
   }
 
-  private CompletionStage<Done> forget(String memory) {
-    return shards.<SpamTrainingCommand, Done>ask(shards.entity(TYPE, memory), Forget::new);
+  private CompletionStage<Done> forget(String modelId) {
+    return sharding.<SpamTrainingCommand, Done>ask(sharding.entity(TYPE, modelId), Forget::new);
   }
 }

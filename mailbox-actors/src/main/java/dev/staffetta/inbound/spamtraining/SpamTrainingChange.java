@@ -8,34 +8,34 @@ import java.util.Optional;
 /** A persisted event of a user's spam training. */
 sealed interface SpamTrainingChange extends StateChange<SpamTrainingState> {
   /**
-   * A message was judged, or a judgement taken back.
+   * A message was labelled, or its label was reverted.
    *
-   * @param unread set where the message is still to be read: the lesson has no features yet
+   * @param unread present if the message's features are not loaded yet, so that the sample has none
    */
   record Trained(ContentId content, TrainingSample lesson, Optional<TrainingQueued> unread)
       implements SpamTrainingChange {
-    /** By a message that was read. */
+    /** Training on a message whose features are loaded. */
     Trained(ContentId content, TrainingSample lesson) {
       this(content, lesson, Optional.empty());
     }
 
     @Override
-    public SpamTrainingState applyTo(SpamTrainingState lessons) {
-      return lessons.after(content, lesson, unread);
+    public SpamTrainingState applyTo(SpamTrainingState state) {
+      return state.after(content, lesson, unread);
     }
   }
 
   /**
-   * A message that was judged and is still to be read.
+   * Marks a labelled message whose features are not loaded yet.
    *
-   * @param learntAsJunk as what the model has it meanwhile; empty: it has it not
+   * @param learntAsJunk the label that the model holds for it meanwhile; empty if it holds none
    */
   record TrainingQueued(Optional<Boolean> learntAsJunk) {}
 
-  /** All of it is forgotten. */
+  /** All training was deleted. */
   record Cleared() implements SpamTrainingChange {
     @Override
-    public SpamTrainingState applyTo(SpamTrainingState lessons) {
+    public SpamTrainingState applyTo(SpamTrainingState state) {
       return SpamTrainingState.NONE;
     }
 

@@ -26,14 +26,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A command or query for a spam training entity. */
 @JsonTypeName("ReaderMemoryCommand")
 sealed interface SpamTrainingCommand extends EntityMessage {
-  /** A command that may change it. */
+  /** A command that may change the training state. */
   sealed interface Change
       extends SpamTrainingCommand,
           EntityCommand<SpamTrainingState, SpamTrainingChange, Done, Done> {}
 
   /**
-   * The reader judged messages: this is known once it is answered, whatever becomes of the node.
-   * What they are like is read afterwards.
+   * The user labelled messages. The labels are persisted before the reply; the features are loaded
+   * afterwards.
    */
   @JsonTypeName("ReaderMemoryCommand.Judge")
   record LabelMessages(
@@ -44,20 +44,20 @@ sealed interface SpamTrainingCommand extends EntityMessage {
     }
 
     @Override
-    public CommandDecision<SpamTrainingChange, Done> decide(
-        SpamTrainingState lessons, Done nothingElse) {
+    public CommandDecision<SpamTrainingChange, Done> decide(SpamTrainingState state, Done unused) {
       List<SpamTrainingChange> changes = new ArrayList<>();
       for (ContentId content : contents) {
-        Optional<Boolean> before = lessons.judged(content);
+        Optional<Boolean> before = state.judged(content);
         if (!before.equals(Optional.of(isJunk))) {
-          Optional<TrainingQueued> unread = Optional.ofNullable(lessons.unread().get(content));
+          Optional<TrainingQueued> unread = Optional.ofNullable(state.unread().get(content));
           if (unread.isPresent()) {
-            changes.add(new Trained(content, unread(before.orElseThrow(), day).reverted()));
+            changes.add(
+                new Trained(content, placeholderSample(before.orElseThrow(), day).reverted()));
           }
           changes.add(
               new Trained(
                   content,
-                  unread(isJunk, day),
+                  placeholderSample(isJunk, day),
                   Optional.of(
                       new TrainingQueued(
                           unread.map(TrainingQueued::learntAsJunk).orElse(before)))));
@@ -72,17 +72,17 @@ sealed interface SpamTrainingCommand extends EntityMessage {
     }
   }
 
-  /** By a message of which only is known that it was judged. */
-  private static TrainingSample unread(boolean isJunk, LocalDate day) {
+  /** A placeholder sample, without features, for a message that is labelled but not loaded yet. */
+  private static TrainingSample placeholderSample(boolean isJunk, LocalDate day) {
     return new TrainingSample(ImmutableIntArray.of(), isJunk, false, day);
   }
 
   /**
-   * What a judged message is like. What the reader said of it before is taken back; the same again
-   * teaches nothing.
+   * Trains on a message's features. An earlier, different label is reverted; the same label again
+   * changes nothing.
    *
-   * @param isUnasked whether he said nothing of it: what he said counts first, however late this
-   *     comes
+   * @param isUnasked whether this is automatic training; the user's own label takes precedence,
+   *     however late this arrives
    */
   @JsonTypeName("ReaderMemoryCommand.Teach")
   record Train(
@@ -96,19 +96,19 @@ sealed interface SpamTrainingCommand extends EntityMessage {
     }
 
     @Override
-    public CommandDecision<SpamTrainingChange, Done> decide(
-        SpamTrainingState lessons, Done nothingElse) {
-      Optional<Boolean> before = lessons.judged(content);
-      if (isUnasked && (before.isPresent() || !lessons.unread().isEmpty())) {
+    public CommandDecision<SpamTrainingChange, Done> decide(SpamTrainingState state, Done unused) {
+      Optional<Boolean> before = state.judged(content);
+      if (isUnasked && (before.isPresent() || !state.unread().isEmpty())) {
         return CommandDecision.answer(Done.getInstance());
       }
-      Optional<TrainingQueued> unread = Optional.ofNullable(lessons.unread().get(content));
+      Optional<TrainingQueued> unread = Optional.ofNullable(state.unread().get(content));
       if (unread.isEmpty() && before.equals(Optional.of(lesson.isJunk()))) {
         return CommandDecision.answer(Done.getInstance());
       }
       List<SpamTrainingChange> changes = new ArrayList<>();
       if (unread.isPresent()) {
-        changes.add(new Trained(content, unread(before.orElseThrow(), lesson.day()).reverted()));
+        changes.add(
+            new Trained(content, placeholderSample(before.orElseThrow(), lesson.day()).reverted()));
       }
       unread
           .map(TrainingQueued::learntAsJunk)
@@ -125,64 +125,64 @@ sealed interface SpamTrainingCommand extends EntityMessage {
     }
   }
 
-  /** A message that was judged is gone, or cannot be read: nothing is learnt from it. */
+  /** A labelled message is gone or cannot be read, so it is not used for training. */
   record SkipMessage(ContentId content, ActorRef<EntityReply<Done>> replyTo)
       implements Change, LocalOnly {
     @Override
-    public CommandDecision<SpamTrainingChange, Done> decide(
-        SpamTrainingState lessons, Done nothingElse) {
+    public CommandDecision<SpamTrainingChange, Done> decide(SpamTrainingState state, Done unused) {
       return CommandDecision.answer(
           Done.getInstance(),
-          lessons.unread().containsKey(content)
+          state.unread().containsKey(content)
               ? List.of(
                   new Trained(
                       content,
-                      unread(lessons.judged(content).orElseThrow(), LocalDate.EPOCH).reverted()))
+                      placeholderSample(state.judged(content).orElseThrow(), LocalDate.EPOCH)
+                          .reverted()))
               : List.of());
     }
   }
 
-  /** The account is another's from now on. */
+  /** Deletes all training, so that the address's next owner starts afresh. */
   record Forget(ActorRef<EntityReply<Done>> replyTo) implements Change {
     @Override
-    public CommandDecision<SpamTrainingChange, Done> decide(
-        SpamTrainingState lessons, Done nothingElse) {
-      return lessons.isEmpty()
+    public CommandDecision<SpamTrainingChange, Done> decide(SpamTrainingState state, Done unused) {
+      return state.isEmpty()
           ? CommandDecision.answer(Done.getInstance())
           : CommandDecision.answer(Done.getInstance(), List.of(new Cleared()));
     }
   }
 
   /**
-   * What is known of a message's features. Nobody is asked whether that is the newest: a lesson
-   * more or less decides little, and the question would cost more than the mail's delivery.
+   * Looks up the model's counts for a message's features. The entity does not confirm that its
+   * state is current: one sample more or less matters little, and the check would cost more than
+   * the delivery.
    */
   @JsonTypeName("ReaderMemoryCommand.Recall")
   record LookUpFeatures(ImmutableIntArray features, ActorRef<EntityReply<SpamModel>> replyTo)
       implements SpamTrainingCommand, EntityRequest<SpamModel> {}
 
   /**
-   * What a judged message is like.
+   * The result of loading a labelled message's features.
    *
-   * @param features empty: it is gone
-   * @param isRead otherwise nobody could say now
+   * @param features empty if the message is gone
+   * @param isRead false if loading failed
    */
   record FeaturesLoaded(ContentId content, Optional<SpamFeatureSet> features, boolean isRead)
       implements SpamTrainingCommand, LocalOnly {}
 
-  /** What the store has of it. */
+  /** The result of checking the entity's sequence number in the store. */
   record StoreChecked(OptionalLong sequenceNumber)
       implements SpamTrainingCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself. */
+  /** Messages that the entity sends to itself. */
   enum Signal implements SpamTrainingCommand, LocalOnly {
-    /** Write what has been gathered. */
+    /** Write the batched changes. */
     FLUSH,
-    /** Nobody has asked for a while. */
+    /** No request has arrived for a while. */
     IDLE,
-    /** Read what was judged. */
+    /** Load the features of the next labelled message. */
     READ,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

@@ -43,67 +43,73 @@ final class SpamTrainingEntity
    */
   private static final int SNAPSHOT_EVERY = 100;
 
-  /** In memory it takes up to 1.8 MB: who gets no mail needs none. */
+  /** An idle entity is passivated after this time, since it takes up to 1.8 MB of memory. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  /** Before a message that could not be read is tried again. */
+  /** The delay before a message that could not be read is tried again. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private static final int MAX_ATTEMPTS = 10;
 
-  private final String account;
-  private final StartContext<SpamTrainingCommand> start;
-  private final FeatureLoader pupil;
-  private final LocalStateCache<SpamModel> atHand;
+  private final String modelId;
+  private final StartContext<SpamTrainingCommand> startContext;
+  private final FeatureLoader featureLoader;
+  private final LocalStateCache<SpamModel> localModels;
   private final Clock clock;
 
-  /** Whether a message is being read. Used, as is the next, on the actor's thread only. */
+  /**
+   * Whether a message is being read. This field and {@code attempts} are used only on the actor's
+   * thread.
+   */
   private boolean isReading;
 
-  /** To read the same message. */
+  /** The failed attempts to read the current message. */
   private int attempts;
 
-  /** Who reads what a reader judged. */
+  /** Loads the features of messages that a user has labelled. */
   interface FeatureLoader {
-    /** What a message is like; empty: it is gone. Fails where nobody can say now. */
+    /**
+     * Loads a message's features; empty if the message is gone. Fails if it is currently
+     * unavailable.
+     */
     CompletionStage<Optional<SpamFeatureSet>> read(
-        String account, ContentId content, boolean isJunk);
+        String modelId, ContentId content, boolean isJunk);
   }
 
   static Behavior<SpamTrainingCommand> create(
-      String account,
-      EntityHost<SpamTrainingCommand> place,
-      FeatureLoader pupil,
-      LocalStateCache<SpamModel> atHand,
+      String modelId,
+      EntityHost<SpamTrainingCommand> host,
+      FeatureLoader featureLoader,
+      LocalStateCache<SpamModel> localModels,
       Clock clock) {
     return start(
         SpamTrainingCommand.class,
-        start -> new SpamTrainingEntity(account, start, place, pupil, atHand, clock));
+        start -> new SpamTrainingEntity(modelId, start, host, featureLoader, localModels, clock));
   }
 
-  static String persistenceId(String account) {
-    return SpamFilterService.TYPE.name() + "|" + account;
+  static String persistenceId(String modelId) {
+    return SpamFilterService.TYPE.name() + "|" + modelId;
   }
 
   private SpamTrainingEntity(
-      String account,
-      StartContext<SpamTrainingCommand> start,
-      EntityHost<SpamTrainingCommand> place,
-      FeatureLoader pupil,
-      LocalStateCache<SpamModel> atHand,
+      String modelId,
+      StartContext<SpamTrainingCommand> startContext,
+      EntityHost<SpamTrainingCommand> host,
+      FeatureLoader featureLoader,
+      LocalStateCache<SpamModel> localModels,
       Clock clock) {
     super(
-        persistenceId(account),
-        start,
-        place,
+        persistenceId(modelId),
+        startContext,
+        host,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
-    this.account = account;
-    this.start = start;
-    this.pupil = pupil;
-    this.atHand = atHand;
+    this.modelId = modelId;
+    this.startContext = startContext;
+    this.featureLoader = featureLoader;
+    this.localModels = localModels;
     this.clock = clock;
-    start.context().setReceiveTimeout(IDLE_TIMEOUT, Signal.IDLE);
+    startContext.context().setReceiveTimeout(IDLE_TIMEOUT, Signal.IDLE);
   }
 
   @Override
@@ -117,38 +123,41 @@ final class SpamTrainingEntity
   }
 
   @Override
-  protected void recovered(SpamTrainingState lessons) {
-    atHand.publish(account, this, lessons.model());
-    readNext(lessons);
+  protected void recovered(SpamTrainingState state) {
+    localModels.publish(modelId, this, state.model());
+    readNext(state);
   }
 
   @Override
-  protected void written(SpamTrainingState lessons) {
-    atHand.publish(account, this, lessons.model());
-    readNext(lessons);
+  protected void written(SpamTrainingState state) {
+    localModels.publish(modelId, this, state.model());
+    readNext(state);
   }
 
   @Override
   protected void ended() {
-    atHand.withdraw(account, this);
+    localModels.withdraw(modelId, this);
   }
 
-  /** What changed nothing was not written: so it may be that the disk had no room for a lesson. */
+  /**
+   * Retries reading when a command wrote nothing, since the disk may have been too full to persist
+   * a sample.
+   */
   @Override
-  protected void confirmed(SpamTrainingState lessons) {
-    if (!isReading && !lessons.unread().isEmpty()) {
-      start.timers().startSingleTimer(Signal.READ, RETRY_DELAY);
+  protected void confirmed(SpamTrainingState state) {
+    if (!isReading && !state.unread().isEmpty()) {
+      startContext.timers().startSingleTimer(Signal.READ, RETRY_DELAY);
     }
   }
 
-  private void readNext(SpamTrainingState lessons) {
-    if (!isReading && !lessons.unread().isEmpty()) {
+  private void readNext(SpamTrainingState state) {
+    if (!isReading && !state.unread().isEmpty()) {
       isReading = true;
-      ContentId next = lessons.unread().keySet().iterator().next();
-      start
+      ContentId next = state.unread().keySet().iterator().next();
+      startContext
           .context()
           .pipeToSelf(
-              pupil.read(account, next, lessons.judged(next).orElseThrow()),
+              featureLoader.read(modelId, next, state.judged(next).orElseThrow()),
               (features, failure) ->
                   failure == null
                       ? new FeaturesLoaded(next, features, true)
@@ -158,37 +167,37 @@ final class SpamTrainingEntity
 
   @Override
   protected Effect<SpamTrainingChange, SpamTrainingState> onOther(
-      SpamTrainingState lessons, SpamTrainingCommand message) {
-    if (message == Signal.IDLE && isIdle() && lessons.unread().isEmpty()) {
+      SpamTrainingState state, SpamTrainingCommand message) {
+    if (message == Signal.IDLE && isIdle() && state.unread().isEmpty()) {
       requestPassivation();
-    } else if (message instanceof LookUpFeatures recall) {
-      atHand.publish(account, this, lessons.model());
-      recall.replyTo().tell(EntityReply.done(lessons.model().restrictedTo(recall.features())));
+    } else if (message instanceof LookUpFeatures lookUp) {
+      localModels.publish(modelId, this, state.model());
+      lookUp.replyTo().tell(EntityReply.done(state.model().restrictedTo(lookUp.features())));
     } else if (message instanceof FeaturesLoaded read) {
-      onRead(lessons, read);
+      onRead(state, read);
     } else if (message == Signal.READ) {
       isReading = false;
-      readNext(lessons);
+      readNext(state);
     }
     return Effect().none();
   }
 
-  private void onRead(SpamTrainingState lessons, FeaturesLoaded read) {
+  private void onRead(SpamTrainingState state, FeaturesLoaded read) {
     ContentId content = read.content();
     if (!read.isRead() && ++attempts < MAX_ATTEMPTS) {
-      start.timers().startSingleTimer(Signal.READ, RETRY_DELAY);
+      startContext.timers().startSingleTimer(Signal.READ, RETRY_DELAY);
       return;
     }
     attempts = 0;
     isReading = false;
-    Optional<Boolean> isJunk = lessons.judged(content);
+    Optional<Boolean> isJunk = state.judged(content);
     if (read.features().isPresent() && isJunk.isPresent()) {
-      TrainingSample lesson =
+      TrainingSample sample =
           TrainingSample.of(read.features().get(), isJunk.get(), LocalDate.now(clock));
-      enqueue(new Train(content, lesson, start.context().getSystem().ignoreRef()));
+      enqueue(new Train(content, sample, startContext.context().getSystem().ignoreRef()));
     } else {
-      log.info("{}: spam training skipped, cannot read {}", account, content);
-      enqueue(new SkipMessage(content, start.context().getSystem().ignoreRef()));
+      log.info("{}: spam training skipped, cannot read {}", modelId, content);
+      enqueue(new SkipMessage(content, startContext.context().getSystem().ignoreRef()));
     }
   }
 }

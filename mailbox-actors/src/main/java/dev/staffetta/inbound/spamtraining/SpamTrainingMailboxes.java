@@ -31,34 +31,37 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
     implements ForwardingMailboxes {
   private static final Logger log = LoggerFactory.getLogger(SpamTrainingMailboxes.class);
 
-  /** Of one command: who moves thousands tidies up. */
+  /**
+   * The maximum number of samples per command; a user who moves thousands of messages is just
+   * tidying up.
+   */
   private static final int MAX_TRAINING_SAMPLES = 50;
 
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
 
-  private static final Set<String> JUNK = Set.of("$junk", "junk");
-  private static final Set<String> ANSWERED = Set.of("\\answered");
-  private static final Set<String> GOOD = Set.of("$notjunk", "notjunk", "nonjunk");
+  private static final Set<String> JUNK_KEYWORDS = Set.of("$junk", "junk");
+  private static final Set<String> ANSWERED_FLAGS = Set.of("\\answered");
+  private static final Set<String> NOT_JUNK_KEYWORDS = Set.of("$notjunk", "notjunk", "nonjunk");
 
   @Override
   public CompletionStage<Stored> store(
       MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince) {
-    boolean isJunk = hasAny(flags, JUNK);
-    boolean isSaid = mode != StoreMode.REMOVE && isJunk != hasAny(flags, GOOD);
-    return noted(isSaid && readers.isEnabled(), id, () -> judged(id, uids, isJunk))
+    boolean isJunk = hasAny(flags, JUNK_KEYWORDS);
+    boolean hasFeedback = mode != StoreMode.REMOVE && isJunk != hasAny(flags, NOT_JUNK_KEYWORDS);
+    return recordFeedback(hasFeedback && readers.isEnabled(), id, () -> label(id, uids, isJunk))
         .thenCompose(done -> mailboxes.store(id, uids, mode, flags, unchangedSince))
         .thenApply(
             stored -> {
-              if (mode != StoreMode.REMOVE && hasAny(flags, ANSWERED)) {
-                answered(id, uids);
+              if (mode != StoreMode.REMOVE && hasAny(flags, ANSWERED_FLAGS)) {
+                recordAnswered(id, uids);
               }
               return stored;
             });
   }
 
-  /** Whoever gets an answer is welcome from then on. */
-  private void answered(MailboxId id, UidSet uids) {
+  /** Adds the authors of answered messages to the user's contacts. */
+  private void recordAnswered(MailboxId id, UidSet uids) {
     mailboxes
         .contents(id, uids, MAX_TRAINING_SAMPLES)
         .thenCompose(answered -> readers.onAnswered(id.account(), answered))
@@ -78,35 +81,38 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
   @Override
   public CompletionStage<Copied> copy(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
-    return noted(from, uids, to).thenCompose(done -> mailboxes.copy(from, uids, to, operation));
+    return recordFeedback(from, uids, to)
+        .thenCompose(done -> mailboxes.copy(from, uids, to, operation));
   }
 
   @Override
   public CompletionStage<Copied> move(
       MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
-    return noted(from, uids, to).thenCompose(done -> mailboxes.move(from, uids, to, operation));
+    return recordFeedback(from, uids, to)
+        .thenCompose(done -> mailboxes.move(from, uids, to, operation));
   }
 
-  /** What one puts into another's folders says nothing of one's own mail. */
-  private CompletionStage<Done> noted(MailboxId from, UidSet uids, MailboxId to) {
-    return noted(
+  /** Records the feedback of a copy or move. One into another account's folders is no feedback. */
+  private CompletionStage<Done> recordFeedback(MailboxId from, UidSet uids, MailboxId to) {
+    return recordFeedback(
         from.account().equals(to.account()),
         from,
-        () -> folders.tree(from.account()).thenCompose(tree -> judged(tree, from, uids, to)));
+        () -> folders.tree(from.account()).thenCompose(tree -> label(tree, from, uids, to)));
   }
 
-  /** What goes out of Junk into the bin says nothing. */
-  private CompletionStage<Done> judged(FolderTree tree, MailboxId from, UidSet uids, MailboxId to) {
+  /** A move from Junk to Trash is no feedback. */
+  private CompletionStage<Done> label(FolderTree tree, MailboxId from, UidSet uids, MailboxId to) {
     boolean isJunk = has(tree, to, SpecialUse.JUNK);
     return isJunk == has(tree, from, SpecialUse.JUNK) || has(tree, to, SpecialUse.TRASH)
         ? DONE
         : mailboxes
             .contents(from, uids, MAX_TRAINING_SAMPLES)
-            .thenCompose(moved -> moved(from.account(), moved, isJunk));
+            .thenCompose(moved -> recordMove(from.account(), moved, isJunk));
   }
 
   /** Only a move grants a forwarder trust: mail clients set the keywords by themselves, too. */
-  private CompletionStage<Done> moved(AccountId account, List<ContentId> messages, boolean isJunk) {
+  private CompletionStage<Done> recordMove(
+      AccountId account, List<ContentId> messages, boolean isJunk) {
     if (messages.isEmpty()) {
       return DONE;
     }
@@ -122,22 +128,22 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
                     && folder.use().equals(Optional.of(use)));
   }
 
-  private CompletionStage<Done> judged(MailboxId mailbox, UidSet uids, boolean isJunk) {
+  private CompletionStage<Done> label(MailboxId mailbox, UidSet uids, boolean isJunk) {
     return mailboxes
         .contents(mailbox, uids, MAX_TRAINING_SAMPLES)
         .thenCompose(
-            judged ->
-                judged.isEmpty() ? DONE : readers.onLabeled(mailbox.account(), judged, isJunk));
+            contents ->
+                contents.isEmpty() ? DONE : readers.onLabeled(mailbox.account(), contents, isJunk));
   }
 
   /**
-   * Notes what a command says of junk before it is carried out: so nothing is lost whenever the
-   * node dies. The command waits a little for that, and never fails with it.
+   * Records a command's spam feedback before the command runs, so that a node crash loses none. The
+   * command waits briefly for it, and never fails because of it.
    */
-  private static CompletionStage<Done> noted(
-      boolean isSaid, MailboxId mailbox, Supplier<CompletionStage<Done>> note) {
-    return isSaid
-        ? DONE.thenCompose(done -> note.get())
+  private static CompletionStage<Done> recordFeedback(
+      boolean hasFeedback, MailboxId mailbox, Supplier<CompletionStage<Done>> feedback) {
+    return hasFeedback
+        ? DONE.thenCompose(done -> feedback.get())
             .exceptionally(
                 failure -> {
                   log.info(

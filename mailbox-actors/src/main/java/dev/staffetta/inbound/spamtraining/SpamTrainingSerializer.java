@@ -13,13 +13,13 @@ import java.util.Optional;
 public final class SpamTrainingSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7304;
 
-  /** Made by Pekko. */
+  /** Called by Pekko. */
   public SpamTrainingSerializer() {
     super(IDENTIFIER);
     registerCodec(
         "taught.1",
         SpamTrainingChange.Trained.class,
-        SpamTrainingSerializer::taught,
+        SpamTrainingSerializer::trained,
         LearningProto.Taught.parser(),
         change ->
             new SpamTrainingChange.Trained(
@@ -41,17 +41,18 @@ public final class SpamTrainingSerializer extends VersionedSerializer {
     registerCodec(
         "piece.1",
         SpamTrainingState.ModelSegment.class,
-        piece ->
+        segment ->
             LearningProto.Piece.newBuilder()
-                .setBytes(UnsafeByteOperations.unsafeWrap(piece.bytes().toArrayUnsafe()))
+                .setBytes(UnsafeByteOperations.unsafeWrap(segment.bytes().toArrayUnsafe()))
                 .build(),
         LearningProto.Piece.parser(),
-        piece ->
+        segment ->
             new SpamTrainingState.ModelSegment(
-                org.apache.pekko.util.ByteString.fromArrayUnsafe(piece.getBytes().toByteArray())));
+                org.apache.pekko.util.ByteString.fromArrayUnsafe(
+                    segment.getBytes().toByteArray())));
   }
 
-  private static LearningProto.Taught taught(SpamTrainingChange.Trained change) {
+  private static LearningProto.Taught trained(SpamTrainingChange.Trained change) {
     LearningProto.Taught.Builder stored =
         LearningProto.Taught.newBuilder()
             .setContentHigh(change.content().high())
@@ -74,14 +75,14 @@ public final class SpamTrainingSerializer extends VersionedSerializer {
 
   private static LearningProto.Root root(SpamTrainingState.Root root) {
     LearningProto.Root.Builder stored = LearningProto.Root.newBuilder();
-    for (SpamTrainingState.LabeledMessage judged : root.judged()) {
-      LearningProto.Judged.Builder one =
+    for (SpamTrainingState.LabeledMessage labeled : root.judged()) {
+      LearningProto.Judged.Builder builder =
           LearningProto.Judged.newBuilder()
-              .setContentHigh(judged.content().high())
-              .setContentLow(judged.content().low())
-              .setIsJunk(judged.isJunk());
-      judged.unread().map(SpamTrainingSerializer::unread).ifPresent(one::setUnread);
-      stored.addJudged(one);
+              .setContentHigh(labeled.content().high())
+              .setContentLow(labeled.content().low())
+              .setIsJunk(labeled.isJunk());
+      labeled.unread().map(SpamTrainingSerializer::unread).ifPresent(builder::setUnread);
+      stored.addJudged(builder);
     }
     return stored.build();
   }
@@ -90,12 +91,12 @@ public final class SpamTrainingSerializer extends VersionedSerializer {
     return new SpamTrainingState.Root(
         stored.getJudgedList().stream()
             .map(
-                judged ->
+                labeled ->
                     new SpamTrainingState.LabeledMessage(
-                        new ContentId(judged.getContentHigh(), judged.getContentLow()),
-                        judged.getIsJunk(),
-                        judged.hasUnread()
-                            ? Optional.of(unread(judged.getUnread()))
+                        new ContentId(labeled.getContentHigh(), labeled.getContentLow()),
+                        labeled.getIsJunk(),
+                        labeled.hasUnread()
+                            ? Optional.of(unread(labeled.getUnread()))
                             : Optional.empty()))
             .toList());
   }

@@ -18,9 +18,10 @@ import org.pcollections.TreePVector;
 /**
  * All spam training data of one user.
  *
- * @param judged the last messages that he judged, and whether as junk: he may change his mind
- * @param order of these, oldest first
- * @param unread those of them that are still to be read, oldest first
+ * @param judged the most recently labelled messages, and whether each is junk, so that a label can
+ *     be changed
+ * @param order the labelled messages, oldest first
+ * @param unread the labelled messages whose features are not loaded yet, oldest first
  */
 record SpamTrainingState(
     SpamModel model,
@@ -35,10 +36,10 @@ record SpamTrainingState(
   private static final int MAX_LABELED = 2000;
   private static final int SEGMENT_BYTES = 128 * 1024;
 
-  /** Part of a model's stored form: a log entry holds no whole one. */
+  /** A part of a serialized model, which is too large for one log entry. */
   record ModelSegment(ByteString bytes) {}
 
-  /** The snapshot but for the model. */
+  /** The snapshot's root: everything but the model. */
   record Root(List<LabeledMessage> judged) implements SegmentedSnapshot.Root {
     Root {
       judged = List.copyOf(judged);
@@ -47,25 +48,25 @@ record SpamTrainingState(
     @Override
     public SpamTrainingState withSegments(List<Object> segments) {
 
-      SpamTrainingState lessons =
+      SpamTrainingState state =
           new SpamTrainingState(
               SpamModel.fromBytes(join(segments)), NONE.judged, NONE.order, NONE.unread);
-      for (LabeledMessage one : judged) {
-        lessons = lessons.with(one.content(), one.isJunk(), one.unread());
+      for (LabeledMessage message : judged) {
+        state = state.with(message.content(), message.isJunk(), message.unread());
       }
-      return lessons;
+      return state;
     }
   }
 
-  /** A message that was judged. */
+  /** A message that the user labelled. */
   record LabeledMessage(ContentId content, boolean isJunk, Optional<TrainingQueued> unread) {
-    /** One that was read, too. */
+    /** A labelled message whose features are loaded. */
     LabeledMessage(ContentId content, boolean isJunk) {
       this(content, isJunk, Optional.empty());
     }
   }
 
-  /** The stored form of the model that has these segments. */
+  /** Joins segments into the serialized model. */
   static byte[] join(List<Object> segments) {
     return segments.stream()
         .map(segment -> ((ModelSegment) segment).bytes())
@@ -77,18 +78,18 @@ record SpamTrainingState(
     return order.isEmpty();
   }
 
-  /** What the reader said of a message, if it is remembered. */
+  /** Whether the user labelled a message as junk; empty if no label is remembered. */
   Optional<Boolean> judged(ContentId content) {
     return Optional.ofNullable(judged.get(content));
   }
 
   SpamTrainingState after(
-      ContentId content, TrainingSample lesson, Optional<TrainingQueued> isUnread) {
-    SpamTrainingState taught =
-        new SpamTrainingState(model.trainedWith(lesson), judged, order, unread);
-    return lesson.isTakenBack()
-        ? taught.without(content)
-        : taught.with(content, lesson.isJunk(), isUnread);
+      ContentId content, TrainingSample sample, Optional<TrainingQueued> queued) {
+    SpamTrainingState trained =
+        new SpamTrainingState(model.trainedWith(sample), judged, order, unread);
+    return sample.isTakenBack()
+        ? trained.without(content)
+        : trained.with(content, sample.isJunk(), queued);
   }
 
   private SpamTrainingState without(ContentId content) {
@@ -97,13 +98,13 @@ record SpamTrainingState(
   }
 
   private SpamTrainingState with(
-      ContentId content, boolean isJunk, Optional<TrainingQueued> isUnread) {
+      ContentId content, boolean isJunk, Optional<TrainingQueued> queued) {
     SpamTrainingState more =
         new SpamTrainingState(
             model,
             judged.plus(content, isJunk),
             (judged.containsKey(content) ? order.minus(content) : order).plus(content),
-            isUnread.isPresent() ? unread.plus(content, isUnread.get()) : unread.minus(content));
+            queued.isPresent() ? unread.plus(content, queued.get()) : unread.minus(content));
     return more.order.size() > MAX_LABELED ? more.without(more.order.get(0)) : more;
   }
 
@@ -112,18 +113,20 @@ record SpamTrainingState(
     return new Root(
         order.stream()
             .map(
-                one ->
-                    new LabeledMessage(one, judged.get(one), Optional.ofNullable(unread.get(one))))
+                message ->
+                    new LabeledMessage(
+                        message, judged.get(message), Optional.ofNullable(unread.get(message))))
             .toList());
   }
 
   @Override
   public List<ModelSegment> segments() {
     ByteString bytes = ByteString.fromArrayUnsafe(model.toBytes());
-    List<ModelSegment> pieces = new ArrayList<>();
+    List<ModelSegment> modelSegments = new ArrayList<>();
     for (int from = 0; from < bytes.size(); from += SEGMENT_BYTES) {
-      pieces.add(new ModelSegment(bytes.slice(from, Math.min(bytes.size(), from + SEGMENT_BYTES))));
+      modelSegments.add(
+          new ModelSegment(bytes.slice(from, Math.min(bytes.size(), from + SEGMENT_BYTES))));
     }
-    return pieces;
+    return modelSegments;
   }
 }

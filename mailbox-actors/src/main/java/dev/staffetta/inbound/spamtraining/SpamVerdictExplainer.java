@@ -24,26 +24,30 @@ import org.apache.pekko.util.ByteString;
 
 /** Explains in words why a message of an account is or is not classified as spam. */
 public final class SpamVerdictExplainer {
-  /** The latest of each folder that are looked through: who asks has just missed the message. */
+  /**
+   * How many of each folder's latest messages are searched; the message in question is usually
+   * recent.
+   */
   private static final int MAX_SEARCHED_PER_FOLDER = 5_000;
 
   private static final int BATCH_SIZE = 100;
 
-  private final SpamFilterService readers;
+  private final SpamFilterService spamFilter;
   private final Mailboxes mailboxes;
   private final Folders folders;
   private final ContentStore contents;
 
   /**
-   * Of one message.
+   * The explanation for one message.
    *
-   * @param folder where it is
+   * @param folder the folder that holds it
    * @param subject as it was sent
-   * @param found what was written at its top when it came in, a field each
-   * @param isOwn whether its reader writes to its author, or it answers him: then it is no junk
-   * @param isJunk what his lessons say of it now
-   * @param forJunk reasons in them, the strongest first
-   * @param forGood likewise
+   * @param found the check results that this server added to its header, one per field
+   * @param isOwn whether it is from one of the user's contacts or replies to them; then it is never
+   *     junk
+   * @param isJunk the current verdict of the user's model
+   * @param forJunk the evidence for spam, strongest first
+   * @param forGood the evidence for ham, strongest first
    */
   public record VerdictExplanation(
       String folder,
@@ -61,20 +65,20 @@ public final class SpamVerdictExplainer {
   }
 
   public SpamVerdictExplainer(
-      SpamFilterService readers, Mailboxes mailboxes, Folders folders, ContentStore contents) {
-    this.readers = readers;
+      SpamFilterService spamFilter, Mailboxes mailboxes, Folders folders, ContentStore contents) {
+    this.spamFilter = spamFilter;
     this.mailboxes = mailboxes;
     this.folders = folders;
     this.contents = contents;
   }
 
   /**
-   * Of the message with this Message-ID, angle brackets or not; empty: the account has none among
-   * the latest of its folders.
+   * Explains the message with this Message-ID, with or without angle brackets; empty if it is not
+   * among the latest of any folder.
    */
   public CompletionStage<Optional<VerdictExplanation>> of(AccountId account, String messageId) {
-    String wanted = withoutBrackets(messageId);
-    return folders.tree(account).thenCompose(tree -> find(account, places(tree), wanted));
+    String wantedId = withoutBrackets(messageId);
+    return folders.tree(account).thenCompose(tree -> find(account, searchOrder(tree), wantedId));
   }
 
   private static String withoutBrackets(String messageId) {
@@ -83,8 +87,8 @@ public final class SpamVerdictExplainer {
 
   private record MessageLocation(String name, MailboxId mailbox) {}
 
-  /** Junk first: mostly somebody looks for what he did not get. */
-  private static List<MessageLocation> places(FolderTree tree) {
+  /** The folders to search, Junk first, since users mostly look for mail that they missed. */
+  private static List<MessageLocation> searchOrder(FolderTree tree) {
     return tree.folders().entrySet().stream()
         .sorted(
             Comparator.comparing(
@@ -98,11 +102,11 @@ public final class SpamVerdictExplainer {
   }
 
   private CompletionStage<Optional<VerdictExplanation>> find(
-      AccountId account, List<MessageLocation> places, String wanted) {
-    if (places.isEmpty()) {
+      AccountId account, List<MessageLocation> locations, String wantedId) {
+    if (locations.isEmpty()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    MessageLocation first = places.get(0);
+    MessageLocation first = locations.get(0);
     return mailboxes
         .view(first.mailbox())
         .thenCompose(
@@ -114,17 +118,17 @@ public final class SpamVerdictExplainer {
                           .map(Message::content)
                           .toList());
               Collections.reverse(all);
-              return find(account, first, all, wanted);
+              return find(account, first, all, wantedId);
             })
         .thenCompose(
             found ->
                 found.isPresent()
                     ? CompletableFuture.completedStage(found)
-                    : find(account, places.subList(1, places.size()), wanted));
+                    : find(account, locations.subList(1, locations.size()), wantedId));
   }
 
   private CompletionStage<Optional<VerdictExplanation>> find(
-      AccountId account, MessageLocation place, List<ContentId> messages, String wanted) {
+      AccountId account, MessageLocation location, List<ContentId> messages, String wantedId) {
     if (messages.isEmpty()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
@@ -135,51 +139,52 @@ public final class SpamVerdictExplainer {
             summaries -> {
               for (int i = 0; i < summaries.size(); i++) {
                 Optional<MessageSummary> summary =
-                    summaries.get(i).filter(message -> isWanted(message, wanted));
+                    summaries.get(i).filter(message -> isWanted(message, wantedId));
                 if (summary.isPresent()) {
-                  return explain(account, place, next.get(i), summary.get())
+                  return explain(account, location, next.get(i), summary.get())
                       .thenApply(Optional::of);
                 }
               }
-              return find(account, place, messages.subList(next.size(), messages.size()), wanted);
+              return find(
+                  account, location, messages.subList(next.size(), messages.size()), wantedId);
             });
   }
 
-  private static boolean isWanted(MessageSummary message, String wanted) {
+  private static boolean isWanted(MessageSummary message, String wantedId) {
     return message
         .envelope()
         .messageId()
-        .filter(id -> withoutBrackets(id).equals(wanted))
+        .filter(id -> withoutBrackets(id).equals(wantedId))
         .isPresent();
   }
 
   private CompletionStage<VerdictExplanation> explain(
-      AccountId account, MessageLocation place, ContentId content, MessageSummary summary) {
-    return readers
+      AccountId account, MessageLocation location, ContentId content, MessageSummary summary) {
+    return spamFilter
         .featuresOf(account, content, summary)
         .thenCompose(
             message ->
-                readers
+                spamFilter
                     .verdict(account, message)
-                    .thenCombine(readers.isFromContact(account, message), Assessment::new))
+                    .thenCombine(spamFilter.isFromContact(account, message), Assessment::new))
         .thenCombine(
             contents.readSmall(
                 account,
                 content,
                 0,
                 (int) Math.min(ContentStore.MAX_SMALL_BYTES, summary.headerSize())),
-            (said, header) ->
+            (assessment, header) ->
                 new VerdictExplanation(
-                    place.name(),
+                    location.name(),
                     summary.envelope().subject().orElse(""),
-                    found(header),
-                    said.isOwn(),
-                    said.verdict().isJunk(),
-                    reasons(said.verdict(), true),
-                    reasons(said.verdict(), false)));
+                    checkResults(header),
+                    assessment.isFromContact(),
+                    assessment.verdict().isJunk(),
+                    reasons(assessment.verdict(), true),
+                    reasons(assessment.verdict(), false)));
   }
 
-  private record Assessment(SpamVerdict verdict, boolean isOwn) {}
+  private record Assessment(SpamVerdict verdict, boolean isFromContact) {}
 
   private static List<String> reasons(SpamVerdict verdict, boolean isForJunk) {
     return verdict.reasons().stream()
@@ -188,15 +193,15 @@ public final class SpamVerdictExplainer {
         .toList();
   }
 
-  /** What this server wrote of its checks; that ends with its Received field. */
-  private static List<String> found(ByteString header) {
+  /** The check results that this server added, which precede its Received field. */
+  private static List<String> checkResults(ByteString header) {
     List<String> found = new ArrayList<>();
-    boolean[] isOthers = {false};
+    boolean[] isPastOwnFields = {false};
     HeaderFieldReader fields =
         new HeaderFieldReader(
             (name, value) -> {
-              isOthers[0] |= name.equals("received");
-              if (!isOthers[0]
+              isPastOwnFields[0] |= name.equals("received");
+              if (!isPastOwnFields[0]
                   && (name.equals("authentication-results") || name.equals("x-staffetta-junk"))) {
                 found.add(value.replaceAll("\\s+", " "));
               }
