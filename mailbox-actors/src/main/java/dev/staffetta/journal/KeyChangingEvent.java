@@ -19,20 +19,23 @@ public interface KeyChangingEvent {
 
   /** A change of a key. */
   interface KeyChange {
-    /** Makes it a part of a batch. */
+    /** Adds this change to a batch. */
     void writeTo(WriteBatch.Builder batch);
 
-    /** Sets a key's value; an empty one: the key is there, no more. */
+    /** Sets a key's value. An empty value only marks the key as present. */
     static KeyChange put(byte[] key, byte[] value) {
       return batch -> batch.put(key, value);
     }
 
-    /** Takes a key away. */
+    /** Deletes a key. */
     static KeyChange delete(byte[] key) {
       return batch -> batch.delete(key);
     }
 
-    /** Adds to the number that a key has; for events that are written together, once in all. */
+    /**
+     * Adds to the counter under a key. The additions of events that are written together are
+     * combined.
+     */
     static KeyChange add(byte[] key, long number) {
       return batch -> batch.add(key, number);
     }
