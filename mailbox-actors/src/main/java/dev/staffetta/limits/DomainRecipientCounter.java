@@ -28,25 +28,28 @@ final class DomainRecipientCounter {
   private final Store store;
   private final Clock clock;
 
-  /** The last count of each domain that is under way. Counts of one node do not compete. */
-  private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
+  /**
+   * The last count in progress for each domain. Counts on one node are chained, so that they do not
+   * conflict.
+   */
+  private final Map<String, CompletableFuture<Void>> lastCountByDomain = new ConcurrentHashMap<>();
 
   DomainRecipientCounter(Store store, Clock clock) {
     this.store = store;
     this.clock = clock;
   }
 
-  /** Counts one recipient; refused with LIMIT if the domain has sent to as many as it may. */
+  /** Counts one recipient; refused with LIMIT if the domain has reached its limit. */
   CompletionStage<Void> count(String domain, int perHour, int perDay) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
-    return Optional.ofNullable(last.put(domain, turn))
+    return Optional.ofNullable(lastCountByDomain.put(domain, turn))
         .orElseGet(() -> CompletableFuture.completedFuture(null))
         .thenCompose(
             before -> CompareAndSet.retry(MAX_ATTEMPTS, () -> tryCount(domain, perHour, perDay)))
         .exceptionallyCompose(failure -> CompletableFuture.failedStage(Refusal.of(failure)))
         .whenCompleteAsync(
             (done, failure) -> {
-              last.remove(domain, turn);
+              lastCountByDomain.remove(domain, turn);
               turn.complete(null);
             });
   }
@@ -76,7 +79,7 @@ final class DomainRecipientCounter {
             });
   }
 
-  /** The domain is removed. */
+  /** Deletes the counts of a removed domain. */
   CompletionStage<Void> forget(String domain) {
     return store.writeAtLeader(
         store.partitionOf(domain),
