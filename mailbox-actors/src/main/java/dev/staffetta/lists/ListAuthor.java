@@ -10,15 +10,15 @@ import java.util.List;
 /**
  * An address of a From field.
  *
- * @param name decoded, on one line; may be empty
+ * @param name the display name, decoded and on one line; may be empty
  */
 record ListAuthor(String name, MailAddress address) {
   private static final int MAX_NAME_LENGTH = 100;
 
-  /** A path has 256 octets (RFC 5321 4.5.3.1.3). */
+  /** A path has at most 256 octets, including its angle brackets (RFC 5321 4.5.3.1.3). */
   private static final int MAX_ADDRESS_LENGTH = 254;
 
-  /** Those of the addresses that can be written into a header field again. */
+  /** The authors whose addresses can be written into a header field again. */
   static List<ListAuthor> of(List<HeaderAddress> from) {
     return from.stream()
         .filter(author -> !author.isGroupMark() && !author.host().orElse("").isEmpty())

@@ -24,24 +24,27 @@ import org.apache.pekko.stream.Materializer;
 
 /** The header of a posted message, and how a list changes it. Immutable once it is read. */
 public final class ListHeader {
-  private static final Set<String> NAMES =
+  private static final Set<String> TRACKED_FIELD_NAMES =
       Set.of(
           "from", "reply-to", "list-id", "list-post", "dkim-signature", "authentication-results");
 
-  /** Of each of those names; bounds the memory that a header can take here. */
-  private static final int MAX_FIELDS = 100;
+  /**
+   * The maximum number of fields of each tracked name. Bounds the memory that a header can take
+   * here.
+   */
+  private static final int MAX_FIELDS_PER_NAME = 100;
 
   private static final int MAX_AUTHORS = 10;
 
-  /** RFC 6068 2. */
-  private static final PercentEscaper MAILTO = new PercentEscaper("-._~@", false);
+  /** Escapes an address for a mailto URI (RFC 6068 2). */
+  private static final PercentEscaper MAILTO_ESCAPER = new PercentEscaper("-._~@", false);
 
   private final List<ListAuthor> authors;
 
-  /** By name, as {@link HeaderEdits} numbers them. */
-  private final Map<String, List<Integer>> positions = new HashMap<>();
+  /** The positions of the tracked fields by name, as {@link HeaderEdits} numbers them. */
+  private final Map<String, List<Integer>> fieldPositions = new HashMap<>();
 
-  private int fields;
+  private int fieldCount;
 
   private ListHeader(List<ListAuthor> authors) {
     this.authors = authors.stream().limit(MAX_AUTHORS).toList();
@@ -64,9 +67,9 @@ public final class ListHeader {
   }
 
   /**
-   * The changes for the members of a list.
+   * The header changes for the copy that a list's members get.
    *
-   * @param replacesAuthor needs a message that has an author
+   * @param replacesAuthor whether From is rewritten; requires a message that has an author
    */
   public HeaderEdits edits(DistributionList list, boolean replacesAuthor) {
     SortedSet<Integer> deleted = new TreeSet<>();
@@ -75,7 +78,7 @@ public final class ListHeader {
       // RFC 2919 3: there is at most one, and another list's is not passed on.
       deleted.addAll(positions("list-id"));
       deleted.addAll(positions("list-post"));
-      inserted.put(fields, listFields(list));
+      inserted.put(fieldCount, listFields(list));
     }
     if (replacesAuthor) {
       replaceAuthor(list.displayName(), list.address(), inserted, deleted);
@@ -83,12 +86,12 @@ public final class ListHeader {
     return new HeaderEdits(inserted, deleted);
   }
 
-  /** The changes by which an account passes the message on under its own address. */
+  /** The header changes by which an account forwards the message under its own address. */
   public HeaderEdits editsToSendAs(MailAddress account) {
     SortedSet<Integer> deleted = new TreeSet<>();
     SortedMap<Integer, String> inserted = new TreeMap<>();
     replaceAuthor(account.localPart(), account, inserted, deleted);
-    // They are about the original, and mail clients show them.
+    // Authentication results describe the original message, and mail clients show them.
     deleted.addAll(positions("authentication-results"));
     return new HeaderEdits(inserted, deleted);
   }
@@ -103,29 +106,33 @@ public final class ListHeader {
       SortedMap<Integer, String> inserted,
       SortedSet<Integer> deleted) {
     deleted.addAll(positions("from"));
-    // They cover From, and can no longer pass.
+    // DKIM signatures cover From, so they can no longer pass.
     deleted.addAll(positions("dkim-signature"));
     inserted.merge(
-        positions("from").stream().findFirst().orElse(fields),
+        positions("from").stream().findFirst().orElse(fieldCount),
         authors.isEmpty() ? "From: <" + address + ">\r\n" : authorFields(via, address),
         String::concat);
   }
 
   private void count(String name) {
-    if (NAMES.contains(name)) {
-      List<Integer> seen = positions.computeIfAbsent(name, any -> new ArrayList<>());
-      if (seen.size() == MAX_FIELDS) {
+    if (TRACKED_FIELD_NAMES.contains(name)) {
+      List<Integer> seen = fieldPositions.computeIfAbsent(name, any -> new ArrayList<>());
+      if (seen.size() == MAX_FIELDS_PER_NAME) {
         throw new Refusal(
             Refusal.Code.NOPERM,
-            "a list or an edited redirect accepts at most " + MAX_FIELDS + " " + name + " fields");
+            "a list or an edited redirect accepts at most "
+                + MAX_FIELDS_PER_NAME
+                + " "
+                + name
+                + " fields");
       }
-      seen.add(fields);
+      seen.add(fieldCount);
     }
-    fields++;
+    fieldCount++;
   }
 
   private List<Integer> positions(String name) {
-    return positions.getOrDefault(name, List.of());
+    return fieldPositions.getOrDefault(name, List.of());
   }
 
   private static String listFields(DistributionList list) {
@@ -134,12 +141,15 @@ public final class ListHeader {
     String post =
         list.policy().posting() == ListPolicy.Posting.SENDERS
             ? "NO"
-            : "<mailto:" + MAILTO.escape(list.address().toString()) + ">";
+            : "<mailto:" + MAILTO_ESCAPER.escape(list.address().toString()) + ">";
     return "List-Id: %s\r\nList-Post: %s\r\n"
         .formatted(named(list.policy().name(), label + "." + list.address().domain()), post);
   }
 
-  /** An author's own Reply-To says better where replies go, and stays. */
+  /**
+   * The fields that replace From. An author's own Reply-To is kept, because it says better where
+   * replies go.
+   */
   private String authorFields(String via, MailAddress address) {
     ListAuthor first = authors.get(0);
     String name = first.name().isEmpty() ? first.address().localPart() : first.name();

@@ -8,7 +8,7 @@ import dev.staffetta.ports.SpooledMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** Who posts a message to a list. */
+/** The identity of whoever posts a message to a list. */
 public sealed interface Poster {
   /** An account that logged in, or whose Sieve script redirects the message. */
   record Login(AccountId account) implements Poster {}
@@ -17,7 +17,7 @@ public sealed interface Poster {
   record Address(MailAddress address) implements Poster {}
 
   /**
-   * Nobody who can be verified.
+   * A poster that cannot be verified.
    *
    * @param isTemporary whether a DNS failure is the cause
    */
@@ -46,7 +46,10 @@ public sealed interface Poster {
     return authors.size() == 1 ? new Address(authors.get(0).address()) : new Unverified(false);
   }
 
-  /** Some servers tag each envelope sender as {@code prvs=TAG=user@domain}. */
+  /**
+   * Removes the BATV tag that some servers add to each envelope sender: {@code
+   * prvs=TAG=user@domain}.
+   */
   private static MailAddress withoutBatv(MailAddress sender) {
     return new MailAddress(
         sender.localPart().replaceFirst("(?i)^prvs=[^=]++=(?=.)", ""), sender.domain());

@@ -25,27 +25,28 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PostingGate {
   private static final String ANY_USER = "*";
 
-  private final RecipientResolver recipients;
+  private final RecipientResolver recipientResolver;
 
   /** The original poster, then each account that redirected the message; all must be allowed. */
   private final List<Poster> posters;
 
-  /** Lists that have distributed the message already. */
-  private final Set<MailAddress> passed;
+  /** The lists that have already distributed the message. */
+  private final Set<MailAddress> visitedLists;
 
-  private final Map<MailAddress, CompletionStage<Boolean>> decisions = new ConcurrentHashMap<>();
+  private final Map<MailAddress, CompletionStage<Boolean>> isOpenByList = new ConcurrentHashMap<>();
 
-  public PostingGate(RecipientResolver recipients, Poster poster) {
-    this(recipients, List.of(poster), Set.of());
+  public PostingGate(RecipientResolver recipientResolver, Poster poster) {
+    this(recipientResolver, List.of(poster), Set.of());
   }
 
-  private PostingGate(RecipientResolver recipients, List<Poster> posters, Set<MailAddress> passed) {
-    this.recipients = recipients;
+  private PostingGate(
+      RecipientResolver recipientResolver, List<Poster> posters, Set<MailAddress> visitedLists) {
+    this.recipientResolver = recipientResolver;
     this.posters = List.copyOf(posters);
-    this.passed = Set.copyOf(passed);
+    this.visitedLists = Set.copyOf(visitedLists);
   }
 
-  /** The refusal of a recipient behind a closed list. */
+  /** The refusal for a list that the sender may not post to. */
   public static Refusal refusal() {
     return new Refusal(
         Refusal.Code.NOPERM,
@@ -62,21 +63,21 @@ public final class PostingGate {
   /**
    * The gate of the same message once a Sieve script redirects it.
    *
-   * @param lists have distributed it, and do not do so again
+   * @param lists the lists that have distributed it, and must not do so again
    */
   public PostingGate redirectedBy(AccountId account, Set<MailAddress> lists) {
     List<Poster> all = new ArrayList<>(posters);
     all.add(new Poster.Login(account));
-    Set<MailAddress> before = new HashSet<>(passed);
+    Set<MailAddress> before = new HashSet<>(visitedLists);
     before.addAll(lists);
-    return new PostingGate(recipients, all, before);
+    return new PostingGate(recipientResolver, all, before);
   }
 
   /**
    * The gate of a message that a script has changed, and that its poster therefore did not write.
    */
   public PostingGate withoutVerifiedPoster() {
-    return new PostingGate(recipients, List.of(new Poster.Unverified(false)), passed);
+    return new PostingGate(recipientResolver, List.of(new Poster.Unverified(false)), visitedLists);
   }
 
   /** What an address resolves to for this message. */
@@ -85,16 +86,18 @@ public final class PostingGate {
       return CompletableFuture.completedStage(found);
     }
     DistributionList list = alias.list().get();
-    return decisions
+    return isOpenByList
         .computeIfAbsent(list.address(), address -> isOpen(list, alias.targets()))
         .thenApply(isOpen -> isOpen ? alias : alias.closed());
   }
 
   private CompletionStage<Boolean> isOpen(DistributionList list, List<MailAddress> members) {
-    CompletionStage<Boolean> isOpen = answer(!passed.contains(list.address()));
+    CompletionStage<Boolean> isOpen = answer(!visitedLists.contains(list.address()));
     if (list.policy().isRestricted()) {
       for (Poster poster : posters) {
-        isOpen = isOpen.thenCompose(so -> so ? mayPost(poster, list, members) : answer(false));
+        isOpen =
+            isOpen.thenCompose(
+                isAllowed -> isAllowed ? mayPost(poster, list, members) : answer(false));
       }
     }
     return isOpen;
@@ -106,7 +109,7 @@ public final class PostingGate {
       return mayPost(login.account().mailAddress(), list, members);
     }
     if (poster instanceof Poster.Address author) {
-      return recipients
+      return recipientResolver
           .withoutAliasDomain(author.address())
           .thenCompose(address -> mayAuthorPost(address, list, members));
     }
@@ -121,7 +124,7 @@ public final class PostingGate {
   /** A list signs other people's mail under its own address, which therefore proves nothing. */
   private CompletionStage<Boolean> mayAuthorPost(
       MailAddress author, DistributionList list, List<MailAddress> members) {
-    return recipients
+    return recipientResolver
         .resolve(author)
         .thenCompose(
             found ->
@@ -145,10 +148,13 @@ public final class PostingGate {
     if (policy.posting() == ListPolicy.Posting.MEMBERS) {
       allowed.addAll(members);
     }
-    return recipients.members(allowed).thenCompose(all -> includes(all, sender));
+    return recipientResolver.members(allowed).thenCompose(all -> includes(all, sender));
   }
 
-  /** In a domain here, what looks like a subaddress may be an account or alias of its own. */
+  /**
+   * Whether the sender is among the allowed addresses. In a local domain, what looks like a
+   * subaddress may be an account or alias of its own, so both are resolved.
+   */
   private CompletionStage<Boolean> includes(Set<MailAddress> allowed, MailAddress sender) {
     if (allowed.contains(sender)) {
       return answer(true);
@@ -164,15 +170,19 @@ public final class PostingGate {
   }
 
   private CompletionStage<Boolean> resolveAlike(MailAddress one, MailAddress other) {
-    return recipients.resolve(one).thenCombine(recipients.resolve(other), Object::equals);
+    return recipientResolver
+        .resolve(one)
+        .thenCombine(recipientResolver.resolve(other), Object::equals);
   }
 
-  /** Ignores case, and a subaddress of either. */
+  /** Compares two addresses, ignoring case and a subaddress of either. */
   private static boolean looksLikeSameUser(MailAddress member, MailAddress sender) {
     String name = member.localPart().toLowerCase(Locale.ROOT);
-    String given = sender.localPart().toLowerCase(Locale.ROOT);
+    String senderName = sender.localPart().toLowerCase(Locale.ROOT);
     return member.domain().equals(sender.domain())
-        && (given.equals(name) || given.startsWith(name + "+") || name.startsWith(given + "+"));
+        && (senderName.equals(name)
+            || senderName.startsWith(name + "+")
+            || name.startsWith(senderName + "+"));
   }
 
   private static CompletionStage<Boolean> answer(boolean value) {
