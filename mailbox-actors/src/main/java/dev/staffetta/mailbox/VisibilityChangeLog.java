@@ -21,79 +21,79 @@ import java.util.Optional;
  * 70 bytes, is written with the event that caused it and is not held in any actor's memory.
  */
 public final class VisibilityChangeLog {
-  private static final byte GONE = 1;
-  private static final byte BACK = 2;
+  private static final byte DISAPPEARED = 1;
+  private static final byte REAPPEARED = 2;
 
   private VisibilityChangeLog() {}
 
-  /** What is written. */
-  static KeyChange put(String persistenceId, VisibilityChange passage, Instant at) {
+  /** Encodes a visibility change as a log entry. */
+  static KeyChange put(String persistenceId, VisibilityChange change, Instant at) {
     return KeyChange.put(
-        StoreKeys.visibilityChange(persistenceId, passage.modseq(), passage.uid()),
+        StoreKeys.visibilityChange(persistenceId, change.modseq(), change.uid()),
         ByteBuffer.allocate(2 * Long.BYTES + 1 + Integer.BYTES)
-            .putLong(passage.content().high())
-            .putLong(passage.content().low())
-            .put(passage.isGone() ? GONE : BACK)
+            .putLong(change.content().high())
+            .putLong(change.content().low())
+            .put(change.isGone() ? DISAPPEARED : REAPPEARED)
             .putInt((int) at.getEpochSecond())
             .array());
   }
 
-  /** Those of a mailbox after a modseq, in their order. */
+  /** A mailbox's visibility changes after a modseq, in order. */
   public static List<VisibilityChange> after(ReplicaReader reader, MailboxId mailbox, long modseq) {
-    List<VisibilityChange> passages = new ArrayList<>();
+    List<VisibilityChange> changes = new ArrayList<>();
     try (KeyValueScan scan =
         reader.scan(StoreKeys.visibilityChangesAfter(persistenceId(mailbox), modseq))) {
       while (scan.hasNext()) {
-        passages.add(passage(scan.next()));
+        changes.add(decode(scan.next()));
       }
     }
-    return passages;
+    return changes;
   }
 
-  /** Its type and its id make an entity's persistence id. */
+  /** A mailbox's persistence id: its entity type and id. */
   private static String persistenceId(MailboxId mailbox) {
     return ShardedMailboxes.TYPE.name() + "|" + mailbox;
   }
 
-  private static VisibilityChange passage(KeyValueScan.Pair pair) {
+  private static VisibilityChange decode(KeyValueScan.Pair pair) {
     long[] numbers = StoreKeys.visibilityChangeNumbers(pair.key());
     ByteBuffer value = ByteBuffer.wrap(pair.value());
     return new VisibilityChange(
         numbers[0],
         numbers[1],
         new ContentId(value.getLong(), value.getLong()),
-        value.get() == GONE);
+        value.get() == DISAPPEARED);
   }
 
-  /** One that is old. */
-  @SuppressWarnings("ArrayRecordComponent") // A carrier only: they are not compared.
+  /** A log entry that has expired. */
+  @SuppressWarnings("ArrayRecordComponent") // Only a data carrier: instances are never compared.
   public record ExpiredEntry(byte[] key, ContentId content, String account) {}
 
   /**
-   * What a part of the log has that is old.
+   * The expired entries in a part of the log.
    *
-   * @param mailboxesLeft of those that might have been visited
-   * @param rest the keys that were not looked at; empty: the end was reached
+   * @param mailboxesLeft how many more mailboxes could have been visited
+   * @param rest the keys not yet scanned; empty if the end was reached
    */
   public record Expired(List<ExpiredEntry> entries, int mailboxesLeft, Optional<KeyRange> rest) {}
 
   /**
-   * Up to {@code most} entries of a range that are older than {@code before}. Those of a mailbox
-   * are in the order of time, so it is left at its first recent one.
+   * Finds up to {@code most} entries of a range that are older than {@code before}. A mailbox's
+   * entries are in time order, so the scan skips to the next mailbox at the first recent one.
    *
    * @param maxMailboxes how many mailboxes with recent entries are visited
    */
   public static Expired before(
       ReplicaReader reader, KeyRange range, Instant before, int most, int maxMailboxes) {
-    List<ExpiredEntry> old = new ArrayList<>();
+    List<ExpiredEntry> expired = new ArrayList<>();
     KeyRange rest = range;
     int mailboxesLeft = maxMailboxes;
-    while (mailboxesLeft > 0 && old.size() < most) {
+    while (mailboxesLeft > 0 && expired.size() < most) {
       try (KeyValueScan scan = reader.scan(rest)) {
         boolean isOld = true;
-        while (isOld && old.size() < most) {
+        while (isOld && expired.size() < most) {
           if (!scan.hasNext()) {
-            return new Expired(old, mailboxesLeft, Optional.empty());
+            return new Expired(expired, mailboxesLeft, Optional.empty());
           }
           KeyValueScan.Pair pair = scan.next();
           String mailbox = StoreKeys.ownerOf(pair.key());
@@ -102,7 +102,7 @@ public final class VisibilityChangeLog {
           value.get();
           isOld = Integer.toUnsignedLong(value.getInt()) < before.getEpochSecond();
           if (isOld) {
-            old.add(new ExpiredEntry(pair.key(), content, EntityPartitioner.nameOf(mailbox)));
+            expired.add(new ExpiredEntry(pair.key(), content, EntityPartitioner.nameOf(mailbox)));
             rest = rest.after(pair.key());
           } else {
             mailboxesLeft--;
@@ -113,6 +113,6 @@ public final class VisibilityChangeLog {
         }
       }
     }
-    return new Expired(old, mailboxesLeft, Optional.of(rest));
+    return new Expired(expired, mailboxesLeft, Optional.of(rest));
   }
 }
