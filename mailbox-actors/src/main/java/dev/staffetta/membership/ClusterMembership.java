@@ -44,11 +44,11 @@ public final class ClusterMembership implements Extension {
     }
   }
 
-  private ClusterMembership(ActorSystem<?> own) {
-    this.current = own;
+  private ClusterMembership(ActorSystem<?> nodeSystem) {
+    this.current = nodeSystem;
   }
 
-  /** The same for a node's own system and for its member systems. */
+  /** The node's instance, given its own actor system or a member system. */
   public static ClusterMembership of(ClassicActorSystemProvider system) {
     return Id.INSTANCE.get(ownerOf(system));
   }
@@ -80,14 +80,15 @@ public final class ClusterMembership implements Extension {
     return current;
   }
 
-  /** Runs something in the current member system, and again in each later one. */
+  /** Starts a service in the current member system, and again in each later one. */
   public synchronized void runInEach(Consumer<ActorSystem<?>> service) {
     services.add(service);
     service.accept(current);
   }
 
   /**
-   * Adds a listener for each return to the cluster, after which missed news must be made up for.
+   * Adds a listener for each time that the node rejoins the cluster, so that it can catch up on
+   * missed messages.
    */
   public void onRejoin(Runnable listener) {
     rejoinListeners.add(listener);
@@ -99,8 +100,8 @@ public final class ClusterMembership implements Extension {
   }
 
   /**
-   * Sends a request through the member system. A system takes the timeouts of its requests with it
-   * when it terminates, so they are refused here instead.
+   * Sends a request through the member system. The timeouts of a terminated system never fire, so
+   * its pending requests are refused here instead.
    */
   public <T> CompletionStage<T> call(Function<ActorSystem<?>, CompletionStage<T>> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -125,13 +126,16 @@ public final class ClusterMembership implements Extension {
     return !Cluster.get(current).isTerminated();
   }
 
-  /** The cluster's members; while the node is outside, the last ones that it knew. */
+  /** The cluster state; while the node is outside the cluster, the last one that it knew. */
   public CurrentClusterState state() {
     rememberState();
     return lastState;
   }
 
-  /** A cluster that shuts down empties its own view, which would look like a cluster of nobody. */
+  /**
+   * Keeps the last state, because a cluster that shuts down clears its view, which would look like
+   * an empty cluster.
+   */
   private void rememberState() {
     Cluster cluster = Cluster.get(current);
     CurrentClusterState state = cluster.state();
@@ -141,18 +145,18 @@ public final class ClusterMembership implements Extension {
   }
 
   private void onTerminated() {
-    pendingCalls.values().forEach(call -> call.completeExceptionally(outside()));
+    pendingCalls.values().forEach(call -> call.completeExceptionally(notInCluster()));
     endListeners.forEach(Runnable::run);
   }
 
   private static ActorSystem<?> requireRunning(ActorSystem<?> member) {
     if (Cluster.get(member).isTerminated()) {
-      throw outside();
+      throw notInCluster();
     }
     return member;
   }
 
-  private static Refusal outside() {
+  private static Refusal notInCluster() {
     return new Refusal(
         Refusal.Code.UNAVAILABLE, "this node is not in its cluster now, try again later");
   }
