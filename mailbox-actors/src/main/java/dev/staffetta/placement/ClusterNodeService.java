@@ -41,11 +41,14 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** One node's interface for listing and administering the nodes of the cluster. */
 public final class ClusterNodeService {
-  /** How long a node may take to say how it stands. */
+  /** How long a node may take to report its status. */
   private static final Duration REPORT_TIMEOUT = Duration.ofMillis(1_500);
 
-  /** How long the placement may take, which may be moving. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /**
+   * The total timeout for a request to the placement coordinator, which may be moving to another
+   * node.
+   */
+  private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
   private static final long RETRY_DELAY_MILLIS = 200;
@@ -53,7 +56,7 @@ public final class ClusterNodeService {
 
   private final ActorSystem<?> system;
   private final Store store;
-  private final EntitySharding shards;
+  private final EntitySharding sharding;
   private final boolean isTiebreaker;
   private final ClusterMembership membership;
   private final ActorRef<PlacementAgent.AgentCommand> agent;
@@ -62,19 +65,19 @@ public final class ClusterNodeService {
   private volatile ActorRef<PlacementAgent.AgentCommand> agentProxy;
 
   private final List<Consumer<DesiredNodeState>> listeners = new CopyOnWriteArrayList<>();
-  private final AtomicReference<DesiredNodeState> state =
+  private final AtomicReference<DesiredNodeState> desiredState =
       new AtomicReference<>(DesiredNodeState.JOINED);
 
-  /** How to learn what this node looks like from outside; empty until the node can say. */
-  private final AtomicReference<Supplier<Optional<MailHost>>> host =
+  /** Supplies this node's public name and addresses; empty until the node has advertised them. */
+  private final AtomicReference<Supplier<Optional<MailHost>>> mailHostSupplier =
       new AtomicReference<>(Optional::empty);
 
   /**
-   * A member of the actors' cluster.
+   * A member of the actor cluster.
    *
    * @param node its name
-   * @param status Pekko's word, in lower case
-   * @param report empty: it did not answer in time
+   * @param status Pekko's member status, in lower case
+   * @param report empty if it did not respond in time
    */
   public record NodeMember(
       String node, String status, boolean isReachable, Optional<NodeStatusReport> report) {}
@@ -82,12 +85,12 @@ public final class ClusterNodeService {
   private ClusterNodeService(
       ActorSystem<?> system,
       Store store,
-      EntitySharding shards,
-      Path directory,
+      EntitySharding sharding,
+      Path dataDirectory,
       NodeProfile profile) {
     this.system = system;
     this.store = store;
-    this.shards = shards;
+    this.sharding = sharding;
     this.isTiebreaker = profile.isTiebreaker();
     onState(DesiredNodeState.JOINED);
     this.membership = ClusterMembership.of(system);
@@ -97,7 +100,8 @@ public final class ClusterNodeService {
             PlacementAgent.create(
                 store,
                 profile,
-                new NodeStatusCollector(store, directory, false, () -> host.get().get()),
+                new NodeStatusCollector(
+                    store, dataDirectory, false, () -> mailHostSupplier.get().get()),
                 report -> coordinator().tell(new PlacementCommand.Report(report, agentProxy)),
                 this::onState),
             "placement-agent",
@@ -120,27 +124,28 @@ public final class ClusterNodeService {
   }
 
   private EntityRef<PlacementCommand> coordinator() {
-    return shards.entity(PlacementCoordinator.TYPE, PlacementCoordinator.ID);
+    return sharding.entity(PlacementCoordinator.TYPE, PlacementCoordinator.ID);
   }
 
   /**
    * Makes this node take part in the placement of replicas.
    *
-   * @param directory of the node's data
+   * @param dataDirectory the node's data directory
    */
   public static ClusterNodeService start(
       ActorSystem<?> system,
       Store store,
-      EntitySharding shards,
-      Path directory,
+      EntitySharding sharding,
+      Path dataDirectory,
       NodeProfile profile) {
-    shards.start(
+    sharding.start(
         PlacementCoordinator.TYPE,
         PlacementCommand.Signal.STOP,
         entity ->
             PlacementCoordinator.create(
-                store.layout(), StoreExtension.of(system).settings().split(), shards.upgrade()));
-    ClusterNodeService nodes = new ClusterNodeService(system, store, shards, directory, profile);
+                store.layout(), StoreExtension.of(system).settings().split(), sharding.upgrade()));
+    ClusterNodeService nodes =
+        new ClusterNodeService(system, store, sharding, dataDirectory, profile);
     PeerReports peers = new PeerReports(nodes.membership, nodes::report);
     system
         .scheduler()
@@ -155,18 +160,21 @@ public final class ClusterNodeService {
   }
 
   /**
-   * How a node stands that has opened its store, and perhaps nothing else. Reads files.
+   * The status of a node that has opened its store, and perhaps started nothing else. Reads files.
    *
-   * @param directory of the node's data
+   * @param dataDirectory the node's data directory
    */
-  public static NodeStatusReport report(Store store, Path directory, boolean isStopping) {
-    return new NodeStatusCollector(store, directory, isStopping, Optional::empty).get();
+  public static NodeStatusReport report(Store store, Path dataDirectory, boolean isStopping) {
+    return new NodeStatusCollector(store, dataDirectory, isStopping, Optional::empty).get();
   }
 
-  /** Is told what is wanted of this node, now as far as it is known, and whenever it changes. */
+  /**
+   * Calls a listener with this node's desired state now, as far as it is known, and whenever it
+   * changes.
+   */
   public void subscribe(Consumer<DesiredNodeState> listener) {
     listeners.add(listener);
-    listener.accept(state.get());
+    listener.accept(desiredState.get());
   }
 
   /** False while this node is marked down and has not yet rejoined. */
@@ -174,20 +182,20 @@ public final class ClusterNodeService {
     return membership.isMember();
   }
 
-  /** What is wanted of this node, as far as it has heard. */
+  /** This node's desired state, as last received. */
   public DesiredNodeState state() {
-    return state.get();
+    return desiredState.get();
   }
 
-  /** To the rest of its node, a tiebreaker is always drained. */
-  private void onState(DesiredNodeState wanted) {
-    DesiredNodeState now =
-        isTiebreaker && wanted == DesiredNodeState.JOINED ? DesiredNodeState.DRAINING : wanted;
-    state.set(now);
-    listeners.forEach(listener -> listener.accept(now));
+  /** Publishes a new desired state. To the rest of its node, a tiebreaker is always draining. */
+  private void onState(DesiredNodeState desired) {
+    DesiredNodeState effective =
+        isTiebreaker && desired == DesiredNodeState.JOINED ? DesiredNodeState.DRAINING : desired;
+    desiredState.set(effective);
+    listeners.forEach(listener -> listener.accept(effective));
   }
 
-  /** All members of the cluster and how they say that they stand; never fails. */
+  /** All members of the cluster with their status reports; never fails. */
   public CompletionStage<List<NodeMember>> members() {
     CurrentClusterState cluster = membership.state();
     Set<Member> unreachable = new HashSet<>(cluster.getUnreachable());
@@ -226,10 +234,10 @@ public final class ClusterNodeService {
             member ->
                 agent(member, address)
                     .thenCompose(
-                        there ->
+                        agentRef ->
                             AskPattern
                                 .<PlacementAgent.AgentCommand, EntityReply<NodeStatusReport>>ask(
-                                    there,
+                                    agentRef,
                                     PlacementAgent.GetReport::new,
                                     REPORT_TIMEOUT,
                                     member.scheduler())))
@@ -248,40 +256,46 @@ public final class ClusterNodeService {
         .thenApply(Adapter::<PlacementAgent.AgentCommand>toTyped);
   }
 
-  /** What is wanted of each node; fails with {@link Refusal} when nobody can tell now. */
+  /**
+   * The cluster's record of each node; fails with {@link Refusal} if the coordinator is
+   * unavailable.
+   */
   public CompletionStage<List<NodeRecord>> records() {
     return ask(PlacementCommand.GetNodes::new).thenApply(PlacementCommand.KnownNodes::nodes);
   }
 
   /**
-   * Wants something else of a node.
+   * Changes a node's desired state.
    *
-   * @param force goes on where fewer replicas would be left than there should be
-   * @return what is being done, in a line; fails with {@link Refusal} with why not
+   * @param force proceed even if fewer replicas would be left than there should be
+   * @return one line that describes what is being done; fails with a {@link Refusal} that gives the
+   *     reason
    */
-  public CompletionStage<String> change(String node, DesiredNodeState wanted, boolean force) {
-    return ask(replyTo -> new PlacementCommand.ChangeNode(node, wanted, force, replyTo));
+  public CompletionStage<String> change(String node, DesiredNodeState desired, boolean force) {
+    return ask(replyTo -> new PlacementCommand.ChangeNode(node, desired, force, replyTo));
   }
 
   /**
-   * Has partitions split, one at a time in the background, until there are so many. A smaller
-   * number than before ends that sooner.
+   * Splits partitions, one at a time in the background, until the target number is reached. A
+   * smaller target than before stops the splitting sooner.
    *
-   * @param to empty: the present target, or else the next doubling
-   * @return how many there will be; fails with {@link Refusal} with why not
+   * @param requested the target; empty for the current target, or else the next doubling
+   * @return the resulting number of partitions; fails with a {@link Refusal} that gives the reason
    */
-  public CompletionStage<Integer> split(OptionalInt to) {
-    if (to.isPresent() && to.getAsInt() < 1) {
+  public CompletionStage<Integer> split(OptionalInt requested) {
+    if (requested.isPresent() && requested.getAsInt() < 1) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.CANNOT, "the number of partitions must be positive"));
     }
-    // A number that is fixed here can be sent twice without doubling twice.
-    return shards
+    // Fix the target here, so that a repeated request does not double twice.
+    return sharding
         .upgrade()
         .orRefuse(
             Feature.PARTITION_SPLITS,
             () ->
-                to.isPresent() ? CompletableFuture.completedStage(to.getAsInt()) : defaultTarget())
+                requested.isPresent()
+                    ? CompletableFuture.completedStage(requested.getAsInt())
+                    : defaultTarget())
         .thenCompose(count -> ask(replyTo -> new PlacementCommand.SplitPartitions(count, replyTo)));
   }
 
@@ -296,15 +310,14 @@ public final class ClusterNodeService {
         .thenApply(known -> Math.max(known.wantedPartitions(), store.partitions()));
   }
 
-  private <R> CompletionStage<R> ask(
-      Function<ActorRef<EntityReply<R>>, PlacementCommand> question) {
-    return ask(question, System.nanoTime() + TIMEOUT.toNanos());
+  private <R> CompletionStage<R> ask(Function<ActorRef<EntityReply<R>>, PlacementCommand> command) {
+    return ask(command, System.nanoTime() + COORDINATOR_TIMEOUT.toNanos());
   }
 
   private <R> CompletionStage<R> ask(
-      Function<ActorRef<EntityReply<R>>, PlacementCommand> question, long deadline) {
-    return shards
-        .askOnce(coordinator(), question, ATTEMPT_TIMEOUT)
+      Function<ActorRef<EntityReply<R>>, PlacementCommand> command, long deadline) {
+    return sharding
+        .askOnce(coordinator(), command, ATTEMPT_TIMEOUT)
         .exceptionally(
             failure ->
                 new EntityReply.Refused<>(
@@ -313,28 +326,28 @@ public final class ClusterNodeService {
         .thenCompose(
             answer ->
                 answer.isTemporary() && System.nanoTime() < deadline
-                    ? later(() -> ask(question, deadline))
+                    ? retryLater(() -> ask(command, deadline))
                     : CompletableFuture.completedStage(answer).thenApply(EntityReply::orElseThrow));
   }
 
-  private <T> CompletionStage<T> later(Supplier<CompletionStage<T>> again) {
+  private <T> CompletionStage<T> retryLater(Supplier<CompletionStage<T>> attempt) {
     return CompletableFuture.supplyAsync(
-            again,
+            attempt,
             CompletableFuture.delayedExecutor(
                 RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, system.executionContext()::execute))
         .thenCompose(stage -> stage);
   }
 
   /**
-   * What this node tells others of how it looks from outside.
+   * Sets the public name and addresses that this node reports to others.
    *
-   * @param look is called each second, and must not block
+   * @param supplier is called each second, and must not block
    */
-  public void advertise(Supplier<MailHost> look) {
-    host.set(() -> Optional.of(look.get()));
+  public void advertise(Supplier<MailHost> supplier) {
+    mailHostSupplier.set(() -> Optional.of(supplier.get()));
   }
 
-  /** This node is about to stop: it is to get no leads any more. */
+  /** Marks this node as about to stop, so that it is given no more leaderships. */
   public void markStopping() {
     agent.tell(PlacementAgent.Signal.STOPPING);
   }

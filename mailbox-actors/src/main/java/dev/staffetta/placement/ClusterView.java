@@ -11,15 +11,18 @@ import java.util.TreeMap;
  * The self-reported status of all nodes and partitions: the only input of a placement plan.
  *
  * @param nodes by name
- * @param running steps that nodes have been told and have not finished
- * @param mayEven whether leaders may be evened out now; they are moved one after the other
+ * @param running steps that were assigned to nodes and are not finished
+ * @param mayEven whether leaderships may be rebalanced now; they are moved one at a time
  */
 public record ClusterView(
     SortedMap<String, NodeView> nodes,
     List<PartitionView> partitions,
     Set<PlacementStep> running,
     boolean mayEven) {
-  /** Entries that a replica which is to lead may be behind: some tenths of a second. */
+  /**
+   * The maximum lag of a replica that is to become leader, in log entries: a few tenths of a
+   * second.
+   */
   static final long MAX_LAG_ENTRIES = 500;
 
   public ClusterView {
@@ -29,18 +32,18 @@ public record ClusterView(
   }
 
   /**
-   * A node.
+   * A node's status.
    *
-   * @param isForced its removal goes on where only dead replicas would be left
-   * @param isAlive it has reported of late
+   * @param isForced its removal proceeds even if only dead replicas would be left
+   * @param isAlive it has reported recently
    * @param isAbandoned it has been down for longer than the self-healing delay
-   * @param hasRoom its disk takes more, and it is not about to stop
-   * @param roomBytes of partitions that may still come to its disk
-   * @param capacityBytes its replicas and the free space beside them
-   * @param holds partitions of which it has a replica that runs, whether it counts or not, with its
-   *     bytes
-   * @param ailing partitions of which it has a replica that cannot run
-   * @param lost partitions of which it has had none that runs for a while
+   * @param hasRoom its disk accepts more, and it is not about to stop
+   * @param roomBytes the space available for further replicas
+   * @param capacityBytes the size of its replicas plus its free space
+   * @param holds the size in bytes of each running replica, by partition, whether or not it is a
+   *     group member
+   * @param ailing partitions whose replica on this node cannot run
+   * @param lost partitions of which it has had no running replica for a while
    */
   public record NodeView(
       String name,
@@ -80,14 +83,15 @@ public record ClusterView(
   }
 
   /**
-   * A partition.
+   * A partition's status.
    *
-   * @param leader empty: none is known, so nothing can be done for it
-   * @param members the nodes that have replicas, as the leader says
-   * @param moved those of them that are reached elsewhere than the group has written down
-   * @param lags how many entries each follower is behind, as the leader says
-   * @param bytes of one replica
-   * @param isCleaningUp after a split, so that it is larger than it will be
+   * @param leader empty if none is known, so that no step is possible
+   * @param members the nodes that have replicas, according to the leader
+   * @param moved the members whose address differs from the one in the Raft configuration
+   * @param lags how many entries each follower is behind, according to the leader
+   * @param bytes the size of one replica
+   * @param isCleaningUp whether it still holds data from before a split, and so is larger than it
+   *     will be
    */
   public record PartitionView(
       int number,
@@ -104,26 +108,28 @@ public record ClusterView(
     }
   }
 
-  /** Whether a replica is there: its node lives and has it. */
+  /** Whether a node is alive and has a running replica of the partition. */
   boolean isReplicaAlive(PartitionView partition, String node) {
-    NodeView there = nodes.get(node);
-    return there != null && there.isAlive() && there.holds().containsKey(partition.number());
+    NodeView nodeView = nodes.get(node);
+    return nodeView != null
+        && nodeView.isAlive()
+        && nodeView.holds().containsKey(partition.number());
   }
 
-  /** Whether a replica lives and is nearly as far as the leader. */
+  /** Whether a replica is alive and is the leader or nearly up to date with it. */
   boolean isCaughtUp(PartitionView partition, String node) {
     return isReplicaAlive(partition, node)
         && (partition.leader().equals(Optional.of(node))
             || partition.lags().getOrDefault(node, Long.MAX_VALUE) <= MAX_LAG_ENTRIES);
   }
 
-  /** Whether a node is there, and has lost the replica that it should have. */
+  /** Whether a node is alive, but has lost the replica that it should have. */
   boolean isLost(PartitionView partition, String node) {
-    NodeView there = nodes.get(node);
-    return there != null && there.isAlive() && there.lost().contains(partition.number());
+    NodeView nodeView = nodes.get(node);
+    return nodeView != null && nodeView.isAlive() && nodeView.lost().contains(partition.number());
   }
 
-  /** Whether more than half of some nodes have a replica that is there. */
+  /** Whether more than half of the given nodes have a live replica. */
   boolean hasQuorum(PartitionView partition, List<String> members) {
     return members.stream().filter(node -> isReplicaAlive(partition, node)).count() * 2
         > members.size();
@@ -143,7 +149,7 @@ public record ClusterView(
         .orElse(NodeProfile.DEFAULT.replicas());
   }
 
-  /** How many of some nodes are in a node's zone. */
+  /** How many of the given nodes are in a node's zone. */
   int countInZoneOf(String node, List<String> among) {
     String zone = failureDomain(node);
     return (int) among.stream().filter(other -> failureDomain(other).equals(zone)).count();

@@ -10,20 +10,20 @@ import java.util.Optional;
  * four small ones, and sends two large ones or four small ones. Belongs to one plan.
  */
 final class CopyLimiter {
-  /** Large replicas that a node sends at a time. */
+  /** The maximum number of large replicas that a node sends at a time. */
   static final int MAX_LARGE_SENT = 2;
 
-  /** Small replicas that a node sends, or receives, at a time. */
+  /** The maximum number of small replicas that a node sends, or receives, at a time. */
   static final int MAX_SMALL = 4;
 
   /** Up to this size a replica is small. */
   static final long SMALL_BYTES = 32L << 20;
 
   private final ClusterView view;
-  private final Map<String, Integer> sending = new HashMap<>();
-  private final Map<String, Integer> receiving = new HashMap<>();
+  private final Map<String, Integer> sendLoadByNode = new HashMap<>();
+  private final Map<String, Integer> receiveLoadByNode = new HashMap<>();
 
-  /** Counts the steps that are running. */
+  /** Creates a limiter that already counts the running steps. */
   CopyLimiter(ClusterView view) {
     this.view = view;
     for (PlacementStep step : view.running()) {
@@ -38,7 +38,7 @@ final class CopyLimiter {
     return receiver(partition, step).map(node -> tryStart(partition, node)).orElse(true);
   }
 
-  /** The same for a copy of a partition to a node. */
+  /** Counts a copy of a partition to a node, if both nodes have the capacity for it. */
   boolean tryStart(PartitionView partition, String receiver) {
     boolean fits = canSend(partition) && canReceive(partition, receiver);
     if (fits) {
@@ -48,16 +48,19 @@ final class CopyLimiter {
   }
 
   boolean canSend(PartitionView partition) {
-    return partition.leader().map(sending::get).orElse(0) + sendingCost(partition) <= MAX_SMALL;
+    return partition.leader().map(sendLoadByNode::get).orElse(0) + sendingCost(partition)
+        <= MAX_SMALL;
   }
 
   boolean canReceive(PartitionView partition, String node) {
-    return receiving.getOrDefault(node, 0) + receivingCost(partition) <= MAX_SMALL;
+    return receiveLoadByNode.getOrDefault(node, 0) + receivingCost(partition) <= MAX_SMALL;
   }
 
   private void count(PartitionView partition, String receiver) {
-    partition.leader().ifPresent(node -> sending.merge(node, sendingCost(partition), Integer::sum));
-    receiving.merge(receiver, receivingCost(partition), Integer::sum);
+    partition
+        .leader()
+        .ifPresent(node -> sendLoadByNode.merge(node, sendingCost(partition), Integer::sum));
+    receiveLoadByNode.merge(receiver, receivingCost(partition), Integer::sum);
   }
 
   private static int sendingCost(PartitionView partition) {

@@ -5,16 +5,16 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 /** The state that the administrator wants a node to be in. */
 @JsonTypeName("NodeState")
 public enum DesiredNodeState {
-  /** It takes its share of replicas and leaders. */
+  /** The node takes its share of replicas and leaderships. */
   JOINED,
-  /** It leads nothing and gets no further replicas; those it has stay. */
+  /** The node leads nothing and gets no further replicas; those it has stay. */
   DRAINING,
-  /** Its replicas are being rebuilt elsewhere. */
+  /** The node's replicas are being rebuilt elsewhere. */
   REMOVING,
-  /** It has no replicas and gets none. */
+  /** The node has no replicas and gets none. */
   REMOVED;
 
-  /** Whether replicas may stay there. */
+  /** Whether replicas may stay on a node in this state. */
   boolean keepsReplicas() {
     return this == JOINED || this == DRAINING;
   }

@@ -17,38 +17,41 @@ import java.util.stream.Collectors;
 final class LeaderBalancer {
   private final ClusterView view;
 
-  /** Partitions whose lead may be moved. */
-  private final List<PartitionView> movable;
+  /** Partitions whose leadership may be transferred. */
+  private final List<PartitionView> movablePartitions;
 
-  /** How many partitions each node leads that may lead. */
-  private final Map<String, Integer> leads = new TreeMap<>();
+  /** The number of partitions led by each node that is eligible to lead. */
+  private final Map<String, Integer> leaderCounts = new TreeMap<>();
 
   private final Map<String, List<PartitionView>> movableByLeader;
 
-  LeaderBalancer(ClusterView view, List<PartitionView> movable) {
+  LeaderBalancer(ClusterView view, List<PartitionView> movablePartitions) {
     this.view = view;
-    this.movable = movable;
+    this.movablePartitions = movablePartitions;
     this.movableByLeader =
-        movable.stream().collect(Collectors.groupingBy(p -> p.leader().orElseThrow()));
+        movablePartitions.stream().collect(Collectors.groupingBy(p -> p.leader().orElseThrow()));
     view.nodes().values().stream()
         .filter(NodeView::takesLeaders)
-        .forEach(node -> leads.put(node.name(), 0));
+        .forEach(node -> leaderCounts.put(node.name(), 0));
     view.partitions().stream()
         .flatMap(partition -> partition.leader().stream())
-        .forEach(leader -> leads.computeIfPresent(leader, (node, count) -> count + 1));
+        .forEach(leader -> leaderCounts.computeIfPresent(leader, (node, count) -> count + 1));
   }
 
-  /** The leads of nodes that are to lead nothing, each to whoever leads least. */
+  /**
+   * Transfers the leaderships of nodes that should lead nothing, each to the node that leads the
+   * fewest.
+   */
   List<PlacementStep> evacuationSteps() {
     List<PlacementStep> steps = new ArrayList<>();
-    for (PartitionView partition : movable) {
+    for (PartitionView partition : movablePartitions) {
       String leader = partition.leader().orElseThrow();
-      if (!leads.containsKey(leader)) {
+      if (!leaderCounts.containsKey(leader)) {
         successors(partition)
-            .min(Comparator.comparing(leads::get))
+            .min(Comparator.comparing(leaderCounts::get))
             .ifPresent(
                 to -> {
-                  leads.merge(to, 1, Integer::sum);
+                  leaderCounts.merge(to, 1, Integer::sum);
                   steps.add(new PlacementStep.TransferLeadership(partition.number(), leader, to));
                 });
       }
@@ -57,35 +60,35 @@ final class LeaderBalancer {
   }
 
   /**
-   * One lead that is to go to another node, if some node leads two more than another one to which
-   * one can be passed on, directly or over nodes between, whose number stays the same. The last of
-   * such a chain goes first: so no node ever leads more than the one that led most.
+   * The next leadership transfer, if some node leads two more partitions than another that can be
+   * reached by a chain of transfers. The chain's last transfer goes first, so no node ever leads
+   * more than the current maximum.
    */
   Optional<PlacementStep> balancingStep() {
-    int fewest = leads.values().stream().min(Comparator.naturalOrder()).orElse(0);
-    return leads.keySet().stream()
-        .filter(node -> leads.get(node) >= fewest + 2)
-        .sorted(Comparator.<String, Integer>comparing(leads::get).reversed())
+    int fewest = leaderCounts.values().stream().min(Comparator.naturalOrder()).orElse(0);
+    return leaderCounts.keySet().stream()
+        .filter(node -> leaderCounts.get(node) >= fewest + 2)
+        .sorted(Comparator.<String, Integer>comparing(leaderCounts::get).reversed())
         .flatMap(node -> chainFrom(node).stream())
         .findFirst();
   }
 
-  private Optional<PlacementStep> chainFrom(String most) {
-    Map<String, PlacementStep.TransferLeadership> cameBy = new HashMap<>();
-    Deque<String> next = new ArrayDeque<>(List.of(most));
-    while (!next.isEmpty()) {
-      String node = next.poll();
-      if (leads.get(node) <= leads.get(most) - 2) {
-        return Optional.of(cameBy.get(node));
+  private Optional<PlacementStep> chainFrom(String busiest) {
+    Map<String, PlacementStep.TransferLeadership> transferInto = new HashMap<>();
+    Deque<String> queue = new ArrayDeque<>(List.of(busiest));
+    while (!queue.isEmpty()) {
+      String node = queue.poll();
+      if (leaderCounts.get(node) <= leaderCounts.get(busiest) - 2) {
+        return Optional.of(transferInto.get(node));
       }
       for (PartitionView partition : movableByLeader.getOrDefault(node, List.of())) {
         successors(partition)
-            .filter(to -> !to.equals(most) && !cameBy.containsKey(to))
+            .filter(to -> !to.equals(busiest) && !transferInto.containsKey(to))
             .forEach(
                 to -> {
-                  cameBy.put(
+                  transferInto.put(
                       to, new PlacementStep.TransferLeadership(partition.number(), node, to));
-                  next.add(to);
+                  queue.add(to);
                 });
       }
     }
@@ -95,6 +98,6 @@ final class LeaderBalancer {
   private java.util.stream.Stream<String> successors(PartitionView partition) {
     return partition.members().stream()
         .filter(node -> !partition.leader().equals(Optional.of(node)))
-        .filter(node -> leads.containsKey(node) && view.isCaughtUp(partition, node));
+        .filter(node -> leaderCounts.containsKey(node) && view.isCaughtUp(partition, node));
   }
 }

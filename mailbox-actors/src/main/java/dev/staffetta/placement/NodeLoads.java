@@ -9,25 +9,26 @@ final class NodeLoads {
   /** Smaller partitions count as this size, so that a new cluster is balanced by their number. */
   static final long MIN_WEIGHT_BYTES = 128L << 20;
 
-  private final Map<String, Long> capacities = new HashMap<>();
-  private final Map<String, Long> weights = new HashMap<>();
+  private final Map<String, Long> capacityBytesByNode = new HashMap<>();
+  private final Map<String, Long> replicaBytesByNode = new HashMap<>();
 
-  /** Counts the members of each partition. */
+  /** Computes the loads from the members of each partition. */
   NodeLoads(ClusterView view) {
-    view.nodes().forEach((name, node) -> capacities.put(name, Math.max(1, node.capacityBytes())));
+    view.nodes()
+        .forEach((name, node) -> capacityBytesByNode.put(name, Math.max(1, node.capacityBytes())));
     view.partitions().forEach(p -> p.members().forEach(node -> add(p, node)));
   }
 
   void add(PartitionView partition, String node) {
-    weights.merge(node, weight(partition), Long::sum);
+    replicaBytesByNode.merge(node, weight(partition), Long::sum);
   }
 
   void remove(PartitionView partition, String node) {
-    weights.merge(node, -weight(partition), Long::sum);
+    replicaBytesByNode.merge(node, -weight(partition), Long::sum);
   }
 
   double of(String node) {
-    return (double) weights.getOrDefault(node, 0L) / capacity(node);
+    return (double) replicaBytesByNode.getOrDefault(node, 0L) / capacity(node);
   }
 
   /** The node's load if it had one more replica. */
@@ -41,7 +42,7 @@ final class NodeLoads {
   }
 
   private long capacity(String node) {
-    return capacities.getOrDefault(node, 1L);
+    return capacityBytesByNode.getOrDefault(node, 1L);
   }
 
   private static long weight(PartitionView partition) {

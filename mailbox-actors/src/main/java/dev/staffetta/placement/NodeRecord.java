@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * The cluster's record of a node.
  *
- * @param isForced its removal goes on even where that leaves fewer replicas than there should be
- * @param peer where its replicas are reached; of the same name
- * @param directory names the directory with its data: who comes with another one has none of what
- *     this one had, and is another node of the same name. Empty: an earlier version made it
- * @param reportedProfile empty: the default
+ * @param isForced its removal proceeds even if that leaves fewer replicas than there should be
+ * @param peer the address of its store, under the same node name
+ * @param directory the id of its data directory; a node with the same name and another id is a
+ *     different node, without this one's data. Empty if an earlier version created the directory
+ * @param reportedProfile empty for the default
  */
 public record NodeRecord(
     String node,
@@ -20,13 +20,13 @@ public record NodeRecord(
     String directory,
     Optional<NodeProfile> reportedProfile) {
 
-  /** One with the default profile. */
+  /** A record with the default profile. */
   public NodeRecord(
       String node, DesiredNodeState state, boolean isForced, StorePeer peer, String directory) {
     this(node, state, isForced, peer, directory, Optional.empty());
   }
 
-  /** One whose directory an earlier version made. */
+  /** A record for a data directory that an earlier version created, which has no id. */
   public NodeRecord(String node, DesiredNodeState state, boolean isForced, StorePeer peer) {
     this(node, state, isForced, peer, "");
   }
@@ -35,7 +35,7 @@ public record NodeRecord(
     return reportedProfile.orElse(NodeProfile.DEFAULT);
   }
 
-  /** Whether a report is of this node, and not of one that has taken its name. */
+  /** Whether a report comes from this node, and not from another that has taken its name. */
   boolean isOf(NodeStatusReport report) {
     return directory.equals(report.directory());
   }

@@ -12,18 +12,18 @@ import java.util.stream.Collectors;
 final class NodeRemovalCheck {
   private NodeRemovalCheck() {}
 
-  /** Whether no partition that can say so has a replica on a node. */
+  /** Whether a node's removal is complete: no partition with a known leader has a replica on it. */
   static boolean isDone(ClusterView view, NodeRecord node) {
-    boolean isAnywhere =
+    boolean hasReplicas =
         view.partitions().stream().anyMatch(p -> p.members().contains(node.node()));
     boolean areAllKnown = view.partitions().stream().allMatch(p -> p.leader().isPresent());
-    return !isAnywhere && (areAllKnown || node.isForced());
+    return !hasReplicas && (areAllKnown || node.isForced());
   }
 
   /**
-   * What a change of a node comes to, in a line.
+   * Describes the effect of a change of a node's state, in one line.
    *
-   * @throws Refusal when it must not be
+   * @throws Refusal if the change is not allowed
    */
   static String check(ClusterView view, NodeRecord node, ChangeNode command) {
     return switch (command.state()) {
@@ -63,7 +63,7 @@ final class NodeRemovalCheck {
       return node.node() + " is removed already";
     }
     requireOther(view, node, "removed");
-    List<Integer> stuck = new ArrayList<>();
+    List<Integer> withoutQuorum = new ArrayList<>();
     List<Integer> leaderless = new ArrayList<>();
     int replicas = 0;
     for (PartitionView partition : view.partitions()) {
@@ -72,12 +72,12 @@ final class NodeRemovalCheck {
       } else if (partition.members().contains(node.node())) {
         replicas++;
         if (!canDoWithout(view, partition, node.node())) {
-          stuck.add(partition.number());
+          withoutQuorum.add(partition.number());
         }
       }
     }
     if (!leaderless.isEmpty() && !isForced) {
-      // It may be moving just now; whoever asks again hears it if not.
+      // An election may be in progress; a retry will show whether the problem persists.
       throw new Refusal(
           Refusal.Code.UNAVAILABLE,
           "partitions "
@@ -85,7 +85,7 @@ final class NodeRemovalCheck {
               + " have no leader, so nothing can be rebuilt; bring back nodes that are down, or use"
               + " --force");
     }
-    if (stuck.isEmpty() && leaderless.isEmpty()) {
+    if (withoutQuorum.isEmpty() && leaderless.isEmpty()) {
       long others =
           view.nodes().values().stream()
               .filter(n -> n.takesReplicas() && !n.name().equals(node.node()))
@@ -110,16 +110,16 @@ final class NodeRemovalCheck {
           "without "
               + node.node()
               + " there would be no majority of replicas of partitions "
-              + numbers(stuck)
+              + numbers(withoutQuorum)
               + (down.isEmpty() ? "" : " while " + down + " is down")
               + "; bring back what is down, add a node, or use --force");
     }
     return node.node()
         + " is being removed by force: "
-        + (stuck.isEmpty()
+        + (withoutQuorum.isEmpty()
             ? ""
             : "partitions "
-                + numbers(stuck)
+                + numbers(withoutQuorum)
                 + " lose their replicas on "
                 + (down.isEmpty() ? node.node() : down)
                 + " too and stay on fewer than "
@@ -132,14 +132,14 @@ final class NodeRemovalCheck {
                 + " have no majority and stay unavailable until enough of their nodes are back");
   }
 
-  private static void requireOther(ClusterView view, NodeRecord node, String what) {
+  private static void requireOther(ClusterView view, NodeRecord node, String action) {
     boolean isAnother =
         view.nodes().values().stream()
             .anyMatch(n -> !n.name().equals(node.node()) && n.takesLeaders());
     if (!isAnother) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          node.node() + " cannot be " + what + ": no other node is there to take over");
+          node.node() + " cannot be " + action + ": no other node is there to take over");
     }
   }
 
@@ -147,17 +147,17 @@ final class NodeRemovalCheck {
    * Whether a quorum is left once this and all pending removals are done, with their replacements.
    */
   private static boolean canDoWithout(ClusterView view, PartitionView partition, String node) {
-    List<String> rest =
+    List<String> remaining =
         partition.members().stream()
             .filter(m -> !m.equals(node) && !isBeingRemoved(view, m))
             .toList();
-    long living = rest.stream().filter(m -> view.isReplicaAlive(partition, m)).count();
+    long liveReplicas = remaining.stream().filter(m -> view.isReplicaAlive(partition, m)).count();
     long replacements =
         view.nodes().values().stream()
             .filter(n -> n.takesReplicas() && !partition.members().contains(n.name()))
-            .limit(partition.members().size() - rest.size())
+            .limit(partition.members().size() - remaining.size())
             .count();
-    return (living + replacements) * 2 > rest.size() + replacements;
+    return (liveReplicas + replacements) * 2 > remaining.size() + replacements;
   }
 
   private static boolean isBeingRemoved(ClusterView view, String node) {

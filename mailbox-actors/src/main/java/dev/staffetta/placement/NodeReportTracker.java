@@ -26,73 +26,73 @@ import org.apache.pekko.actor.typed.ActorRef;
  * PlacementCoordinator} and used only on its thread. Times are from {@link System#nanoTime}.
  */
 final class NodeReportTracker {
-  /** Reports come each second. */
+  /** How long a report counts; nodes report every second. */
   private static final Duration REPORT_TTL = Duration.ofMillis(3_500);
 
-  /** Who has not reported for so long may be dying: no lead is moved only to even them out. */
+  /** A node that has not reported for this long may be failing, so leadership balancing pauses. */
   private static final Duration REPORT_OVERDUE_AFTER = Duration.ofMillis(1_500);
 
-  /** Orders that nobody says to have had were lost. */
+  /** A step that its node has not acknowledged within this time counts as lost. */
   private static final Duration STEP_LOST_AFTER = Duration.ofSeconds(4);
 
-  /** A replica that is not there for so long is lost. */
+  /** A replica that is missing for this long counts as lost. */
   private static final Duration REPLICA_LOST_AFTER = Duration.ofSeconds(3);
 
-  /** One that is on the disk and does not run may be opened again meanwhile. */
+  /** A longer timeout for a replica that is on disk but not running, since it may be reopened. */
   private static final Duration DEGRADED_REPLICA_LOST_AFTER = Duration.ofSeconds(15);
 
-  /** Leads are evened out when the nodes have been the same for so long. */
+  /** Leaderships are balanced only when the set of live nodes has been unchanged for this long. */
   private static final Duration STABLE_AFTER = Duration.ofSeconds(3);
 
-  /** Between two leads that are moved to even them out. */
+  /** The minimum time between two leadership transfers for balancing. */
   private static final Duration BALANCING_INTERVAL = Duration.ofMillis(500);
 
-  /** The most that any node knows of. */
-  private int partitions;
+  /** The highest number of partitions that any node has reported. */
+  private int partitionCount;
 
-  private final long startedAt;
-  private final Map<String, LatestReport> heard = new TreeMap<>();
-  private final Map<PlacementStep, IssuedStep> issued = new HashMap<>();
+  private final long startedAtNanos;
+  private final Map<String, LatestReport> latestReports = new TreeMap<>();
+  private final Map<PlacementStep, IssuedStep> issuedSteps = new HashMap<>();
 
-  /** Since when a node says that it has no replica of a partition that runs. */
-  private final Map<ReplicaKey, Long> missing = new HashMap<>();
+  /** Since when each replica has been reported as not running. */
+  private final Map<ReplicaKey, Long> missingSinceNanos = new HashMap<>();
 
-  private Set<String> aliveBefore = Set.of();
-  private long changedAt;
-  private long movedAt;
-  private long lastNumber;
+  private Set<String> previouslyAlive = Set.of();
+  private long membershipChangedAtNanos;
+  private long lastTransferAtNanos;
+  private long lastOrderNumber;
 
   private record LatestReport(
-      NodeStatusReport report, long at, ActorRef<PlacementAgent.AgentCommand> agent) {}
+      NodeStatusReport report, long atNanos, ActorRef<PlacementAgent.AgentCommand> agent) {}
 
-  private record IssuedStep(long number, long at) {}
+  private record IssuedStep(long number, long atNanos) {}
 
   private record ReplicaKey(String node, int partition) {}
 
-  NodeReportTracker(int partitions, long now) {
-    this.partitions = partitions;
-    this.startedAt = now;
-    this.changedAt = now;
-    this.movedAt = now;
-    // Whatever orders an earlier placement gave have lower numbers.
-    this.lastNumber = System.currentTimeMillis() << 10;
+  NodeReportTracker(int partitionCount, long now) {
+    this.partitionCount = partitionCount;
+    this.startedAtNanos = now;
+    this.membershipChangedAtNanos = now;
+    this.lastTransferAtNanos = now;
+    // Start above the numbers of any orders that an earlier coordinator issued.
+    this.lastOrderNumber = System.currentTimeMillis() << 10;
   }
 
   void recordReport(
       NodeStatusReport report, ActorRef<PlacementAgent.AgentCommand> agent, long now) {
-    heard.put(report.node(), new LatestReport(report, now, agent));
-    partitions = Math.max(partitions, report.partitions().size());
-    // An earlier placement, on a node whose clock was ahead, may have given higher ones.
-    lastNumber = Math.max(lastNumber, report.heard());
+    latestReports.put(report.node(), new LatestReport(report, now, agent));
+    partitionCount = Math.max(partitionCount, report.partitions().size());
+    // An earlier coordinator, on a node whose clock was ahead, may have issued higher numbers.
+    lastOrderNumber = Math.max(lastOrderNumber, report.heard());
     for (PartitionStatus partition : report.partitions()) {
-      ReplicaKey place = new ReplicaKey(report.node(), partition.partition());
+      ReplicaKey replica = new ReplicaKey(report.node(), partition.partition());
       if (partition.hasReplica() || partition.awaitsSplit()) {
-        missing.remove(place);
+        missingSinceNanos.remove(replica);
       } else {
-        missing.putIfAbsent(place, now);
+        missingSinceNanos.putIfAbsent(replica, now);
       }
     }
-    issued
+    issuedSteps
         .entrySet()
         .removeIf(
             step ->
@@ -101,41 +101,41 @@ final class NodeReportTracker {
     expire(now);
   }
 
-  /** Forgets what has become old. */
+  /** Drops unacknowledged steps, and notes any change in the set of live nodes. */
   void expire(long now) {
-    issued.values().removeIf(order -> now - order.at() > STEP_LOST_AFTER.toNanos());
+    issuedSteps.values().removeIf(order -> now - order.atNanos() > STEP_LOST_AFTER.toNanos());
     Set<String> alive = alive(now);
-    if (!alive.equals(aliveBefore)) {
-      aliveBefore = alive;
-      changedAt = now;
+    if (!alive.equals(previouslyAlive)) {
+      previouslyAlive = alive;
+      membershipChangedAtNanos = now;
     }
   }
 
   /** Whether enough is known for a plan: all nodes have reported, or have had the time to. */
   boolean isReadyToPlan(NodeRegistry nodes, long now) {
-    return now - startedAt > REPORT_TTL.toNanos()
+    return now - startedAtNanos > REPORT_TTL.toNanos()
         || nodes.byName().values().stream()
             .filter(node -> node.state().keepsReplicas())
-            .allMatch(node -> heard.containsKey(node.node()));
+            .allMatch(node -> latestReports.containsKey(node.node()));
   }
 
-  /** Notes that steps have been told; returns the number of the orders. */
+  /** Records that steps were assigned, and returns the sequence number of these orders. */
   long issue(Collection<PlacementStep> steps, long now) {
-    lastNumber++;
+    lastOrderNumber++;
     for (PlacementStep step : steps) {
-      issued.put(step, new IssuedStep(lastNumber, now));
+      issuedSteps.put(step, new IssuedStep(lastOrderNumber, now));
       if (step instanceof PlacementStep.TransferLeadership) {
-        movedAt = now;
+        lastTransferAtNanos = now;
       }
     }
-    return lastNumber;
+    return lastOrderNumber;
   }
 
   Optional<ActorRef<PlacementAgent.AgentCommand>> agent(String node) {
-    return Optional.ofNullable(heard.get(node)).map(LatestReport::agent);
+    return Optional.ofNullable(latestReports.get(node)).map(LatestReport::agent);
   }
 
-  /** How all stands. */
+  /** The current view of all nodes and partitions. */
   ClusterView view(NodeRegistry nodes, long now) {
     Set<String> alive = alive(now);
     SortedMap<String, NodeView> views = new TreeMap<>();
@@ -146,24 +146,28 @@ final class NodeReportTracker {
       views.put(node.node(), view(node, alive, isAbandoned, now));
     }
     List<PartitionView> partitionViews = new ArrayList<>();
-    for (int p = 0; p < partitions; p++) {
+    for (int p = 0; p < partitionCount; p++) {
       partitionViews.add(partition(p, nodes, alive));
     }
-    Set<PlacementStep> running = new HashSet<>(issued.keySet());
-    alive.forEach(node -> running.addAll(heard.get(node).report().running()));
-    boolean mayEven =
-        now - changedAt > STABLE_AFTER.toNanos()
-            && now - movedAt > BALANCING_INTERVAL.toNanos()
+    Set<PlacementStep> running = new HashSet<>(issuedSteps.keySet());
+    alive.forEach(node -> running.addAll(latestReports.get(node).report().running()));
+    boolean mayBalanceLeaders =
+        now - membershipChangedAtNanos > STABLE_AFTER.toNanos()
+            && now - lastTransferAtNanos > BALANCING_INTERVAL.toNanos()
             && alive.stream()
-                .allMatch(node -> now - heard.get(node).at() < REPORT_OVERDUE_AFTER.toNanos())
-            && alive.stream().noneMatch(node -> hasLostLead(heard.get(node).report(), alive));
-    return new ClusterView(views, partitionViews, running, mayEven);
+                .allMatch(
+                    node ->
+                        now - latestReports.get(node).atNanos() < REPORT_OVERDUE_AFTER.toNanos())
+            && alive.stream()
+                .noneMatch(node -> hasLostLeadership(latestReports.get(node).report(), alive));
+    return new ClusterView(views, partitionViews, running, mayBalanceLeaders);
   }
 
   /**
-   * Whether a node said last that it leads what others have elected another for: it may be dead.
+   * Whether a node last reported leading a partition that has since moved to a newer term; such a
+   * node may be dead.
    */
-  private boolean hasLostLead(NodeStatusReport report, Set<String> alive) {
+  private boolean hasLostLeadership(NodeStatusReport report, Set<String> alive) {
     return report.partitions().stream()
         .filter(PartitionStatus::leads)
         .anyMatch(led -> led.term() < newestTerm(led.partition(), alive));
@@ -171,7 +175,8 @@ final class NodeReportTracker {
 
   private long newestTerm(int partition, Set<String> alive) {
     return alive.stream()
-        .flatMap(node -> heard.get(node).report().partitions().stream().skip(partition).limit(1))
+        .flatMap(
+            node -> latestReports.get(node).report().partitions().stream().skip(partition).limit(1))
         .filter(PartitionStatus::hasReplica)
         .mapToLong(PartitionStatus::term)
         .max()
@@ -179,8 +184,8 @@ final class NodeReportTracker {
   }
 
   private Set<String> alive(long now) {
-    return heard.values().stream()
-        .filter(h -> now - h.at() <= REPORT_TTL.toNanos())
+    return latestReports.values().stream()
+        .filter(h -> now - h.atNanos() <= REPORT_TTL.toNanos())
         .map(h -> h.report().node())
         .collect(Collectors.toSet());
   }
@@ -196,17 +201,19 @@ final class NodeReportTracker {
 
   /** A new coordinator knows nothing of earlier times, so the delay starts again with it. */
   private long lastSeen(NodeRecord node) {
-    return Optional.ofNullable(heard.get(node.node())).map(LatestReport::at).orElse(startedAt);
+    return Optional.ofNullable(latestReports.get(node.node()))
+        .map(LatestReport::atNanos)
+        .orElse(startedAtNanos);
   }
 
   private static long capacityBytes(NodeStatusReport report) {
     return report.space().freeBytes()
-        + holding(report).values().stream().mapToLong(Long::longValue).sum();
+        + replicaBytes(report).values().stream().mapToLong(Long::longValue).sum();
   }
 
   private NodeView view(NodeRecord node, Set<String> alive, boolean isAbandoned, long now) {
     Optional<NodeStatusReport> report =
-        Optional.ofNullable(heard.get(node.node())).map(LatestReport::report);
+        Optional.ofNullable(latestReports.get(node.node())).map(LatestReport::report);
     return new NodeView(
         node.node(),
         node.state(),
@@ -217,16 +224,16 @@ final class NodeReportTracker {
         report.filter(r -> r.hasRoom() && !r.isStopping()).isPresent(),
         report.map(r -> r.space().roomBytes()).orElse(0L),
         report.map(NodeReportTracker::capacityBytes).orElse(0L),
-        report.map(NodeReportTracker::holding).orElse(Map.of()),
-        report.map(NodeReportTracker::ailing).orElse(Set.of()),
-        report.map(r -> lost(r, now)).orElse(Set.of()));
+        report.map(NodeReportTracker::replicaBytes).orElse(Map.of()),
+        report.map(NodeReportTracker::degradedPartitions).orElse(Set.of()),
+        report.map(r -> lostPartitions(r, now)).orElse(Set.of()));
   }
 
-  private Set<Integer> lost(NodeStatusReport report, long now) {
+  private Set<Integer> lostPartitions(NodeStatusReport report, long now) {
     return report.partitions().stream()
         .filter(
             p -> {
-              Long since = missing.get(new ReplicaKey(report.node(), p.partition()));
+              Long since = missingSinceNanos.get(new ReplicaKey(report.node(), p.partition()));
               Duration timeout =
                   p.ailment().isPresent() ? DEGRADED_REPLICA_LOST_AFTER : REPLICA_LOST_AFTER;
               return since != null && now - since > timeout.toNanos();
@@ -235,8 +242,11 @@ final class NodeReportTracker {
         .collect(Collectors.toSet());
   }
 
-  /** What is just being received is not among the files that are measured now and then. */
-  private static Map<Integer, Long> holding(NodeStatusReport report) {
+  /**
+   * The size of each replica. Data still being received is not in the periodically measured disk
+   * size.
+   */
+  private static Map<Integer, Long> replicaBytes(NodeStatusReport report) {
     return report.partitions().stream()
         .filter(PartitionStatus::hasReplica)
         .collect(
@@ -248,7 +258,7 @@ final class NodeReportTracker {
                         p.transfer().map(PartitionStatus.Transfer::bytes).orElse(0L))));
   }
 
-  private static Set<Integer> ailing(NodeStatusReport report) {
+  private static Set<Integer> degradedPartitions(NodeStatusReport report) {
     return report.partitions().stream()
         .filter(p -> !p.hasReplica() && p.ailment().isPresent())
         .map(PartitionStatus::partition)
@@ -256,11 +266,12 @@ final class NodeReportTracker {
   }
 
   /**
-   * As its leader says; who leads in an older term than another replica knows of does not count.
+   * A partition as its leader reports it. A leader in an older term than another replica knows of
+   * is ignored.
    */
   private PartitionView partition(int number, NodeRegistry nodes, Set<String> alive) {
     List<NodeStatusReport> reports =
-        alive.stream().sorted().map(node -> heard.get(node).report()).toList();
+        alive.stream().sorted().map(node -> latestReports.get(node).report()).toList();
     long newest = newestTerm(number, alive);
     Optional<NodeStatusReport> leader =
         reports.stream()
@@ -279,14 +290,14 @@ final class NodeReportTracker {
         number,
         Optional.of(leader.get().node()),
         status.peers().stream().map(StorePeer::node).toList(),
-        moved(status.peers(), nodes),
+        movedPeers(status.peers(), nodes),
         lags,
         status.diskBytes(),
         status.isCleaningUp());
   }
 
-  /** Of the peers that a group has written down, those whose node now says another address. */
-  private static Set<String> moved(List<StorePeer> peers, NodeRegistry nodes) {
+  /** The peers in a Raft configuration whose node now reports a different address. */
+  private static Set<String> movedPeers(List<StorePeer> peers, NodeRegistry nodes) {
     return peers.stream()
         .filter(
             peer -> {

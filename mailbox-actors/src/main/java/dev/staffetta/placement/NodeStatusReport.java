@@ -12,20 +12,20 @@ import java.util.OptionalLong;
 /**
  * The status that a node reports.
  *
- * @param state what it was last told that is wanted of it
- * @param heard number of the last orders that it has had
- * @param isStopping it is about to leave, perhaps to come again
- * @param hasRoom its disk takes more: it is neither nearly full nor slow
- * @param space on its disk
- * @param disk in a word
- * @param partitions each of the cluster's, whether it has a replica or not
- * @param running steps it has begun and not finished
- * @param progress of the replicas that are being copied to it
- * @param directory names the directory with its data; see {@link NodeRecord}
- * @param host what DNS should say of it; empty: it has not said
- * @param profile its placement settings; empty: the default
- * @param clock empty: its release does not report it
- * @param diskLatencyMillis of an fsync; empty: its release does not report it
+ * @param state the desired state that it last received
+ * @param heard the sequence number of the last orders that it received
+ * @param isStopping it is about to leave, perhaps to come back
+ * @param hasRoom its disk accepts more: it is neither nearly full nor slow
+ * @param space its disk space
+ * @param disk its disk's state, for display
+ * @param partitions every partition of the cluster, whether or not it has a replica
+ * @param running steps that it has begun and not finished
+ * @param progress the replicas that are being copied to it
+ * @param directory the id of its data directory; see {@link NodeRecord}
+ * @param host its data for DNS records; empty if not reported
+ * @param profile its placement settings; empty for the default
+ * @param clock empty if its release does not report it
+ * @param diskLatencyMillis the latency of an fsync; empty if its release does not report it
  */
 @JsonTypeName("NodeReport")
 public record NodeStatusReport(
@@ -55,11 +55,11 @@ public record NodeStatusReport(
   }
 
   /**
-   * On a disk.
+   * The space on a node's disk.
    *
-   * @param freeBytes 0: not known
-   * @param totalBytes used and free; 0: not known
-   * @param roomBytes of partitions that may still come
+   * @param freeBytes 0 if unknown
+   * @param totalBytes used and free; 0 if unknown
+   * @param roomBytes the space available for further replicas
    */
   @JsonTypeName("NodeReport.Space")
   public record DiskSpace(long freeBytes, long totalBytes, long roomBytes) {}
@@ -67,13 +67,13 @@ public record NodeStatusReport(
   /**
    * A replica that is being copied.
    *
-   * @param ofBytes in all; 0: not known
-   * @param secondsLeft at the speed so far; -1: not known
+   * @param ofBytes the total size; 0 if unknown
+   * @param secondsLeft at the speed so far; -1 if unknown
    */
   @JsonTypeName("NodeReport.Progress")
   public record CopyProgress(int partition, long bytes, long ofBytes, long secondsLeft) {}
 
-  /** Its name. */
+  /** The node's name. */
   public String node() {
     return peer.node();
   }

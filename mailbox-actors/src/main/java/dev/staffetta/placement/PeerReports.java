@@ -15,7 +15,7 @@ import org.apache.pekko.cluster.Member;
 /**
  * The current reports of a few other nodes, against which this one compares its clock and its disk.
  *
- * @param ask asks one node; empty: it did not answer
+ * @param ask requests one node's report; empty if it did not respond
  */
 record PeerReports(
     ClusterMembership membership,
@@ -27,11 +27,11 @@ record PeerReports(
 
   /** Asks reachable nodes, chosen at random. Never fails. */
   CompletionStage<List<NodeStatusReport>> sample() {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     return Stages.map(someOtherNodes(), ask)
         .thenApply(
             reports ->
-                System.nanoTime() - began < MAX_ROUND_TRIP.toNanos()
+                System.nanoTime() - startNanos < MAX_ROUND_TRIP.toNanos()
                     ? reports.stream().flatMap(Optional::stream).toList()
                     : List.of());
   }

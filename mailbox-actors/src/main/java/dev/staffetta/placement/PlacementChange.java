@@ -10,7 +10,7 @@ import org.pcollections.TreePMap;
  * even on a full disk.
  */
 public sealed interface PlacementChange extends SpaceFreeingEvent {
-  /** The nodes after this. */
+  /** Applies this event to the registry. */
   NodeRegistry applyTo(NodeRegistry nodes);
 
   @Override
@@ -19,9 +19,9 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
   }
 
   /**
-   * All nodes that were ever there, by name.
+   * All nodes that were ever in the cluster, by name.
    *
-   * @param wantedPartitions up to which partitions split; 0: no split was ever asked for
+   * @param wantedPartitions the target of partition splits; 0 if no split was ever requested
    */
   record NodeRegistry(TreePMap<String, NodeRecord> byName, int wantedPartitions) {
     static final NodeRegistry NONE = new NodeRegistry(TreePMap.empty(), 0);
@@ -32,8 +32,8 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
   }
 
   /**
-   * A node is there, or has another address or profile than before. With another directory it is a
-   * new one: what was wanted of the one before is over.
+   * A node joined, or has a new address or profile. With another directory id it is a new node, and
+   * its predecessor's desired state no longer applies.
    */
   record NodeJoined(StorePeer peer, String directory, Optional<NodeProfile> profile)
       implements PlacementChange {
@@ -53,7 +53,7 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
     }
   }
 
-  /** An administrator wants something else of a node, or what he wanted is done. */
+  /** An administrator changed a node's desired state, or its removal has completed. */
   record NodeStateChanged(String node, DesiredNodeState state, boolean isForced)
       implements PlacementChange {
     @Override
@@ -65,7 +65,7 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
     }
   }
 
-  /** Partitions are to split until there are so many. */
+  /** Sets the number of partitions that splits are to reach. */
   record PartitionsWanted(int count) implements PlacementChange {
     @Override
     public NodeRegistry applyTo(NodeRegistry nodes) {

@@ -10,11 +10,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** A command or query for the placement coordinator. */
 public sealed interface PlacementCommand extends EntityMessage {
-  /** How a node stands; answered with what it is to do. */
+  /** A node's status report; answered with its assigned steps. */
   record Report(NodeStatusReport report, ActorRef<PlacementAgent.AgentCommand> replyTo)
       implements PlacementCommand {}
 
-  /** What a node is to do. Nobody asked for it who would miss it: it comes again. */
+  /**
+   * The steps that a node is to execute. Losing this message is harmless, since it is sent again.
+   */
   @JsonTypeName("PlacementCommand.Orders")
   record AssignedSteps(
       long number, DesiredNodeState state, List<PlacementStep> steps, List<StorePeer> peers)
@@ -25,23 +27,23 @@ public sealed interface PlacementCommand extends EntityMessage {
     }
   }
 
-  /** An administrator wants something else of a node; answered with what is being done. */
+  /** An administrator changes a node's desired state; answered with a description of the effect. */
   record ChangeNode(
       String node, DesiredNodeState state, boolean force, ActorRef<EntityReply<String>> replyTo)
       implements PlacementCommand, EntityRequest<String> {}
 
-  /** An administrator wants so many partitions; answered with that number. */
+  /** An administrator sets the target number of partitions; answered with that number. */
   record SplitPartitions(int count, ActorRef<EntityReply<Integer>> replyTo)
       implements PlacementCommand, EntityRequest<Integer> {}
 
-  /** Which nodes there are, and what is wanted of them. */
+  /** Requests the records of all nodes. */
   record GetNodes(ActorRef<EntityReply<KnownNodes>> replyTo)
       implements PlacementCommand, EntityRequest<KnownNodes> {}
 
   /**
-   * All of them.
+   * The records of all nodes.
    *
-   * @param wantedPartitions 0: no split was ever asked for
+   * @param wantedPartitions 0 if no split was ever requested
    */
   record KnownNodes(List<NodeRecord> nodes, int wantedPartitions) implements EntityMessage {
     public KnownNodes {
@@ -49,11 +51,11 @@ public sealed interface PlacementCommand extends EntityMessage {
     }
   }
 
-  /** To itself. */
+  /** Messages that the coordinator sends to itself. */
   enum Signal implements PlacementCommand, LocalOnly {
-    /** Look whether something has come to its end, or somebody is silent. */
+    /** Check for completed removals and silent nodes. */
     TICK,
-    /** Leave. */
+    /** Stop the entity. */
     STOP
   }
 }

@@ -49,44 +49,44 @@ import org.slf4j.LoggerFactory;
  */
 public final class PlacementCoordinator
     extends EventSourcedBehavior<PlacementCommand, PlacementChange, NodeRegistry> {
-  /** Names it. */
+  /** The coordinator's entity type. */
   public static final EntityTypeKey<PlacementCommand> TYPE =
       EntityTypeKey.create(PlacementCommand.class, "Placement");
 
-  /** The entity's id: of partition 0. */
+  /** The entity's id, which places it in partition 0. */
   public static final String ID = "#0";
 
   private static final Logger log = LoggerFactory.getLogger(PlacementCoordinator.class);
-  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
   private static final int SNAPSHOT_EVERY = 100;
 
-  private final NodeReportTracker reports;
+  private final NodeReportTracker reportTracker;
 
-  /** What was last said of full disks. */
-  private Optional<String> cramped = Optional.empty();
+  /** The disk space warning that was last logged. */
+  private Optional<String> lastDiskWarning = Optional.empty();
 
   /** The nodes whose self-healing has been logged. */
-  private final Set<String> abandoned = new HashSet<>();
+  private final Set<String> abandonedNodes = new HashSet<>();
 
-  private final SplitPlanner splits;
-  private final RollingUpgradeGate upgrade;
+  private final SplitPlanner splitPlanner;
+  private final RollingUpgradeGate upgradeGate;
 
-  /** The coordinator of a store that has this layout or a later one. */
+  /** Creates the coordinator of a store that has this layout or a later one. */
   static Behavior<PlacementCommand> create(
-      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgrade) {
+      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgradeGate) {
     return Behaviors.withTimers(
         timers -> {
-          timers.startTimerWithFixedDelay(Signal.TICK, TICK);
-          return new PlacementCoordinator(layout, settings, upgrade);
+          timers.startTimerWithFixedDelay(Signal.TICK, TICK_INTERVAL);
+          return new PlacementCoordinator(layout, settings, upgradeGate);
         });
   }
 
   private PlacementCoordinator(
-      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgrade) {
+      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgradeGate) {
     super(PersistenceId.ofUniqueId("Placement|" + ID));
-    this.reports = new NodeReportTracker(layout.count(), System.nanoTime());
-    this.splits = new SplitPlanner(layout.initial(), settings);
-    this.upgrade = upgrade;
+    this.reportTracker = new NodeReportTracker(layout.count(), System.nanoTime());
+    this.splitPlanner = new SplitPlanner(layout.initial(), settings);
+    this.upgradeGate = upgradeGate;
   }
 
   @Override
@@ -118,7 +118,7 @@ public final class PlacementCoordinator
 
   private Effect<PlacementChange, NodeRegistry> onReport(NodeRegistry nodes, Report command) {
     NodeStatusReport report = command.report();
-    reports.recordReport(report, command.replyTo(), System.nanoTime());
+    reportTracker.recordReport(report, command.replyTo(), System.nanoTime());
     NodeRecord known = nodes.byName().get(report.node());
     if (known == null
         || !known.peer().equals(report.peer())
@@ -129,10 +129,10 @@ public final class PlacementCoordinator
           .thenRun(
               after -> {
                 log.info("{} registered, Raft address {}", report.node(), report.peer());
-                order(after, Optional.of(report.node()));
+                assignSteps(after, Optional.of(report.node()));
               });
     }
-    order(nodes, Optional.of(report.node()));
+    assignSteps(nodes, Optional.of(report.node()));
     return Effect().none();
   }
 
@@ -143,16 +143,16 @@ public final class PlacementCoordinator
     };
   }
 
-  /** Records removals that have come to their end, and the need for more partitions. */
+  /** Records completed removals, and the need for more partitions. */
   private Effect<PlacementChange, NodeRegistry> onTick(NodeRegistry nodes) {
     long now = System.nanoTime();
-    reports.expire(now);
-    order(nodes, Optional.empty());
-    if (!reports.isReadyToPlan(nodes, now)) {
+    reportTracker.expire(now);
+    assignSteps(nodes, Optional.empty());
+    if (!reportTracker.isReadyToPlan(nodes, now)) {
       return Effect().none();
     }
-    ClusterView view = reports.view(nodes, now);
-    sayIfCramped(view);
+    ClusterView view = reportTracker.view(nodes, now);
+    logDiskSpaceWarning(view);
     logSelfHealing(view);
     List<PlacementChange> changes = new ArrayList<>();
     for (NodeRecord node : nodes.byName().values()) {
@@ -161,11 +161,12 @@ public final class PlacementCoordinator
         changes.add(new NodeStateChanged(node.node(), DesiredNodeState.REMOVED, node.isForced()));
       }
     }
-    OptionalInt more = splits.automatic(view, nodes);
-    if (more.isPresent() && upgrade.isOpenAndUp(Feature.PARTITION_SPLITS)) {
+    OptionalInt splitTarget = splitPlanner.automatic(view, nodes);
+    if (splitTarget.isPresent() && upgradeGate.isOpenAndUp(Feature.PARTITION_SPLITS)) {
       log.info(
-          "The partitions are too large or too few: splitting until there are {}", more.getAsInt());
-      changes.add(new PartitionsWanted(more.getAsInt()));
+          "The partitions are too large or too few: splitting until there are {}",
+          splitTarget.getAsInt());
+      changes.add(new PartitionsWanted(splitTarget.getAsInt()));
     }
     return changes.isEmpty() ? Effect().none() : Effect().persist(changes);
   }
@@ -173,20 +174,20 @@ public final class PlacementCoordinator
   private Effect<PlacementChange, NodeRegistry> onSplitPartitions(
       NodeRegistry nodes, SplitPartitions command) {
     long now = System.nanoTime();
-    if (!reports.isReadyToPlan(nodes, now)) {
+    if (!reportTracker.isReadyToPlan(nodes, now)) {
       command.refuse(Refusal.Code.UNAVAILABLE, "the nodes have not all reported yet, try again");
       return Effect().none();
     }
     try {
       int count = command.count();
-      splits.requireReachable(reports.view(nodes, now), count);
+      splitPlanner.requireReachable(reportTracker.view(nodes, now), count);
       return Effect()
           .persist(new PartitionsWanted(count))
           .thenRun(
               after -> {
                 log.info("Splitting partitions until there are {}", count);
                 command.replyTo().tell(EntityReply.done(count));
-                order(after, Optional.empty());
+                assignSteps(after, Optional.empty());
               });
     } catch (Refusal refusal) {
       command.refuse(refusal.code(), refusal.getMessage());
@@ -197,8 +198,8 @@ public final class PlacementCoordinator
   private void logSelfHealing(ClusterView view) {
     for (ClusterView.NodeView node : view.nodes().values()) {
       if (!node.isAbandoned() || !node.state().keepsReplicas()) {
-        abandoned.remove(node.name());
-      } else if (abandoned.add(node.name())) {
+        abandonedNodes.remove(node.name());
+      } else if (abandonedNodes.add(node.name())) {
         log.warn(
             "{} has been down for longer than store.self-heal-after; its replicas are rebuilt on other nodes, as far as there are any",
             node.name());
@@ -206,29 +207,29 @@ public final class PlacementCoordinator
     }
   }
 
-  private void sayIfCramped(ClusterView view) {
-    Optional<String> now = PlacementPlanner.diskSpaceWarning(view);
-    if (!now.equals(cramped)) {
-      cramped = now;
-      now.ifPresent(log::warn);
+  private void logDiskSpaceWarning(ClusterView view) {
+    Optional<String> warning = PlacementPlanner.diskSpaceWarning(view);
+    if (!warning.equals(lastDiskWarning)) {
+      lastDiskWarning = warning;
+      warning.ifPresent(log::warn);
     }
   }
 
   /**
-   * Plans, and tells each node what it is to do.
+   * Plans, and sends each node its steps.
    *
-   * @param asking is told even if there is nothing
+   * @param reportingNode a node that gets a reply even if it has no steps
    */
-  private void order(NodeRegistry nodes, Optional<String> asking) {
+  private void assignSteps(NodeRegistry nodes, Optional<String> reportingNode) {
     long now = System.nanoTime();
     Map<String, List<PlacementStep>> byNode = new TreeMap<>();
-    asking.ifPresent(node -> byNode.put(node, new ArrayList<>()));
-    if (reports.isReadyToPlan(nodes, now)) {
-      ClusterView view = reports.view(nodes, now);
+    reportingNode.ifPresent(node -> byNode.put(node, new ArrayList<>()));
+    if (reportTracker.isReadyToPlan(nodes, now)) {
+      ClusterView view = reportTracker.view(nodes, now);
       List<PlacementStep> steps = new ArrayList<>(PlacementPlanner.plan(view));
-      splits
+      splitPlanner
           .next(view, nodes, steps)
-          .filter(split -> upgrade.isOpenAndUp(Feature.PARTITION_SPLITS))
+          .filter(split -> upgradeGate.isOpenAndUp(Feature.PARTITION_SPLITS))
           .ifPresent(steps::add);
       for (PlacementStep step : steps) {
         log.debug("placement step planned: {}", step);
@@ -239,13 +240,13 @@ public final class PlacementCoordinator
     byNode.keySet().retainAll(nodes.byName().keySet());
     byNode.forEach(
         (node, steps) ->
-            reports
+            reportTracker
                 .agent(node)
                 .ifPresent(
                     agent ->
                         agent.tell(
                             new AssignedSteps(
-                                reports.issue(steps, now),
+                                reportTracker.issue(steps, now),
                                 nodes.byName().get(node).state(),
                                 steps,
                                 peers))));
@@ -269,12 +270,13 @@ public final class PlacementCoordinator
           "there is no node " + command.node() + "; there are " + nodes.byName().keySet());
       return Effect().none();
     }
-    if (!reports.isReadyToPlan(nodes, System.nanoTime())) {
+    if (!reportTracker.isReadyToPlan(nodes, System.nanoTime())) {
       command.refuse(Refusal.Code.UNAVAILABLE, "the nodes have not all reported yet, try again");
       return Effect().none();
     }
     try {
-      String text = NodeRemovalCheck.check(reports.view(nodes, System.nanoTime()), node, command);
+      String text =
+          NodeRemovalCheck.check(reportTracker.view(nodes, System.nanoTime()), node, command);
       EntityReply<String> answer = EntityReply.done(text);
       if (node.state() == command.state() && node.isForced() == command.force()) {
         return Effect().none().thenRun(same -> command.replyTo().tell(answer));
@@ -285,7 +287,7 @@ public final class PlacementCoordinator
               after -> {
                 log.info("target state of {} is {}: {}", command.node(), command.state(), text);
                 command.replyTo().tell(answer);
-                order(after, Optional.of(command.node()));
+                assignSteps(after, Optional.of(command.node()));
               });
     } catch (Refusal refusal) {
       command.refuse(refusal.code(), refusal.getMessage());

@@ -22,25 +22,26 @@ import java.util.stream.Stream;
  * copies only a few replicas at a time.
  */
 public final class PlacementPlanner {
-  /** Leaderships that are moved at a time off nodes that are to lead nothing. */
+  /** The maximum number of concurrent leadership transfers from nodes that should lead nothing. */
   static final int MAX_EVACUATIONS = 4;
 
   private final ClusterView view;
 
   /** Partitions for which a step is running. */
-  private final Set<Integer> busy;
+  private final Set<Integer> busyPartitions;
 
-  private final ReplicaSpacePlanner space;
-  private final RaftMembershipPlanner membership;
+  private final ReplicaSpacePlanner spacePlanner;
+  private final RaftMembershipPlanner membershipPlanner;
 
   /** The chosen steps, by partition. */
-  private final Map<Integer, PlacementStep> steps = new LinkedHashMap<>();
+  private final Map<Integer, PlacementStep> chosenSteps = new LinkedHashMap<>();
 
   private PlacementPlanner(ClusterView view) {
     this.view = view;
-    this.busy = view.running().stream().map(PlacementStep::partition).collect(Collectors.toSet());
-    this.space = new ReplicaSpacePlanner(view);
-    this.membership = new RaftMembershipPlanner(view, space);
+    this.busyPartitions =
+        view.running().stream().map(PlacementStep::partition).collect(Collectors.toSet());
+    this.spacePlanner = new ReplicaSpacePlanner(view);
+    this.membershipPlanner = new RaftMembershipPlanner(view, spacePlanner);
   }
 
   /** The steps that are to begin now. */
@@ -48,13 +49,16 @@ public final class PlacementPlanner {
     return new PlacementPlanner(view).plan();
   }
 
-  /** Which partitions have too few replicas because they fit on no disk, in a line. */
+  /**
+   * A one-line warning about partitions that lack replicas because they fit on no disk; empty if
+   * there are none.
+   */
   static Optional<String> diskSpaceWarning(ClusterView view) {
     PlacementPlanner planner = new PlacementPlanner(view);
     List<String> partitions = new ArrayList<>();
     Set<String> nodes = new TreeSet<>();
     for (PartitionView partition : view.partitions()) {
-      List<String> full = planner.membership.nodesLackingSpace(partition);
+      List<String> full = planner.membershipPlanner.nodesLackingSpace(partition);
       if (!full.isEmpty()) {
         partitions.add(Integer.toString(partition.number()));
         nodes.addAll(full);
@@ -73,39 +77,39 @@ public final class PlacementPlanner {
     List<PartitionView> idle = new ArrayList<>();
     List<PlacementStep> repairs = new ArrayList<>();
     for (PartitionView partition : view.partitions()) {
-      if (partition.leader().isPresent() && !busy.contains(partition.number())) {
-        membership.next(partition).ifPresentOrElse(repairs::add, () -> idle.add(partition));
+      if (partition.leader().isPresent() && !busyPartitions.contains(partition.number())) {
+        membershipPlanner.next(partition).ifPresentOrElse(repairs::add, () -> idle.add(partition));
       }
     }
     CopyLimiter limiter = new CopyLimiter(view);
-    // Copies that were begun go first.
+    // Copies that are already in progress go first.
     repairs.sort(Comparator.comparing(step -> step instanceof PlacementStep.AddReplica));
     for (PlacementStep step : repairs) {
       if (limiter.tryStart(step)) {
         choose(step);
       }
     }
-    ReplicaBalancer balancer = new ReplicaBalancer(view, membership, space);
+    ReplicaBalancer balancer = new ReplicaBalancer(view, membershipPlanner, spacePlanner);
     if (repairs.isEmpty() && canBalance()) {
       balancer.moves(idle, limiter).forEach(move -> step(move).ifPresent(this::choose));
     }
     withoutStep(idle).forEach(partition -> dropLeftover(partition, balancer));
     moveLeaders(withoutStep(idle));
-    return List.copyOf(steps.values());
+    return List.copyOf(chosenSteps.values());
   }
 
   private void choose(PlacementStep step) {
-    steps.put(step.partition(), step);
+    chosenSteps.put(step.partition(), step);
   }
 
   private List<PartitionView> withoutStep(List<PartitionView> partitions) {
-    return partitions.stream().filter(p -> !steps.containsKey(p.number())).toList();
+    return partitions.stream().filter(p -> !chosenSteps.containsKey(p.number())).toList();
   }
 
   /**
-   * Not while a node is away that is expected back, nor while it is unknown what the loads will be:
-   * a partition has no leader or has just split, or a short step runs that does not say which node
-   * a replica leaves.
+   * Whether replicas may be balanced: not while a node is down that is expected back, nor while the
+   * future loads are unknown because a partition has no leader or has just split, or a short step
+   * runs that does not say which node a replica leaves.
    */
   private boolean canBalance() {
     return view.nodes().values().stream().allMatch(node -> node.isAlive() || !node.keepsReplicas())
@@ -118,19 +122,23 @@ public final class PlacementPlanner {
                         || step instanceof PlacementStep.DropReplica);
   }
 
-  /** The empty replica comes first, since it is the only record that a move has begun. */
+  /**
+   * The next step of a move. The empty replica comes first, since it is the only record that a move
+   * has begun.
+   */
   private Optional<PlacementStep> step(ReplicaBalancer.Move move) {
     PartitionView partition = move.partition();
     return view.isReplicaAlive(partition, move.to())
             && partition.leader().equals(Optional.of(move.from()))
-        ? membership.transferLeadership(partition, move.from())
-        : Optional.of(membership.addMember(partition, move.to(), Optional.of(move.from())));
+        ? membershipPlanner.transferLeadership(partition, move.from())
+        : Optional.of(membershipPlanner.addMember(partition, move.to(), Optional.of(move.from())));
   }
 
   /** Deletes a replica that neither is a member nor is about to become one. */
   private void dropLeftover(PartitionView partition, ReplicaBalancer balancer) {
     Stream.concat(
-            space.waitingReplicas(partition).stream(), space.damagedLeftovers(partition).stream())
+            spacePlanner.waitingReplicas(partition).stream(),
+            spacePlanner.damagedLeftovers(partition).stream())
         .filter(view::isAlive)
         .filter(node -> !balancer.isAwaited(partition, node))
         .findFirst()
@@ -138,18 +146,19 @@ public final class PlacementPlanner {
   }
 
   private void moveLeaders(List<PartitionView> movable) {
-    LeaderBalancer balance = new LeaderBalancer(view, movable);
+    LeaderBalancer balancer = new LeaderBalancer(view, movable);
     long moving =
         view.running().stream().filter(s -> s instanceof PlacementStep.TransferLeadership).count();
-    balance.evacuationSteps().stream()
+    balancer.evacuationSteps().stream()
         .limit(Math.max(0, MAX_EVACUATIONS - moving))
         .forEach(this::choose);
     boolean isMoving =
         moving > 0
-            || steps.values().stream().anyMatch(s -> s instanceof PlacementStep.TransferLeadership);
+            || chosenSteps.values().stream()
+                .anyMatch(s -> s instanceof PlacementStep.TransferLeadership);
     if (view.mayEven() && !isMoving) {
       // Clients of a partition that has just split have had one pause already.
-      balance
+      balancer
           .balancingStep()
           .filter(step -> !view.partitions().get(step.partition()).isCleaningUp())
           .ifPresent(this::choose);

@@ -10,7 +10,7 @@ import org.pcollections.TreePMap;
 public final class PlacementSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9021;
 
-  /** Made by Pekko. */
+  /** Called by Pekko. */
   public PlacementSerializer() {
     super(IDENTIFIER);
     registerCodec(
@@ -118,7 +118,7 @@ public final class PlacementSerializer extends VersionedSerializer {
         message.getSelfHealAfterSeconds());
   }
 
-  /** Numbers that are stored: never to be given another meaning. */
+  /** The stored number of a state; these numbers must never change their meaning. */
   static int state(DesiredNodeState state) {
     return switch (state) {
       case JOINED -> 1;

@@ -12,10 +12,10 @@ import java.util.Map;
 public sealed interface PlacementStep {
   int partition();
 
-  /** The node that does it. */
+  /** The node that executes the step. */
   String node();
 
-  /** Gets an empty replica, which waits to be taken in. */
+  /** The node creates an empty replica, which waits to be added to the Raft group. */
   record AddReplica(int partition, String node) implements PlacementStep {
     @Override
     public String toString() {
@@ -23,7 +23,7 @@ public sealed interface PlacementStep {
     }
   }
 
-  /** Makes these nodes the ones with replicas, of a partition that it leads. */
+  /** The node sets the Raft members of a partition that it leads. */
   record SetPeers(int partition, String node, List<String> peers) implements PlacementStep {
     public SetPeers {
       peers = List.copyOf(peers);
@@ -35,7 +35,7 @@ public sealed interface PlacementStep {
     }
   }
 
-  /** Hands over a partition that it leads. */
+  /** The node transfers the leadership of a partition. */
   record TransferLeadership(int partition, String node, String to) implements PlacementStep {
     @Override
     public String toString() {
@@ -44,9 +44,9 @@ public sealed interface PlacementStep {
   }
 
   /**
-   * Splits a partition that it leads.
+   * The node splits a partition that it leads.
    *
-   * @param count of partitions afterwards
+   * @param count the number of partitions afterwards
    * @param directories the id of each replica's data directory, by node
    */
   record Split(int partition, String node, int count, Map<String, String> directories)
@@ -61,7 +61,7 @@ public sealed interface PlacementStep {
     }
   }
 
-  /** Throws away a replica that no longer counts. */
+  /** The node deletes a replica that is no longer a member. */
   record DropReplica(int partition, String node) implements PlacementStep {
     @Override
     public String toString() {

@@ -16,18 +16,19 @@ final class RaftMembershipPlanner {
 
   private final ClusterView view;
 
-  /** Includes the replicas that are being made. */
+  /** The nodes' loads, including the replicas that are being created. */
   private final NodeLoads loads;
 
-  private final ReplicaSpacePlanner rooms;
+  private final ReplicaSpacePlanner spacePlanner;
   private final int wantedReplicas;
   private final int replicationFactor;
 
-  RaftMembershipPlanner(ClusterView view, ReplicaSpacePlanner rooms) {
+  RaftMembershipPlanner(ClusterView view, ReplicaSpacePlanner spacePlanner) {
     this.view = view;
-    this.rooms = rooms;
+    this.spacePlanner = spacePlanner;
     this.loads = new NodeLoads(view);
-    view.partitions().forEach(p -> rooms.waitingReplicas(p).forEach(node -> loads.add(p, node)));
+    view.partitions()
+        .forEach(p -> spacePlanner.waitingReplicas(p).forEach(node -> loads.add(p, node)));
     this.wantedReplicas = view.wantedReplicas();
     long usable =
         view.nodes().values().stream().filter(node -> node.state().keepsReplicas()).count();
@@ -39,14 +40,14 @@ final class RaftMembershipPlanner {
     return replicationFactor;
   }
 
-  /** The next step of a partition that has a leader; empty: it is as it should be, or must wait. */
+  /** The next step of a partition that has a leader; empty if it needs none, or must wait. */
   Optional<PlacementStep> next(PartitionView partition) {
     Optional<String> lost =
         partition.members().stream().filter(node -> view.isLost(partition, node)).findFirst();
     if (lost.isPresent()) {
-      return without(partition, lost.get());
+      return removeMember(partition, lost.get());
     }
-    if (isToBeWrittenAnew(partition)) {
+    if (needsAddressUpdate(partition)) {
       return Optional.of(
           new PlacementStep.SetPeers(
               partition.number(), partition.leader().orElseThrow(), partition.members()));
@@ -60,88 +61,90 @@ final class RaftMembershipPlanner {
             .toList();
     int staying = partition.members().size() - leaving.size();
     if (staying < replicationFactor()) {
-      Optional<String> newcomer = newcomer(partition);
-      if (newcomer.isPresent()) {
-        reserve(partition, newcomer.get());
+      Optional<String> newMember = pickNewMember(partition);
+      if (newMember.isPresent()) {
+        reserve(partition, newMember.get());
         return leaving.isEmpty() || partition.members().size() < wantedReplicas
-            ? Optional.of(addMember(partition, newcomer.get(), Optional.empty()))
-            : replace(partition, leaving.get(0), newcomer.get());
+            ? Optional.of(addMember(partition, newMember.get(), Optional.empty()))
+            : replace(partition, leaving.get(0), newMember.get());
       }
-      // Somebody is to have one more, and cannot now: what there is stays so long.
+      // A replica is missing and no node can take it now, so leaving replicas stay unless their
+      // removal is forced.
       return leaving.stream()
           .filter(this::isForced)
           .findFirst()
-          .flatMap(node -> without(partition, node));
+          .flatMap(node -> removeMember(partition, node));
     }
     if (!leaving.isEmpty()) {
-      return without(partition, leaving.get(0));
+      return removeMember(partition, leaving.get(0));
     }
     return partition.members().size() > replicationFactor()
-        ? fewer(partition).flatMap(node -> without(partition, node))
+        ? surplusReplica(partition).flatMap(node -> removeMember(partition, node))
         : Optional.empty();
   }
 
   /**
-   * Whether a node has come back with another address, which its group has to learn: nodes find it
-   * there meanwhile because they were told, but one that starts knows only what the group says. A
-   * lone replica writes its own down.
+   * Whether a node has come back with another address, which its Raft group must record. Running
+   * nodes were told the new address, but a node that starts knows only the group's configuration. A
+   * lone replica updates its own.
    */
-  private boolean isToBeWrittenAnew(PartitionView partition) {
+  private boolean needsAddressUpdate(PartitionView partition) {
     return partition.members().size() > 1
         && partition.moved().stream().anyMatch(view::isAlive)
         && view.hasQuorum(partition, partition.members());
   }
 
-  private Optional<PlacementStep> replace(PartitionView partition, String old, String newcomer) {
+  private Optional<PlacementStep> replace(PartitionView partition, String old, String newMember) {
     if (!partition.leader().equals(Optional.of(old))) {
-      return Optional.of(addMember(partition, newcomer, Optional.of(old)));
+      return Optional.of(addMember(partition, newMember, Optional.of(old)));
     }
     return transferLeadership(partition, old);
   }
 
-  /** Makes a node a member in place of another one, or beside those there are. */
-  PlacementStep addMember(PartitionView partition, String newcomer, Optional<String> instead) {
-    if (!view.isReplicaAlive(partition, newcomer)) {
-      return new PlacementStep.AddReplica(partition.number(), newcomer);
+  /** Makes a node a member, in place of another one or in addition to the current ones. */
+  PlacementStep addMember(PartitionView partition, String newMember, Optional<String> replaced) {
+    if (!view.isReplicaAlive(partition, newMember)) {
+      return new PlacementStep.AddReplica(partition.number(), newMember);
     }
     List<String> members = new ArrayList<>(partition.members());
-    instead.ifPresent(members::remove);
-    members.add(newcomer);
+    replaced.ifPresent(members::remove);
+    members.add(newMember);
     return new PlacementStep.SetPeers(
         partition.number(), partition.leader().orElseThrow(), members);
   }
 
-  private Optional<PlacementStep> without(PartitionView partition, String node) {
+  private Optional<PlacementStep> removeMember(PartitionView partition, String node) {
     if (partition.leader().equals(Optional.of(node))) {
       return transferLeadership(partition, node);
     }
-    List<String> rest = partition.members().stream().filter(m -> !m.equals(node)).toList();
-    if (view.hasQuorum(partition, rest)) {
+    List<String> remaining = partition.members().stream().filter(m -> !m.equals(node)).toList();
+    if (view.hasQuorum(partition, remaining)) {
       return Optional.of(
-          new PlacementStep.SetPeers(partition.number(), partition.leader().orElseThrow(), rest));
+          new PlacementStep.SetPeers(
+              partition.number(), partition.leader().orElseThrow(), remaining));
     }
-    return isForced(node) ? withoutDead(partition, node) : Optional.empty();
+    return isForced(node) ? removeDeadMember(partition, node) : Optional.empty();
   }
 
   private boolean isForced(String node) {
-    NodeView there = view.nodes().get(node);
-    return there != null && there.isForced();
+    NodeView nodeView = view.nodes().get(node);
+    return nodeView != null && nodeView.isForced();
   }
 
-  /** So that a node can go by force, the dead among those that stay go first. */
-  private Optional<PlacementStep> withoutDead(PartitionView partition, String leaving) {
+  /** For a forced removal, first removes a dead node from the remaining members. */
+  private Optional<PlacementStep> removeDeadMember(PartitionView partition, String leaving) {
     return partition.members().stream()
         .filter(node -> !node.equals(leaving) && !view.isAlive(node))
         .findFirst()
         .map(dead -> partition.members().stream().filter(m -> !m.equals(dead)).toList())
-        .filter(rest -> view.hasQuorum(partition, rest))
+        .filter(remaining -> view.hasQuorum(partition, remaining))
         .map(
-            rest ->
+            remaining ->
                 new PlacementStep.SetPeers(
-                    partition.number(), partition.leader().orElseThrow(), rest));
+                    partition.number(), partition.leader().orElseThrow(), remaining));
   }
 
-  /** To a replica that is nearly as far, best on a node that is to lead. */
+  /** Transfers leadership to a caught-up replica, preferably on a node that is eligible to lead. */
   Optional<PlacementStep> transferLeadership(PartitionView partition, String from) {
     return partition.members().stream()
         .filter(node -> !node.equals(from) && view.isCaughtUp(partition, node))
@@ -153,16 +156,16 @@ final class RaftMembershipPlanner {
   }
 
   /**
-   * The node that is to get a replica, among those where it fits: in the zone with the fewest of
-   * the partition's replicas, then one that already waits with it, then the emptiest.
+   * Picks the node for a new replica, among those where it fits: first by the zone with the fewest
+   * of the partition's replicas, then one that already has a waiting replica, then the emptiest.
    */
-  private Optional<String> newcomer(PartitionView partition) {
+  private Optional<String> pickNewMember(PartitionView partition) {
     List<String> staying = partition.members().stream().filter(view::keepsReplicas).toList();
     return view.nodes().values().stream()
         .filter(NodeView::takesReplicas)
         .filter(node -> !partition.members().contains(node.name()))
         .filter(node -> !node.ailing().contains(partition.number()))
-        .filter(node -> rooms.fits(partition, node.name()))
+        .filter(node -> spacePlanner.fits(partition, node.name()))
         .min(
             Comparator.<NodeView>comparingInt(node -> view.countInZoneOf(node.name(), staying))
                 .thenComparing(node -> !node.holds().containsKey(partition.number()))
@@ -170,32 +173,37 @@ final class RaftMembershipPlanner {
         .map(NodeView::name);
   }
 
-  /** So that the next partition's newcomer is looked for elsewhere. */
-  private void reserve(PartitionView partition, String newcomer) {
-    if (!view.isReplicaAlive(partition, newcomer)) {
-      loads.add(partition, newcomer);
-      rooms.reserve(partition, newcomer);
+  /**
+   * Counts a planned replica against its node, so that the next partition's is placed elsewhere.
+   */
+  private void reserve(PartitionView partition, String newMember) {
+    if (!view.isReplicaAlive(partition, newMember)) {
+      loads.add(partition, newMember);
+      spacePlanner.reserve(partition, newMember);
     }
   }
 
-  /** The nodes on whose disks alone it depends that a partition gets no further replica. */
+  /**
+   * The nodes whose lack of disk space is the only reason that a partition gets no further replica.
+   */
   List<String> nodesLackingSpace(PartitionView partition) {
     return partition.leader().isPresent()
             && partition.members().size() < replicationFactor()
-            && newcomer(partition).isEmpty()
+            && pickNewMember(partition).isEmpty()
         ? view.nodes().values().stream()
             .filter(NodeView::takesReplicas)
             .map(NodeView::name)
             .filter(node -> !partition.members().contains(node))
-            .filter(node -> !rooms.fits(partition, node))
+            .filter(node -> !spacePlanner.fits(partition, node))
             .toList()
         : List.of();
   }
 
   /**
-   * Of too many replicas the one to go: a dead one, else in a crowded zone, else on a full node.
+   * Picks the surplus replica to remove: a dead one, else one in a crowded zone, else the one on
+   * the fullest node.
    */
-  private Optional<String> fewer(PartitionView partition) {
+  private Optional<String> surplusReplica(PartitionView partition) {
     return partition.members().stream()
         .filter(node -> !partition.leader().equals(Optional.of(node)))
         .max(

@@ -19,35 +19,39 @@ import java.util.Set;
  * nodes less full than the source was. So a sequence of moves always ends.
  */
 final class ReplicaBalancer {
-  /** Nodes are balanced while one is no more than this much fuller than another. */
+  /** Two nodes count as balanced while one is at most this factor fuller than the other. */
   private static final double TOLERANCE = 1.08;
 
-  /** A move must gain this much, so that drifting sizes do not send a replica back and forth. */
+  /**
+   * After a move, the target's load must be below this fraction of the source's, so that drifting
+   * sizes do not send a replica back and forth.
+   */
   private static final double MIN_GAIN = 0.97;
 
-  /** A replica of a partition goes from one node to another. */
+  /** The move of a partition's replica from one node to another. */
   record Move(PartitionView partition, String from, String to) {}
 
   private final ClusterView view;
-  private final RaftMembershipPlanner membership;
-  private final ReplicaSpacePlanner space;
+  private final RaftMembershipPlanner membershipPlanner;
+  private final ReplicaSpacePlanner spacePlanner;
   private final NodeLoads loads;
-  private final List<String> nodes;
+  private final List<String> targetNodes;
 
-  /** Partitions that may still be moved in this plan, by their members. */
-  private final Map<String, List<PartitionView>> movable = new HashMap<>();
+  /** Partitions that may still be moved in this plan, by member node. */
+  private final Map<String, List<PartitionView>> movableByNode = new HashMap<>();
 
   /** Nodes for which this plan has found no further move. */
-  private final Set<String> exhausted = new HashSet<>();
+  private final Set<String> exhaustedNodes = new HashSet<>();
 
-  private final List<Move> chosen = new ArrayList<>();
+  private final List<Move> chosenMoves = new ArrayList<>();
 
-  ReplicaBalancer(ClusterView view, RaftMembershipPlanner membership, ReplicaSpacePlanner space) {
+  ReplicaBalancer(
+      ClusterView view, RaftMembershipPlanner membershipPlanner, ReplicaSpacePlanner spacePlanner) {
     this.view = view;
-    this.membership = membership;
-    this.space = space;
+    this.membershipPlanner = membershipPlanner;
+    this.spacePlanner = spacePlanner;
     this.loads = new NodeLoads(view);
-    this.nodes =
+    this.targetNodes =
         view.nodes().values().stream().filter(NodeView::takesReplicas).map(NodeView::name).toList();
     for (PlacementStep step : view.running()) {
       if (step instanceof PlacementStep.SetPeers set) {
@@ -67,7 +71,7 @@ final class ReplicaBalancer {
     List<PartitionView> candidates = idle.stream().filter(this::isMovable).toList();
     for (PartitionView partition : candidates) {
       for (String member : partition.members()) {
-        movable.computeIfAbsent(member, node -> new ArrayList<>()).add(partition);
+        movableByNode.computeIfAbsent(member, node -> new ArrayList<>()).add(partition);
       }
     }
     List<PartitionView> unstarted = new ArrayList<>();
@@ -77,14 +81,14 @@ final class ReplicaBalancer {
     }
     for (PartitionView partition : unstarted) {
       if (view.sharesZones(partition)) {
-        best(partition, nodes)
+        best(partition, targetNodes)
             .filter(move -> zoneGain(move) > 0)
             .ifPresent(move -> choose(move, limiter));
       }
     }
-    List<String> emptiestFirst = new ArrayList<>(nodes);
+    List<String> emptiestFirst = new ArrayList<>(targetNodes);
     // Looking further ahead would only find moves that have to wait.
-    for (int i = 0; i < nodes.size(); i++) {
+    for (int i = 0; i < targetNodes.size(); i++) {
       emptiestFirst.sort(Comparator.comparingDouble(loads::of));
       Optional<Move> move = nextByLoad(emptiestFirst, limiter);
       if (move.isEmpty()) {
@@ -92,32 +96,33 @@ final class ReplicaBalancer {
       }
       choose(move.get(), limiter);
     }
-    return List.copyOf(chosen);
+    return List.copyOf(chosenMoves);
   }
 
   /** Whether a replica that is not a member was made for a move that is still worth making. */
   boolean isAwaited(PartitionView partition, String node) {
-    return chosen.stream().anyMatch(m -> m.partition().equals(partition) && m.to().equals(node))
+    return chosenMoves.stream()
+            .anyMatch(m -> m.partition().equals(partition) && m.to().equals(node))
         || best(partition, List.of(node)).isPresent();
   }
 
   private boolean isMovable(PartitionView partition) {
-    return partition.members().size() >= membership.replicationFactor()
+    return partition.members().size() >= membershipPlanner.replicationFactor()
         && partition.members().stream().allMatch(node -> view.isCaughtUp(partition, node));
   }
 
   private List<String> waitingReplicas(PartitionView partition) {
-    return space.waitingReplicas(partition).stream().filter(view::isAlive).toList();
+    return spacePlanner.waitingReplicas(partition).stream().filter(view::isAlive).toList();
   }
 
   /** A move that has to wait for the limiter counts too, so that no other is made in its place. */
   private void choose(Move move, CopyLimiter limiter) {
     loads.remove(move.partition(), move.from());
     loads.add(move.partition(), move.to());
-    move.partition().members().forEach(node -> movable.get(node).remove(move.partition()));
+    move.partition().members().forEach(node -> movableByNode.get(node).remove(move.partition()));
     if (limiter.tryStart(move.partition(), move.to())) {
-      space.reserve(move.partition(), move.to());
-      chosen.add(move);
+      spacePlanner.reserve(move.partition(), move.to());
+      chosenMoves.add(move);
     }
   }
 
@@ -136,12 +141,12 @@ final class ReplicaBalancer {
   private Optional<Move> nextByLoad(List<String> emptiestFirst, CopyLimiter limiter) {
     for (int i = emptiestFirst.size() - 1; i > 0; i--) {
       String from = emptiestFirst.get(i);
-      if (!exhausted.contains(from)) {
+      if (!exhaustedNodes.contains(from)) {
         Optional<Move> move = nextFrom(from, emptiestFirst, limiter);
         if (move.isPresent()) {
           return move;
         }
-        exhausted.add(from);
+        exhaustedNodes.add(from);
       }
     }
     return Optional.empty();
@@ -170,7 +175,7 @@ final class ReplicaBalancer {
 
   /** The replicas of a node that may move into the zone of another. */
   private List<PartitionView> allowed(String from, String to) {
-    return movable.getOrDefault(from, List.of()).stream()
+    return movableByNode.getOrDefault(from, List.of()).stream()
         .filter(partition -> zoneGain(new Move(partition, from, to)) >= 0)
         .toList();
   }
@@ -190,7 +195,8 @@ final class ReplicaBalancer {
     boolean evensLoad =
         loads.of(move.from()) > TOLERANCE * loads.of(move.to())
             && loads.with(partition, move.to()) < MIN_GAIN * loads.of(move.from());
-    return (zoneGain > 0 || (zoneGain == 0 && evensLoad)) && space.fits(partition, move.to());
+    return (zoneGain > 0 || (zoneGain == 0 && evensLoad))
+        && spacePlanner.fits(partition, move.to());
   }
 
   /** How many fewer of the partition's other replicas share the target's zone than the source's. */

@@ -14,19 +14,22 @@ import java.util.Map;
 final class ReplicaSpacePlanner {
   private final ClusterView view;
 
-  /** What is still to come to each node, by partition. */
-  private final Map<String, Map<Integer, Long>> promised = new HashMap<>();
+  /** The bytes still to be copied to each node, by partition. */
+  private final Map<String, Map<Integer, Long>> reservedBytes = new HashMap<>();
 
-  private final Map<Integer, List<String>> waiting = new HashMap<>();
-  private final Map<Integer, List<String>> damaged = new HashMap<>();
+  private final Map<Integer, List<String>> waitingNodesByPartition = new HashMap<>();
+  private final Map<Integer, List<String>> damagedNodesByPartition = new HashMap<>();
 
   ReplicaSpacePlanner(ClusterView view) {
     this.view = view;
     for (NodeView node : view.nodes().values()) {
-      node.holds().keySet().forEach(number -> noteUnlessMember(waiting, number, node.name()));
-      node.ailing().forEach(number -> noteUnlessMember(damaged, number, node.name()));
+      node.holds()
+          .keySet()
+          .forEach(number -> noteUnlessMember(waitingNodesByPartition, number, node.name()));
+      node.ailing()
+          .forEach(number -> noteUnlessMember(damagedNodesByPartition, number, node.name()));
     }
-    waiting.forEach(
+    waitingNodesByPartition.forEach(
         (number, nodes) -> nodes.forEach(node -> reserve(view.partitions().get(number), node)));
     view.running().stream()
         .filter(step -> step instanceof PlacementStep.AddReplica)
@@ -35,26 +38,27 @@ final class ReplicaSpacePlanner {
 
   /** The nodes with a replica that is not a member: it waits to become one, or is left over. */
   List<String> waitingReplicas(PartitionView partition) {
-    return waiting.getOrDefault(partition.number(), List.of());
+    return waitingNodesByPartition.getOrDefault(partition.number(), List.of());
   }
 
   /** The nodes with a replica that is not a member and cannot run. */
   List<String> damagedLeftovers(PartitionView partition) {
-    return damaged.getOrDefault(partition.number(), List.of());
+    return damagedNodesByPartition.getOrDefault(partition.number(), List.of());
   }
 
-  /** A node is to get a replica. */
+  /** Reserves the space for a replica on a node. */
   void reserve(PartitionView partition, String node) {
-    long missing = missing(partition, node);
+    long missing = missingBytes(partition, node);
     if (missing > 0) {
-      promised.computeIfAbsent(node, n -> new HashMap<>()).put(partition.number(), missing);
+      reservedBytes.computeIfAbsent(node, n -> new HashMap<>()).put(partition.number(), missing);
     }
   }
 
-  /** Whether a replica fits on a node, beside all that is promised to it. */
+  /** Whether a replica fits on a node, in addition to its other reservations. */
   boolean fits(PartitionView partition, String node) {
-    long missing = missing(partition, node);
-    return missing == 0 || missing + others(partition, node) <= view.nodes().get(node).roomBytes();
+    long missing = missingBytes(partition, node);
+    return missing == 0
+        || missing + reservedForOthers(partition, node) <= view.nodes().get(node).roomBytes();
   }
 
   private void noteUnlessMember(Map<Integer, List<String>> index, int partition, String node) {
@@ -63,17 +67,18 @@ final class ReplicaSpacePlanner {
     }
   }
 
-  private long others(PartitionView partition, String node) {
-    return promised.getOrDefault(node, Map.of()).entrySet().stream()
+  private long reservedForOthers(PartitionView partition, String node) {
+    return reservedBytes.getOrDefault(node, Map.of()).entrySet().stream()
         .filter(other -> other.getKey() != partition.number())
         .mapToLong(Map.Entry::getValue)
         .sum();
   }
 
-  /** Of what a replica has, the node may have some already. */
-  private long missing(PartitionView partition, String node) {
-    NodeView there = view.nodes().get(node);
-    long has = there == null ? 0 : there.holds().getOrDefault(partition.number(), 0L);
-    return Math.max(0, partition.bytes() - has);
+  /** The bytes of a replica that the node does not have yet. */
+  private long missingBytes(PartitionView partition, String node) {
+    NodeView nodeView = view.nodes().get(node);
+    long presentBytes =
+        nodeView == null ? 0 : nodeView.holds().getOrDefault(partition.number(), 0L);
+    return Math.max(0, partition.bytes() - presentBytes);
   }
 }

@@ -12,19 +12,21 @@ final class SlowDiskPolicy {
   /** A disk must be healthy for this long before its node leads again. */
   static final Duration RECOVERY = Duration.ofSeconds(10);
 
-  private static final int SLOWER_BY = 4;
+  private static final int SLOWNESS_FACTOR = 4;
 
   private final Duration threshold;
   private OptionalLong lastSlowNanos = OptionalLong.empty();
 
   /**
-   * @param threshold zero: no disk is ever slow
+   * Creates the policy.
+   *
+   * @param threshold the fsync latency from which a disk is suspect; zero disables the check
    */
   SlowDiskPolicy(Duration threshold) {
     this.threshold = threshold;
   }
 
-  /** Whether the other nodes need to be asked. */
+  /** Whether a latency is high enough to be compared with the other nodes'. */
   boolean isSuspect(Duration latency) {
     return !threshold.isZero() && latency.compareTo(threshold) >= 0;
   }
@@ -32,7 +34,9 @@ final class SlowDiskPolicy {
   /** Compares this node's latency with those of the other nodes that answered. */
   void compare(Duration own, List<Duration> others, long nowNanos) {
     long faster =
-        others.stream().filter(other -> other.multipliedBy(SLOWER_BY).compareTo(own) <= 0).count();
+        others.stream()
+            .filter(other -> other.multipliedBy(SLOWNESS_FACTOR).compareTo(own) <= 0)
+            .count();
     // A stalled disk can keep this node from asking, which is no sign of recovery.
     boolean isSlower = others.isEmpty() ? isSlow(nowNanos) : 2 * faster > others.size();
     if (isSuspect(own) && isSlower) {

@@ -15,16 +15,18 @@ import java.util.stream.Stream;
 
 /** Decides how many partitions there are to be, and when the next one splits. Pure. */
 record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
-  /** Up to so many nodes, each holds all mail, and more partitions would spread nothing. */
-  private static final int SMALL_CLUSTER = 3;
+  /** Up to this many nodes, each holds all mail, and more partitions would spread nothing. */
+  private static final int SMALL_CLUSTER_NODES = 3;
 
-  /** With three replicas these are twelve to a node, which balances disks to within 10 %. */
+  /**
+   * With three replicas this gives twelve replicas per node, which balances disks to within 10 %.
+   */
   private static final int PARTITIONS_PER_NODE = 4;
 
   /** Below this mean size, one partition for each node to lead is enough. */
   private static final long WORTH_BALANCING_BYTES = 1L << 30;
 
-  /** Throws a {@link Refusal} unless splits can lead to so many partitions. */
+  /** Throws a {@link Refusal} unless splits can lead to the given number of partitions. */
   void requireReachable(ClusterView view, int count) {
     PartitionLayout layout = layout(view);
     if (count < layout.count()) {
@@ -39,7 +41,10 @@ record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
     }
   }
 
-  /** A larger count, if the partitions are too large or too few, and the last splits are over. */
+  /**
+   * A larger partition count, if the partitions are too large or too few, and earlier splits have
+   * finished.
+   */
   OptionalInt automatic(ClusterView view, NodeRegistry nodes) {
     PartitionLayout layout = layout(view);
     if (!settings.isAutomatic()
@@ -55,13 +60,13 @@ record SplitPlanner(int initialPartitions, StoreSettings.Split settings) {
         sizes.getMax() > settings.aboveBytes() && sizes.getAverage() > settings.aboveBytes() / 4.0;
     long leading = view.nodes().values().stream().filter(NodeView::takesLeaders).count();
     long perNode = sizes.getAverage() > WORTH_BALANCING_BYTES ? PARTITIONS_PER_NODE : 1;
-    boolean areTooFew = leading > SMALL_CLUSTER && layout.count() < perNode * leading;
+    boolean areTooFew = leading > SMALL_CLUSTER_NODES && layout.count() < perNode * leading;
     return areTooLarge || areTooFew ? OptionalInt.of(layout.nextDoubling()) : OptionalInt.empty();
   }
 
   /**
    * The next split, if one is wanted and can be done now. All replicas must be up to date, so that
-   * each of them gets to the entry and the new partition has them all from the start.
+   * each of them reaches the split's log entry and the new partition has them all from the start.
    *
    * @param planned the other steps that are about to begin
    */
