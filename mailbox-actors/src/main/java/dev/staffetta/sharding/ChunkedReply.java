@@ -9,36 +9,36 @@ import java.util.concurrent.CompletionStage;
  * A reply that may be too large for one message between nodes: it is split into a header and
  * chunks, and reassembled by the requester. On the same node it is passed unchanged.
  *
- * @param <R> the value
+ * @param <R> the value's type
  */
 public interface ChunkedReply<R> {
-  /** About how large a part should be, in bytes: well below what Artery sends in one frame. */
+  /** The target size of a chunk: well below Artery's maximum frame size. */
   int CHUNK_BYTES = 200 * 1024;
 
-  /** The value itself. */
+  /** The complete value. */
   R value();
 
-  /** All that is not in the parts. */
+  /** Everything that is not in the chunks. */
   Header<R> header();
 
-  /** How many parts. */
+  /** The number of chunks. */
   int parts();
 
-  /** Completes when the parts can be made. Not waited for if there is only one. */
+  /** Completes when the chunks can be built. Not awaited if there is only one. */
   default CompletionStage<Void> prepare() {
     return CompletableFuture.completedStage(null);
   }
 
-  /** The part with this number, from 0; made when it is asked for. */
+  /** Builds the chunk with this zero-based number. */
   EntityMessage chunk(int number);
 
   /** The first message of a chunked reply, which knows how to reassemble it. */
   @JsonTypeName("Parcel.Label")
   interface Header<R> extends EntityMessage {
     /**
-     * The value.
+     * Reassembles the value.
      *
-     * @param parts in their order
+     * @param parts the chunks, in order
      */
     R assemble(List<EntityMessage> parts);
   }

@@ -26,39 +26,37 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySender.GetChunk> {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
-  private final ChunkedReply<?> parcel;
+  private final ChunkedReply<?> reply;
 
   /**
-   * Asks for a part.
+   * Requests a chunk.
    *
-   * @param number from 0; negative: nobody asks any more
+   * @param number zero-based; a negative number stops the sender
    */
   @JsonTypeName("ParcelKeeper.GivePart")
   public record GetChunk(int number, ActorRef<EntityReply<EntityMessage>> replyTo)
       implements EntityRequest<EntityMessage> {}
 
-  private ChunkedReplySender(ActorContext<GetChunk> context, ChunkedReply<?> parcel) {
+  private ChunkedReplySender(ActorContext<GetChunk> context, ChunkedReply<?> reply) {
     super(context);
-    this.parcel = parcel;
+    this.reply = reply;
     context.setReceiveTimeout(IDLE_TIMEOUT, new GetChunk(-1, context.getSystem().ignoreRef()));
   }
 
-  /** Answers with the value itself, or in parts where the asker is on another node. */
+  /** Replies with the value itself, or in chunks if the requester is on another node. */
   public static <R> void answer(
-      ActorContext<?> entity, ActorRef<EntityReply<R>> replyTo, ChunkedReply<R> parcel) {
+      ActorContext<?> entity, ActorRef<EntityReply<R>> replyTo, ChunkedReply<R> reply) {
     if (isLocal(replyTo)) {
-      replyTo.tell(EntityReply.done(parcel.value()));
-    } else if (parcel.parts() <= 1) {
-      List<EntityMessage> parts = parcel.parts() == 0 ? List.of() : List.of(parcel.chunk(0));
+      replyTo.tell(EntityReply.done(reply.value()));
+    } else if (reply.parts() <= 1) {
+      List<EntityMessage> parts = reply.parts() == 0 ? List.of() : List.of(reply.chunk(0));
       replyTo.tell(
-          new EntityReply.Chunked<>(parcel.header(), parts, parts.size(), Optional.empty()));
+          new EntityReply.Chunked<>(reply.header(), parts, parts.size(), Optional.empty()));
     } else {
-      ActorRef<GetChunk> keeper =
-          entity.spawnAnonymous(
-              Behaviors.setup(context -> new ChunkedReplySender(context, parcel)));
+      ActorRef<GetChunk> sender =
+          entity.spawnAnonymous(Behaviors.setup(context -> new ChunkedReplySender(context, reply)));
       replyTo.tell(
-          new EntityReply.Chunked<>(
-              parcel.header(), List.of(), parcel.parts(), Optional.of(keeper)));
+          new EntityReply.Chunked<>(reply.header(), List.of(), reply.parts(), Optional.of(sender)));
     }
   }
 
@@ -68,49 +66,49 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
   }
 
   /**
-   * Puts a parcel together.
+   * Fetches all chunks and reassembles the value.
    *
-   * @param timeout for each part
-   * @return fails when the keeper does not answer
+   * @param timeout for each chunk
+   * @return fails if the sender does not answer
    */
   public static <R> CompletionStage<R> assemble(
-      EntityReply.Chunked<R> parcel, Duration timeout, ActorSystem<?> system) {
-    if (parcel.keeper().isEmpty()) {
-      return CompletableFuture.completedStage(parcel.label().assemble(parcel.parts()));
+      EntityReply.Chunked<R> reply, Duration timeout, ActorSystem<?> system) {
+    if (reply.keeper().isEmpty()) {
+      return CompletableFuture.completedStage(reply.label().assemble(reply.parts()));
     }
     return ClusterMembership.of(system)
         .call(
             member -> {
-              CompletableFuture<R> opened = new CompletableFuture<>();
-              fetch(parcel, parcel.keeper().get(), new ArrayList<>(), timeout, member, opened);
-              return opened;
+              CompletableFuture<R> result = new CompletableFuture<>();
+              fetch(reply, reply.keeper().get(), new ArrayList<>(), timeout, member, result);
+              return result;
             });
   }
 
   private static <R> void fetch(
-      EntityReply.Chunked<R> parcel,
-      ActorRef<GetChunk> keeper,
+      EntityReply.Chunked<R> reply,
+      ActorRef<GetChunk> sender,
       List<EntityMessage> parts,
       Duration timeout,
       ActorSystem<?> system,
-      CompletableFuture<R> opened) {
+      CompletableFuture<R> result) {
     AskPattern.<GetChunk, EntityReply<EntityMessage>>ask(
-            keeper, replyTo -> new GetChunk(parts.size(), replyTo), timeout, system.scheduler())
+            sender, replyTo -> new GetChunk(parts.size(), replyTo), timeout, system.scheduler())
         .thenApply(EntityReply::orElseThrow)
         .whenComplete(
             (part, failure) -> {
               if (failure != null) {
-                opened.completeExceptionally(failure);
+                result.completeExceptionally(failure);
                 return;
               }
               parts.add(part);
-              if (parts.size() < parcel.count()) {
-                fetch(parcel, keeper, parts, timeout, system, opened);
+              if (parts.size() < reply.count()) {
+                fetch(reply, sender, parts, timeout, system, result);
               } else {
                 try {
-                  opened.complete(parcel.label().assemble(parts));
+                  result.complete(reply.label().assemble(parts));
                 } catch (RuntimeException e) {
-                  opened.completeExceptionally(e);
+                  result.completeExceptionally(e);
                 }
               }
             });
@@ -118,18 +116,18 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
 
   @Override
   public Receive<GetChunk> createReceive() {
-    return newReceiveBuilder().onMessage(GetChunk.class, this::onGivePart).build();
+    return newReceiveBuilder().onMessage(GetChunk.class, this::onGetChunk).build();
   }
 
-  private Behavior<GetChunk> onGivePart(GetChunk command) {
-    if (command.number() < 0 || command.number() >= parcel.parts()) {
+  private Behavior<GetChunk> onGetChunk(GetChunk command) {
+    if (command.number() < 0 || command.number() >= reply.parts()) {
       return Behaviors.stopped();
     }
-    parcel
+    reply
         .prepare()
-        .thenApply(ready -> EntityReply.done(parcel.chunk(command.number())))
+        .thenApply(ready -> EntityReply.done(reply.chunk(command.number())))
         .exceptionally(failure -> EntityReply.unavailable())
         .thenAccept(command.replyTo()::tell);
-    return command.number() == parcel.parts() - 1 ? Behaviors.stopped() : this;
+    return command.number() == reply.parts() - 1 ? Behaviors.stopped() : this;
   }
 }

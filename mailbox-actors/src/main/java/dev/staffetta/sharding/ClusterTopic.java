@@ -13,10 +13,12 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  * or outside the cluster misses it. Thread-safe.
  */
 public final class ClusterTopic<T> {
-  /** In the current member system. */
+  /** The topic actor in the current member system. */
   private volatile ActorRef<Topic.Command<T>> topic;
 
   /**
+   * Subscribes this node to a topic.
+   *
    * @param name the same on all nodes and in all releases
    * @param handler gets this node's copy of each message; must not block
    */

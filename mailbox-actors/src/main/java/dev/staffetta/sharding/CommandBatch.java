@@ -14,45 +14,50 @@ import java.util.function.BooleanSupplier;
  */
 public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
   private final X context;
-  private final BooleanSupplier hasRoom;
-  private final BiFunction<S, C, S> application;
+  private final BooleanSupplier hasDiskSpace;
+  private final BiFunction<S, C, S> applyEvent;
   private final List<EntityCommand<S, C, X, ?>> commands = new ArrayList<>();
   private final List<C> changes = new ArrayList<>();
-  private final List<Runnable> answers = new ArrayList<>();
+  private final List<Runnable> afterWriteActions = new ArrayList<>();
   private S state;
   private int weightInBytes;
 
   /**
-   * An empty batch that starts from a state.
+   * Creates an empty batch that starts from a state.
    *
-   * @param hasRoom whether the disk has room; if not, a command that adds to it is refused, so that
-   *     no entity has to end over a write that the store refuses
-   * @param application how a change changes a state
+   * @param hasDiskSpace whether the disk has room; if not, a command that adds data is refused
+   *     here, because a write that the store refuses would stop the entity
+   * @param applyEvent applies an event to a state
    */
-  CommandBatch(S state, X context, BooleanSupplier hasRoom, BiFunction<S, C, S> application) {
+  CommandBatch(S state, X context, BooleanSupplier hasDiskSpace, BiFunction<S, C, S> applyEvent) {
     this.state = state;
     this.context = context;
-    this.hasRoom = hasRoom;
-    this.application = application;
+    this.hasDiskSpace = hasDiskSpace;
+    this.applyEvent = applyEvent;
   }
 
-  /** Decides a command; empty: its answer comes later. */
+  /**
+   * Decides a command and adds it to the batch. Returns its reply, or empty if the reply is
+   * deferred.
+   */
   public <R> Optional<EntityReply<R>> take(EntityCommand<S, C, X, R> command) {
     commands.add(command);
     weightInBytes += command.weightInBytes();
     CommandDecision<C, R> decision = decide(command);
     for (C change : decision.changes()) {
-      state = application.apply(state, change);
+      state = applyEvent.apply(state, change);
       changes.add(change);
     }
-    decision.answer().ifPresent(answer -> answers.add(() -> command.replyTo().tell(answer)));
+    decision
+        .answer()
+        .ifPresent(answer -> afterWriteActions.add(() -> command.replyTo().tell(answer)));
     return decision.answer();
   }
 
   private <R> CommandDecision<C, R> decide(EntityCommand<S, C, X, R> command) {
     try {
       CommandDecision<C, R> decision = command.decide(state, context);
-      if (!hasRoom.getAsBoolean()
+      if (!hasDiskSpace.getAsBoolean()
           && !decision.changes().stream().allMatch(SpaceFreeingEvent::freesSpace)) {
         throw new Refusal(Refusal.Code.UNAVAILABLE, "the disk is nearly full");
       }
@@ -62,9 +67,9 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
     }
   }
 
-  /** Does this too once all is written. */
+  /** Registers an action to run once the batch is persisted. */
   public void afterWrite(Runnable action) {
-    answers.add(action);
+    afterWriteActions.add(action);
   }
 
   /** The state after the commands so far. */
@@ -72,34 +77,34 @@ public final class CommandBatch<S, C extends SpaceFreeingEvent, X> {
     return state;
   }
 
-  /** What is to be written. */
+  /** The events to persist. */
   List<C> changes() {
     return changes;
   }
 
-  /** The commands taken. */
+  /** The commands in this batch. */
   List<EntityCommand<S, C, X, ?>> commands() {
     return commands;
   }
 
-  /** About how much is to be written. */
+  /** The estimated size of the write. */
   int weightInBytes() {
     return weightInBytes;
   }
 
-  /** All is written: answers every command that has an answer. */
+  /** Sends the replies and runs the registered actions, once the batch is persisted. */
   void answer() {
-    answers.forEach(Runnable::run);
+    afterWriteActions.forEach(Runnable::run);
   }
 
-  /** It could not be written, or nobody knows: tells every command so. */
+  /** Fails every command as unavailable, after a write failed or its outcome is unknown. */
   void refuse() {
     for (EntityCommand<S, C, X, ?> command : commands) {
       refuse(command);
     }
   }
 
-  /** Tells a command that it may be sent again. */
+  /** Fails a command as unavailable, so that its sender retries. */
   static <R> void refuse(EntityCommand<?, ?, ?, R> command) {
     command.replyTo().tell(EntityReply.unavailable());
   }

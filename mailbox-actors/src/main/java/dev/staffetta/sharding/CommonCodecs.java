@@ -9,13 +9,13 @@ import org.apache.pekko.util.ByteString;
 /** Codecs for the values that all entities use. Instantiated by Pekko. */
 public final class CommonCodecs extends ValueCodecs {
   private static final long serialVersionUID = 1;
-  private static final byte[] NOTHING = {};
+  private static final byte[] NO_BYTES = {};
 
   public CommonCodecs() {
     registerCodec(ByteString.class, ByteString::toArrayUnsafe, ByteString::fromArrayUnsafe);
     registerCodec(MessageSummary.class, MessageSummary::toBytes, MessageSummary::fromBytes);
     registerCodec(ContentId.class, CommonCodecs::bytes, CommonCodecs::contentId);
-    registerCodec(doneClass(), done -> NOTHING, nothing -> Done.getInstance());
+    registerCodec(doneClass(), done -> NO_BYTES, nothing -> Done.getInstance());
   }
 
   private static byte[] bytes(ContentId id) {
@@ -27,7 +27,7 @@ public final class CommonCodecs extends ValueCodecs {
     return new ContentId(id.getLong(), id.getLong());
   }
 
-  /** That of the only value there is. */
+  /** The runtime class of the {@code Done} singleton. */
   @SuppressWarnings("unchecked")
   private static Class<Done> doneClass() {
     return (Class<Done>) Done.getInstance().getClass();

@@ -16,97 +16,101 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  *
  * <p>Owned by one entity actor and used only on its thread.
  *
- * @param <Q> the questions
+ * @param <Q> the query type
  */
 final class ConsistentReadQueue<Q extends EntityMessage> {
-  private final Runnable askStore;
-  private Round<Q> asked = new Round<>();
-  private Round<Q> waiting = new Round<>();
+  private final Runnable checkStore;
+  private Round<Q> currentRound = new Round<>();
+  private Round<Q> nextRound = new Round<>();
 
-  /** What is answered together. */
+  /** The requests that one check of the store confirms. */
   private static final class Round<Q extends EntityMessage> {
-    private final List<Q> questions = new ArrayList<>();
-    private final List<CommandBatch<?, ?, ?>> unchanging = new ArrayList<>();
+    private final List<Q> queries = new ArrayList<>();
+    private final List<CommandBatch<?, ?, ?>> noOpBatches = new ArrayList<>();
 
     boolean isEmpty() {
-      return questions.isEmpty() && unchanging.isEmpty();
+      return queries.isEmpty() && noOpBatches.isEmpty();
     }
 
     void refuse() {
-      questions.forEach(
-          question ->
-              question.refuse(
-                  Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later"));
-      unchanging.forEach(CommandBatch::refuse);
+      queries.forEach(
+          query ->
+              query.refuse(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later"));
+      noOpBatches.forEach(CommandBatch::refuse);
     }
   }
 
   /**
-   * @param storeSaid the command by which the entity is told what the store has: the sequence
-   *     number of its last change, or that nobody can say. It gives it to {@link #onStoreChecked}
+   * Creates a queue.
+   *
+   * @param toCheckResult wraps the store's last sequence number, or empty if it is unknown, in a
+   *     message to the entity, which passes it to {@link #onStoreChecked}
    */
   <M> ConsistentReadQueue(
-      ActorContext<M> context, EntityHost<M> place, Function<OptionalLong, M> storeSaid) {
-    this.askStore =
+      ActorContext<M> context, EntityHost<M> host, Function<OptionalLong, M> toCheckResult) {
+    this.checkStore =
         () ->
             context.pipeToSelf(
-                place.lastChange(),
+                host.lastChange(),
                 (number, failure) ->
-                    storeSaid.apply(
+                    toCheckResult.apply(
                         failure == null ? OptionalLong.of(number) : OptionalLong.empty()));
   }
 
-  /** Has a question wait. */
-  void add(Q question) {
-    waiting.questions.add(question);
-    askUnlessAsked();
+  /** Queues a query. */
+  void add(Q query) {
+    nextRound.queries.add(query);
+    startCheckIfIdle();
   }
 
-  /** Has commands wait that were decided and change nothing: there is nothing to write. */
-  void add(CommandBatch<?, ?, ?> unchanging) {
-    waiting.unchanging.add(unchanging);
-    askUnlessAsked();
+  /** Queues a batch of decided commands that change nothing, and so have nothing to write. */
+  void add(CommandBatch<?, ?, ?> noOpBatches) {
+    nextRound.noOpBatches.add(noOpBatches);
+    startCheckIfIdle();
   }
 
-  private void askUnlessAsked() {
-    if (asked.isEmpty() && !waiting.isEmpty()) {
-      asked = waiting;
-      waiting = new Round<>();
-      askStore.run();
+  private void startCheckIfIdle() {
+    if (currentRound.isEmpty() && !nextRound.isEmpty()) {
+      currentRound = nextRound;
+      nextRound = new Round<>();
+      checkStore.run();
     }
   }
 
   /**
-   * The store has answered.
+   * Handles the result of a store check.
    *
-   * @param last change that it has; empty: nobody can say
-   * @param mine the entity's own last change
-   * @return whether the entity's state is the current one; if not, the questions are refused, and
-   *     the entity has to go
+   * @param storeSequenceNumber the store's last sequence number; empty if unknown
+   * @param ownSequenceNumber the entity's own last sequence number
+   * @return whether the entity's state is current; if not, all requests are refused and the entity
+   *     must stop
    */
-  boolean onStoreChecked(OptionalLong last, long mine, Consumer<Q> answer) {
-    if (last.isEmpty() || last.getAsLong() > mine) {
+  boolean onStoreChecked(
+      OptionalLong storeSequenceNumber, long ownSequenceNumber, Consumer<Q> answer) {
+    if (storeSequenceNumber.isEmpty() || storeSequenceNumber.getAsLong() > ownSequenceNumber) {
       refuseAll();
       return false;
     }
-    Round<Q> confirmed = asked;
-    asked = new Round<>();
-    confirmed.questions.forEach(answer);
-    confirmed.unchanging.forEach(CommandBatch::answer);
-    askUnlessAsked();
+    Round<Q> confirmed = currentRound;
+    currentRound = new Round<>();
+    confirmed.queries.forEach(answer);
+    confirmed.noOpBatches.forEach(CommandBatch::answer);
+    startCheckIfIdle();
     return true;
   }
 
   boolean isEmpty() {
-    return asked.isEmpty() && waiting.isEmpty();
+    return currentRound.isEmpty() && nextRound.isEmpty();
   }
 
-  /** The entity ends, or cannot be sure: whoever asked may ask again. */
+  /**
+   * Fails all queued requests as unavailable, when the entity stops or cannot confirm its state.
+   */
   void refuseAll() {
-    Round<Q> refused = asked;
-    Round<Q> alsoRefused = waiting;
-    asked = new Round<>();
-    waiting = new Round<>();
+    Round<Q> refused = currentRound;
+    Round<Q> alsoRefused = nextRound;
+    currentRound = new Round<>();
+    nextRound = new Round<>();
     refused.refuse();
     alsoRefused.refuse();
   }

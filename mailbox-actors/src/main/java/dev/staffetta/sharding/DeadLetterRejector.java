@@ -23,8 +23,8 @@ public final class DeadLetterRejector {
               .eventStream()
               .tell(new EventStream.Subscribe<>(AllDeadLetters.class, context.getSelf()));
           return Behaviors.receiveMessage(
-              letter -> {
-                refuse(letter.message());
+              deadLetter -> {
+                refuse(deadLetter.message());
                 return Behaviors.same();
               });
         });

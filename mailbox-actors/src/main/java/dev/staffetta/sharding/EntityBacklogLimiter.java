@@ -11,32 +11,37 @@ import dev.staffetta.model.Refusal;
  * <p>Owned by one entity actor and used only on its thread.
  */
 public final class EntityBacklogLimiter {
-  /** Pekko's own stash for an entity that writes holds a little more, and ends it when full. */
+  /**
+   * Just below the capacity of Pekko's own stash for a persisting entity, whose overflow would stop
+   * the entity.
+   */
   private static final int MAX_MESSAGES = 9_000;
 
   private static final long MAX_BYTES = 16L * 1024 * 1024;
 
-  private int messages;
-  private long bytes;
+  private int pendingMessages;
+  private long pendingBytes;
 
-  /** Lets a message in; false: it is full, and whoever sent the message was told. */
+  /** Admits a message. Returns false, after refusing the message, if the backlog is full. */
   public boolean tryAdmit(EntityMessage message) {
     int weight = message.weightInBytes();
-    boolean isFull = messages >= MAX_MESSAGES || (messages > 0 && bytes + weight > MAX_BYTES);
-    boolean isAsked =
+    boolean isFull =
+        pendingMessages >= MAX_MESSAGES
+            || (pendingMessages > 0 && pendingBytes + weight > MAX_BYTES);
+    boolean expectsReply =
         message instanceof EntityRequest<?> && !(message instanceof EntityMessage.LocalOnly);
-    if (isFull && isAsked) {
+    if (isFull && expectsReply) {
       message.refuse(Refusal.Code.UNAVAILABLE, "too many pending writes, try again later");
       return false;
     }
-    messages++;
-    bytes += weight;
+    pendingMessages++;
+    pendingBytes += weight;
     return true;
   }
 
-  /** One that was let in waits no more. */
+  /** Notes that an admitted message is no longer waiting. */
   public void release(EntityMessage message) {
-    messages--;
-    bytes -= message.weightInBytes();
+    pendingMessages--;
+    pendingBytes -= message.weightInBytes();
   }
 }

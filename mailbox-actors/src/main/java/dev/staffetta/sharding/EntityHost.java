@@ -6,20 +6,20 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * An entity's view of where it runs: the node, its store and the shard.
  *
- * @param <M> what the entity is told
+ * @param <M> the entity's message type
  */
 public interface EntityHost<M> {
   /**
-   * The sequence number of the entity's last change that the store has, 0 for none. It is no lower
-   * than that of any change which was acknowledged anywhere before the call; fails when this node
-   * cannot be sure of that, such as when it leads no more.
+   * The sequence number of the entity's last event in the store, 0 for none. It is no lower than
+   * that of any event acknowledged anywhere before the call. Fails if this node cannot guarantee
+   * that, for example because it is no longer the leader.
    */
   CompletionStage<Long> lastChange();
 
-  /** Whether the disk here has room for more. */
+  /** Whether this node's disk has room for more data. */
   boolean hasRoom();
 
-  /** When the store's history was last rolled back, in seconds since 1970; 0: never. */
+  /** When the store was last rolled back, in seconds since 1970; 0 if never. */
   default long recoveryEpoch() {
     return 0;
   }
@@ -27,7 +27,7 @@ public interface EntityHost<M> {
   /** Counts an entity as recently used; see {@link ResidentEntities}. */
   default void touch(ActorRef<M> entity, ResidentEntities.Footprint<M> footprint) {}
 
-  /** An entity has stopped. */
+  /** Notes that an entity has stopped, so that its memory no longer counts. */
   default void release(ActorRef<M> entity) {}
 
   /** Asks the shard to stop an entity, losing no message to it. */

@@ -8,14 +8,17 @@ import dev.staffetta.model.Refusal;
  * {@code dev.staffetta.messages} (application.conf), unless it is {@link LocalOnly}.
  */
 public interface EntityMessage {
-  /** Tells whoever asked that the answer is no; nothing where nobody waits. */
+  /** Replies with a refusal. Does nothing for a message that expects no reply. */
   default void refuse(Refusal.Code code, String text) {}
 
-  /** About how many bytes it takes, and makes the entity write. */
+  /** The estimated size of this message, and of what it makes the entity write. */
   default int weightInBytes() {
     return 200;
   }
 
-  /** What an entity tells itself, or is told by its shard: it never leaves its node. */
+  /**
+   * A message that never leaves its node, such as one that an entity sends to itself or gets from
+   * its shard.
+   */
   interface LocalOnly extends EntityMessage {}
 }

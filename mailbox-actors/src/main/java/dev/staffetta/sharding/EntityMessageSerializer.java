@@ -34,36 +34,39 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
  * one.
  */
 public final class EntityMessageSerializer extends SerializerWithStringManifest {
-  private static final String NAME = "staffetta-messages";
+  private static final String MAPPER_NAME = "staffetta-messages";
   private static final int IDENTIFIER = 9050;
 
-  /** Besides numbers, truths and optional values: what a later release may add as a component. */
+  /**
+   * The types, besides numbers, booleans and optionals, that a later release may add as a record
+   * component.
+   */
   static final List<Class<?>> MAY_BE_EMPTY =
       List.of(String.class, List.class, Set.class, SortedSet.class, Map.class, SortedMap.class);
 
-  /** The field of a question that names who is answered: {@link EntityRequest#replyTo}. */
-  private static final String ASKER = "replyTo";
+  /** The name of a request's field that holds {@link EntityRequest#replyTo}. */
+  private static final String REPLY_TO_FIELD = "replyTo";
 
   private final ExtendedActorSystem system;
 
   /**
-   * Made for the first message and not before: Pekko gives all serializers together 20 seconds to
-   * be there, however busy the machine is.
+   * Created lazily, for the first message: Pekko allows all serializers together only 20 seconds to
+   * start, however busy the machine is.
    */
-  private final Supplier<MessageCodecs> forms;
+  private final Supplier<MessageCodecs> codecs;
 
-  /** How each kind is written. */
-  private record MessageCodecs(MessageTypeRegistry kinds, ObjectMapper mapper) {
+  /** The registry of message types and the mapper that encodes them. */
+  private record MessageCodecs(MessageTypeRegistry types, ObjectMapper mapper) {
     static MessageCodecs of(ExtendedActorSystem system) {
-      MessageTypeRegistry kinds = listed(system);
+      MessageTypeRegistry types = configuredTypes(system);
       ObjectMapper mapper =
           JacksonObjectMapperProvider.get(system)
-              .create(NAME, Optional.of(new CBORFactory()))
-              .setDefaultTyping(new MessageTypeResolver(kinds));
+              .create(MAPPER_NAME, Optional.of(new CBORFactory()))
+              .setDefaultTyping(new MessageTypeResolver(types));
       for (Class<?> type : MAY_BE_EMPTY) {
         mapper.configOverride(type).setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
       }
-      return new MessageCodecs(kinds, mapper);
+      return new MessageCodecs(types, mapper);
     }
 
     long maxBytes() {
@@ -71,13 +74,13 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
     }
   }
 
-  /** Made by Pekko. */
+  /** Called by Pekko through reflection. */
   public EntityMessageSerializer(ExtendedActorSystem system) {
     this.system = system;
-    this.forms = Suppliers.memoize(() -> MessageCodecs.of(system));
+    this.codecs = Suppliers.memoize(() -> MessageCodecs.of(system));
   }
 
-  private static MessageTypeRegistry listed(ExtendedActorSystem system) {
+  private static MessageTypeRegistry configuredTypes(ExtendedActorSystem system) {
     ClassLoader classes = system.dynamicAccess().classLoader();
     List<Class<?>> listed = new ArrayList<>();
     for (String name : system.settings().config().getStringList("dev.staffetta.messages")) {
@@ -97,13 +100,13 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
 
   @Override
   public String manifest(Object message) {
-    return forms.get().kinds().name(message.getClass());
+    return codecs.get().types().name(message.getClass());
   }
 
   @Override
   public byte[] toBinary(Object message) {
     try {
-      return forms.get().mapper().writeValueAsBytes(message);
+      return codecs.get().mapper().writeValueAsBytes(message);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "a " + manifest(message) + " cannot be written for another node", e);
@@ -112,18 +115,18 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    long most = forms.get().maxBytes();
-    if (bytes.length > most) {
+    long maxBytes = codecs.get().maxBytes();
+    if (bytes.length > maxBytes) {
       throw new UnreadableMessageException(
-          "a " + manifest + " of " + bytes.length + " bytes came; " + most + " are allowed");
+          "a " + manifest + " of " + bytes.length + " bytes came; " + maxBytes + " are allowed");
     }
-    Optional<Class<?>> type = forms.get().kinds().find(manifest);
+    Optional<Class<?>> type = codecs.get().types().find(manifest);
     if (type.isEmpty()) {
       refuse(bytes);
       throw new UnreadableMessageException("this version knows no '" + manifest + "'");
     }
     try {
-      return forms.get().mapper().readValue(bytes, type.get());
+      return codecs.get().mapper().readValue(bytes, type.get());
     } catch (IOException | RuntimeException e) {
       if (EntityReply.class.isAssignableFrom(type.get())) {
         return EntityReply.unavailable();
@@ -134,29 +137,34 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
     }
   }
 
-  /** Tells who asked, if anybody did, that there is no answer as long as the versions differ. */
+  /**
+   * Sends a temporary refusal to the sender of an unreadable request, if it has a reply address.
+   */
   private void refuse(byte[] bytes) {
     try {
-      JsonNode asker = forms.get().mapper().readTree(bytes).path(ASKER);
-      if (asker.isTextual()) {
+      JsonNode replyTo = codecs.get().mapper().readTree(bytes).path(REPLY_TO_FIELD);
+      if (replyTo.isTextual()) {
         ActorRefResolver.get(Adapter.toTyped(system))
-            .resolveActorRef(asker.textValue())
+            .resolveActorRef(replyTo.textValue())
             .tell(
                 new EntityReply.Refused<>(
                     Refusal.Code.UNAVAILABLE,
                     "a node of another version does not know this yet, try again later"));
       }
     } catch (IOException | RuntimeException e) {
-      // Not even that can be read: what is thrown for the message says enough.
+      // Not even the reply address is readable. The exception thrown for the message is enough.
     }
   }
 
-  /** Pekko logs it and goes on with the next message; where in the code it arose tells nothing. */
+  /**
+   * Pekko logs this and continues with the next message. It has no stack trace, which would add
+   * nothing.
+   */
   private static final class UnreadableMessageException extends NotSerializableException {
     private static final long serialVersionUID = 1;
 
-    UnreadableMessageException(String why) {
-      super(why);
+    UnreadableMessageException(String reason) {
+      super(reason);
     }
 
     @Override

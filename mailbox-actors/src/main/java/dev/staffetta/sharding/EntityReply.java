@@ -9,11 +9,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * An entity's reply to a command: a value or a refusal.
  *
- * @param <R> the value
+ * @param <R> the value's type
  */
 @JsonTypeName("Answer")
 public sealed interface EntityReply<R> extends EntityMessage {
-  /** Done; what has changed is durable. */
+  /** Success. Any changes are durable. */
   record Done<R>(R value) implements EntityReply<R> {
     @Override
     public R orElseThrow() {
@@ -21,7 +21,7 @@ public sealed interface EntityReply<R> extends EntityMessage {
     }
   }
 
-  /** Not done, and why; nothing has changed, unless the code is {@code UNAVAILABLE}. */
+  /** A refusal with its reason. Nothing has changed, unless the code is {@code UNAVAILABLE}. */
   record Refused<R>(Refusal.Code code, String text) implements EntityReply<R> {
     @Override
     public R orElseThrow() {
@@ -30,12 +30,13 @@ public sealed interface EntityReply<R> extends EntityMessage {
   }
 
   /**
-   * Done, and the value is a {@link ChunkedReply}, since who asked is on another node. {@link
-   * EntitySharding} puts it together.
+   * Success, with the value sent as a {@link ChunkedReply} because the requester is on another
+   * node. {@link EntitySharding} reassembles it.
    *
-   * @param parts all, or none if there is a keeper
-   * @param count of all parts
-   * @param keeper has the parts
+   * @param label the reply's header
+   * @param parts all chunks, or none if they must be fetched
+   * @param count the total number of chunks
+   * @param keeper the actor to fetch the chunks from
    */
   @JsonTypeName("Answer.InParts")
   record Chunked<R>(
@@ -54,25 +55,25 @@ public sealed interface EntityReply<R> extends EntityMessage {
     }
   }
 
-  /** The value; throws {@link Refusal} when the answer is no. */
+  /** The value; throws {@link Refusal} if this is a refusal. */
   R orElseThrow();
 
-  /** A value. */
+  /** A successful reply. */
   static <R> EntityReply<R> done(R value) {
     return new Done<>(value);
   }
 
-  /** The answer no. */
+  /** A refusal. */
   static <R> EntityReply<R> refused(Refusal refusal) {
     return new Refused<>(refusal.code(), refusal.getMessage());
   }
 
-  /** The answer that nobody can tell now; the same command may be sent again. */
+  /** A temporary refusal: the outcome is unknown, and the command may be retried. */
   static <R> EntityReply<R> unavailable() {
     return new Refused<>(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later");
   }
 
-  /** Whether the same command may be answered otherwise in a while. */
+  /** Whether a retry may get a different reply. */
   default boolean isTemporary() {
     return this instanceof Refused<R> refused && refused.code() == Refusal.Code.UNAVAILABLE;
   }

@@ -6,10 +6,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * A message to an entity that expects a reply.
  *
- * @param <R> the value that is hoped for
+ * @param <R> the type of a successful reply's value
  */
 public interface EntityRequest<R> extends EntityMessage {
-  /** Who is answered. */
+  /** The recipient of the reply. */
   ActorRef<EntityReply<R>> replyTo();
 
   @Override

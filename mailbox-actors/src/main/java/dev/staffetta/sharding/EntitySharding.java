@@ -32,60 +32,64 @@ public final class EntitySharding {
   private final ClusterMembership membership;
   private final SessionActors sessionActors;
   private final PartitionAccess partitions;
-  private final Timeouts timeout;
-  private final InFlightRequestTracker attempts;
-  private final RollingUpgradeGate upgrade;
+  private final Timeouts timeouts;
+  private final InFlightRequestTracker inFlightRequests;
+  private final RollingUpgradeGate upgradeGate;
 
   /**
    * How long to wait for an entity.
    *
-   * @param attempt for one answer; then the command is sent again, if that can do no harm
-   * @param deadline for all attempts together
-   * @param pause between a temporary refusal and the next attempt
+   * @param attempt the timeout of one attempt, after which an idempotent command is sent again
+   * @param deadline the timeout of all attempts together
+   * @param pause the delay between a temporary refusal and the next attempt
    */
   public record Timeouts(Duration attempt, Duration deadline, Duration pause) {}
 
-  public EntitySharding(ActorSystem<?> system, PartitionAccess partitions, Timeouts timeout) {
+  public EntitySharding(ActorSystem<?> system, PartitionAccess partitions, Timeouts timeouts) {
     this.system = system;
     this.membership = ClusterMembership.of(system);
     this.sessionActors = new SessionActors(system);
     this.partitions = partitions;
-    this.timeout = timeout;
-    this.attempts = new InFlightRequestTracker(PartitionLeaderRegistry.of(system), membership);
-    this.upgrade = new RollingUpgradeGate(system);
+    this.timeouts = timeouts;
+    this.inFlightRequests =
+        new InFlightRequestTracker(PartitionLeaderRegistry.of(system), membership);
+    this.upgradeGate = new RollingUpgradeGate(system);
   }
 
   /**
-   * Makes this node ready to run entities of a type.
+   * Starts sharding for an entity type on this node.
    *
-   * @param stop what an entity is told when it has to leave
+   * @param stopMessage the message that stops an entity
    */
   public <M extends EntityMessage> void start(
-      EntityTypeKey<M> type, M stop, Function<EntityContext<M>, Behavior<M>> behavior) {
-    MovedEntityStopper.install(system, type, stop, partitions);
+      EntityTypeKey<M> type, M stopMessage, Function<EntityContext<M>, Behavior<M>> behavior) {
+    MovedEntityStopper.install(system, type, stopMessage, partitions);
     membership.runInEach(
-        member -> ClusterSharding.get(member).init(entity(member, type, stop, behavior)));
+        member -> ClusterSharding.get(member).init(entity(member, type, stopMessage, behavior)));
   }
 
   /**
-   * The same for entities that take much memory: of those in use longest ago some leave when there
-   * are more.
+   * Starts sharding for an entity type that takes much memory. Beyond a limit, the least recently
+   * used entities are passivated.
    *
-   * @param most on this node at a time
+   * @param maxActiveEntities the maximum number of active entities on this node
    */
   public <M extends EntityMessage> void start(
-      EntityTypeKey<M> type, M stop, int most, Function<EntityContext<M>, Behavior<M>> behavior) {
-    MovedEntityStopper.install(system, type, stop, partitions);
+      EntityTypeKey<M> type,
+      M stopMessage,
+      int maxActiveEntities,
+      Function<EntityContext<M>, Behavior<M>> behavior) {
+    MovedEntityStopper.install(system, type, stopMessage, partitions);
     PassivationStrategySettings limit =
         PassivationStrategySettings$.MODULE$
             .defaults()
-            .withActiveEntityLimit(most)
+            .withActiveEntityLimit(maxActiveEntities)
             .withLeastRecentlyUsedReplacement();
     membership.runInEach(
         member ->
             ClusterSharding.get(member)
                 .init(
-                    entity(member, type, stop, behavior)
+                    entity(member, type, stopMessage, behavior)
                         .withSettings(
                             ClusterShardingSettings.create(member)
                                 .withPassivationStrategy(limit))));
@@ -94,79 +98,86 @@ public final class EntitySharding {
   private <M extends EntityMessage> Entity<M, ShardingEnvelope<M>> entity(
       ActorSystem<?> member,
       EntityTypeKey<M> type,
-      M stop,
+      M stopMessage,
       Function<EntityContext<M>, Behavior<M>> behavior) {
-    return Entity.of(type, entity -> start(entity, stop, behavior))
-        .withStopMessage(stop)
+    return Entity.of(type, entity -> start(entity, stopMessage, behavior))
+        .withStopMessage(stopMessage)
         .withMessageExtractor(new PartitionMessageExtractor<M>(partitions))
         .withAllocationStrategy(new LeaderShardAllocationStrategy(Adapter.toClassic(member)));
   }
 
   private <M extends EntityMessage> Behavior<M> start(
-      EntityContext<M> entity, M stop, Function<EntityContext<M>, Behavior<M>> behavior) {
+      EntityContext<M> entity, M stopMessage, Function<EntityContext<M>, Behavior<M>> behavior) {
     return EntityStartupGuard.create(
-        entity.getEntityId(), partitions, stop, () -> behavior.apply(entity), entity.getShard());
+        entity.getEntityId(),
+        partitions,
+        stopMessage,
+        () -> behavior.apply(entity),
+        entity.getShard());
   }
 
-  /** Says whether a command that is new in this release may be sent. */
+  /** Tells whether a command that is new in this release may be sent. */
   public RollingUpgradeGate upgrade() {
-    return upgrade;
+    return upgradeGate;
   }
 
-  /** Runs the actors that sessions keep with entities. */
+  /** Runs the actors that represent sessions towards entities. */
   public SessionActors sessionActors() {
     return sessionActors;
   }
 
   /**
-   * The entity of an id, wherever it is. Do not keep it: it belongs to the current member system.
+   * A reference to an entity, wherever it runs. Do not keep it: it belongs to the current member
+   * system.
    */
   public <M extends EntityMessage> EntityRef<M> entity(EntityTypeKey<M> type, String id) {
     return ClusterSharding.get(membership.current()).entityRefFor(type, id);
   }
 
-  /** The lead of an entity's partition. */
+  /** Watches the leadership of an entity's partition. */
   public PartitionLeaderWatch leaderWatch(EntityRef<?> entity) {
-    // Only the id: a watch may outlive the member system of the reference.
+    // Capture only the id: a watch may outlive the member system of the reference.
     String id = entity.getEntityId();
     IntSupplier partition = () -> partitions.of(id);
     return new PartitionLeaderWatch() {
       @Override
-      public Runnable onLeaderChange(Runnable moved) {
-        return attempts.onLeaderChange(partition, moved);
+      public Runnable onLeaderChange(Runnable listener) {
+        return inFlightRequests.onLeaderChange(partition, listener);
       }
 
       @Override
       public Duration attemptTimeout() {
-        return attempts.attemptTimeout(partition.getAsInt(), timeout.attempt());
+        return inFlightRequests.attemptTimeout(partition.getAsInt(), timeouts.attempt());
       }
     };
   }
 
   /**
-   * Sends a command that may be carried out twice without harm, or that its entity knows again,
-   * until there is an answer other than a temporary refusal, or the deadline has passed.
+   * Sends an idempotent or deduplicated command, and retries until there is a reply other than a
+   * temporary refusal, or the deadline has passed.
    *
    * @return fails with {@link Refusal}
    */
   public <M extends EntityMessage, R> CompletionStage<R> ask(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
-    return upgrade.hasEntities(entity.getTypeKey().name())
+    return upgradeGate.hasEntities(entity.getTypeKey().name())
         ? ask(
             () -> partitions.of(entity.getEntityId()),
             entity,
             command,
-            System.nanoTime() + timeout.deadline().toNanos())
+            System.nanoTime() + timeouts.deadline().toNanos())
         : RollingUpgradeGate.refused();
   }
 
-  /** Sends a command once, for an answer that may be no. Fails when there is none. */
+  /**
+   * Sends a command once and returns the reply, which may be a refusal. Fails if there is no reply.
+   */
   public <M extends EntityMessage, R> CompletionStage<EntityReply<R>> askOnce(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
-    return askOnce(entity, command, timeout.attempt());
+    return askOnce(entity, command, timeouts.attempt());
   }
 
-  /** The same with another timeout. */
+  /** Sends a command once, with the given timeout. */
   public <M extends EntityMessage, R> CompletionStage<EntityReply<R>> askOnce(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command, Duration replyTimeout) {
     return membership.call(member -> send(entity, command, replyTimeout));
@@ -175,7 +186,7 @@ public final class EntitySharding {
   private <M extends EntityMessage, R> CompletionStage<EntityReply<R>> send(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command, Duration replyTimeout) {
     try {
-      return opened(entity.<EntityReply<R>>ask(command::apply, replyTimeout));
+      return reassembled(entity.<EntityReply<R>>ask(command::apply, replyTimeout));
     } catch (IllegalStateException memberSystemEnded) {
       return CompletableFuture.failedStage(memberSystemEnded);
     }
@@ -186,14 +197,15 @@ public final class EntitySharding {
       EntityRef<M> entity,
       Function<ActorRef<EntityReply<R>>, M> command,
       long deadline) {
-    Duration patient = attempts.attemptTimeout(partition.getAsInt(), timeout.attempt());
-    return attempts
-        .failOnLeaderChange(partition, send(entity, command, patient))
+    Duration attemptTimeout =
+        inFlightRequests.attemptTimeout(partition.getAsInt(), timeouts.attempt());
+    return inFlightRequests
+        .failOnLeaderChange(partition, send(entity, command, attemptTimeout))
         .exceptionally(failure -> EntityReply.unavailable())
         .thenCompose(
             answer ->
-                answer.isTemporary() && System.nanoTime() + timeout.pause().toNanos() < deadline
-                    ? later(
+                answer.isTemporary() && System.nanoTime() + timeouts.pause().toNanos() < deadline
+                    ? afterPause(
                         () ->
                             ask(
                                 partition,
@@ -204,30 +216,34 @@ public final class EntitySharding {
                         .thenApply(EntityReply::orElseThrow));
   }
 
-  /** On the thread that brings the answer: by itself it would go to a pool of its own for it. */
-  private <R> CompletionStage<EntityReply<R>> opened(CompletionStage<EntityReply<R>> answer) {
-    return answer.thenComposeAsync(this::open, Runnable::run);
+  /**
+   * Reassembles a chunked reply on the thread that delivers it; by default the stage would switch
+   * to a pool of its own.
+   */
+  private <R> CompletionStage<EntityReply<R>> reassembled(CompletionStage<EntityReply<R>> answer) {
+    return answer.thenComposeAsync(this::reassemble, Runnable::run);
   }
 
-  /** Puts a value together that came in parts. */
-  private <R> CompletionStage<EntityReply<R>> open(EntityReply<R> answer) {
-    return answer instanceof EntityReply.Chunked<R> parcel
-        ? ChunkedReplySender.assemble(parcel, timeout.attempt(), system)
+  /** Reassembles a reply that came in chunks. */
+  private <R> CompletionStage<EntityReply<R>> reassemble(EntityReply<R> answer) {
+    return answer instanceof EntityReply.Chunked<R> chunked
+        ? ChunkedReplySender.assemble(chunked, timeouts.attempt(), system)
             .thenApply(EntityReply::done)
         : CompletableFuture.completedFuture(answer);
   }
 
-  private <R> CompletionStage<R> later(java.util.function.Supplier<CompletionStage<R>> attempt) {
+  private <R> CompletionStage<R> afterPause(
+      java.util.function.Supplier<CompletionStage<R>> attempt) {
     return CompletableFuture.supplyAsync(
             attempt,
             CompletableFuture.delayedExecutor(
-                timeout.pause().toMillis(),
+                timeouts.pause().toMillis(),
                 TimeUnit.MILLISECONDS,
                 system.executionContext()::execute))
         .thenCompose(stage -> stage);
   }
 
-  /** Where an entity belongs. */
+  /** Maps an entity id to its shard, which is its partition. */
   private static final class PartitionMessageExtractor<M>
       extends ShardingMessageExtractor<ShardingEnvelope<M>, M> {
     private final PartitionAccess partitions;

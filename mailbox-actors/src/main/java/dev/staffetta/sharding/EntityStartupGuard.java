@@ -20,18 +20,18 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
  *
  * <p>Persists nothing. Buffered commands are lost only if the node is.
  *
- * @param <M> what the entity is told
+ * @param <M> the entity's message type
  */
 final class EntityStartupGuard<M extends EntityMessage> {
-  /** About what an election and the first entry of a new leader take. */
-  private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+  /** About the time that an election and a new leader's first log entry take. */
+  private static final Duration STARTUP_TIMEOUT = Duration.ofMillis(1_500);
 
   private static final Duration RECHECK_INTERVAL = Duration.ofMillis(25);
 
-  /** Commands that may wait; what comes beyond is to be sent again. */
-  private static final int MAX_WAITING = 2_000;
+  /** The maximum number of buffered commands. Further ones get a temporary refusal. */
+  private static final int MAX_STASHED = 2_000;
 
-  /** To itself. */
+  /** Timer and control messages that the guard sends to itself. */
   private enum StartupSignal {
     LOOK,
     READABLE,
@@ -41,45 +41,45 @@ final class EntityStartupGuard<M extends EntityMessage> {
 
   private final int partition;
   private final PartitionAccess partitions;
-  private final M stop;
-  private final Supplier<Behavior<M>> entity;
+  private final M stopMessage;
+  private final Supplier<Behavior<M>> entityBehavior;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final ActorContext<Object> context;
   private final TimerScheduler<Object> timers;
-  private final StashBuffer<Object> waiting;
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  private final StashBuffer<Object> stash;
+  private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
 
   private EntityStartupGuard(
       int partition,
       PartitionAccess partitions,
-      M stop,
-      Supplier<Behavior<M>> entity,
+      M stopMessage,
+      Supplier<Behavior<M>> entityBehavior,
       ActorRef<ClusterSharding.ShardCommand> shard,
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
-      StashBuffer<Object> waiting) {
+      StashBuffer<Object> stash) {
     this.partition = partition;
     this.partitions = partitions;
-    this.stop = stop;
-    this.entity = entity;
+    this.stopMessage = stopMessage;
+    this.entityBehavior = entityBehavior;
     this.shard = shard;
     this.context = context;
     this.timers = timers;
-    this.waiting = waiting;
+    this.stash = stash;
   }
 
   /**
-   * An entity that is about to start.
+   * Creates the guard for an entity that is about to start.
    *
-   * @param stop what it is told when it has to leave
-   * @param entity what it becomes
-   * @param shard lets it leave without a command lost
+   * @param stopMessage the message that stops the entity
+   * @param entityBehavior supplies the entity's behavior
+   * @param shard passivates the entity without losing commands
    */
   static <M extends EntityMessage> Behavior<M> create(
       String entityId,
       PartitionAccess partitions,
-      M stop,
-      Supplier<Behavior<M>> entity,
+      M stopMessage,
+      Supplier<Behavior<M>> entityBehavior,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     int partition = partitions.of(entityId);
     Behavior<Object> start =
@@ -88,26 +88,29 @@ final class EntityStartupGuard<M extends EntityMessage> {
                 Behaviors.withTimers(
                     timers ->
                         Behaviors.withStash(
-                            MAX_WAITING,
-                            waiting ->
+                            MAX_STASHED,
+                            stash ->
                                 new EntityStartupGuard<>(
                                         partition,
                                         partitions,
-                                        stop,
-                                        entity,
+                                        stopMessage,
+                                        entityBehavior,
                                         shard,
                                         context,
                                         timers,
-                                        waiting)
+                                        stash)
                                     .begin())));
     return Behaviors.setup(
         context ->
             isInShard(context, partition) && isReadable(partitions, partition)
-                ? entity.get()
+                ? entityBehavior.get()
                 : start.narrow());
   }
 
-  /** Not so for a message that was on its way when a split moved the entity. */
+  /**
+   * Whether the actor runs in its partition's shard. It does not for a message that was in flight
+   * when a split moved the entity.
+   */
   private static boolean isInShard(ActorContext<?> context, int partition) {
     return context.getSelf().path().parent().name().equals(Integer.toString(partition));
   }
@@ -124,17 +127,17 @@ final class EntityStartupGuard<M extends EntityMessage> {
 
   private Behavior<Object> begin() {
     if (!isInShard(context, partition)) {
-      return onWord(StartupSignal.TOO_LATE);
+      return onStartupSignal(StartupSignal.TOO_LATE);
     }
-    timers.startSingleTimer(StartupSignal.TOO_LATE, TIMEOUT);
-    look();
+    timers.startSingleTimer(StartupSignal.TOO_LATE, STARTUP_TIMEOUT);
+    checkLeadership();
     return Behaviors.receive(Object.class)
-        .onMessage(StartupSignal.class, this::onWord)
+        .onMessage(StartupSignal.class, this::onStartupSignal)
         .onMessage(EntityMessage.class, this::hold)
         .build();
   }
 
-  private void look() {
+  private void checkLeadership() {
     if (partitions.leads(partition)) {
       context.pipeToSelf(
           partitions.barrier(partition),
@@ -144,17 +147,17 @@ final class EntityStartupGuard<M extends EntityMessage> {
     }
   }
 
-  private Behavior<Object> onWord(StartupSignal word) {
-    return switch (word) {
+  private Behavior<Object> onStartupSignal(StartupSignal signal) {
+    return switch (signal) {
       case LOOK -> {
-        look();
+        checkLeadership();
         yield Behaviors.same();
       }
       case READABLE -> {
         timers.cancelAll();
-        yield waiting.unstashAll(becomeEntity());
+        yield stash.unstashAll(becomeEntity());
       }
-      // The leader may have changed, or not be ready: a word more may tell.
+      // The leader may have changed or may not be ready, so check again.
       case UNREADABLE -> {
         timers.startSingleTimer(StartupSignal.LOOK, RECHECK_INTERVAL);
         yield Behaviors.same();
@@ -163,32 +166,32 @@ final class EntityStartupGuard<M extends EntityMessage> {
         timers.cancelAll();
         refuseWaiting();
         shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
-        yield leaving();
+        yield passivating();
       }
     };
   }
 
   private Behavior<Object> hold(EntityMessage message) {
-    if (message.equals(stop)) {
+    if (message.equals(stopMessage)) {
       refuseWaiting();
       return Behaviors.stopped();
     }
-    if (waiting.isFull()) {
+    if (stash.isFull()) {
       refuse(message);
-    } else if (room.tryAdmit(message)) {
-      waiting.stash(message);
+    } else if (backlogLimiter.tryAdmit(message)) {
+      stash.stash(message);
     }
     return Behaviors.same();
   }
 
-  /** Until the shard says that nothing more comes. */
-  private Behavior<Object> leaving() {
+  /** Refuses commands until the shard sends the stop message. */
+  private Behavior<Object> passivating() {
     return Behaviors.receive(Object.class)
         .onMessage(StartupSignal.class, late -> Behaviors.same())
         .onMessage(
             EntityMessage.class,
             message -> {
-              if (message.equals(stop)) {
+              if (message.equals(stopMessage)) {
                 return Behaviors.stopped();
               }
               refuse(message);
@@ -198,8 +201,8 @@ final class EntityStartupGuard<M extends EntityMessage> {
   }
 
   private void refuseWaiting() {
-    waiting.forEach(message -> refuse((EntityMessage) message));
-    waiting.clear();
+    stash.forEach(message -> refuse((EntityMessage) message));
+    stash.clear();
   }
 
   private void refuse(EntityMessage message) {
@@ -207,9 +210,12 @@ final class EntityStartupGuard<M extends EntityMessage> {
         Refusal.Code.UNAVAILABLE, "this node is not the leader of its partition, try again");
   }
 
-  /** No word of its own can come to the entity: no timer runs, no stage is open. */
+  /**
+   * The cast is safe because no startup signal can reach the entity: no timer runs and no stage is
+   * pending.
+   */
   @SuppressWarnings("unchecked")
   private Behavior<Object> becomeEntity() {
-    return (Behavior<Object>) (Behavior<?>) entity.get();
+    return (Behavior<Object>) (Behavior<?>) entityBehavior.get();
   }
 }

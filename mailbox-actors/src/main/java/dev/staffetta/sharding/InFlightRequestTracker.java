@@ -18,59 +18,60 @@ import java.util.function.IntSupplier;
  */
 final class InFlightRequestTracker {
   /**
-   * What it takes until every node knows that a shard has moved, with a dead node to be noticed.
+   * How long it may take until every node knows that a shard has moved, including the detection of
+   * a dead node.
    */
   private static final Duration LEADER_CHANGE_WINDOW = Duration.ofSeconds(10);
 
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
 
-  private final PartitionLeaderRegistry board;
+  private final PartitionLeaderRegistry leaderRegistry;
 
-  /** What ends each of them, and what else is to be done when a lead moves. */
-  private final Map<Integer, Set<Watcher>> waiting = new ConcurrentHashMap<>();
+  /** The watchers of each partition, which run when its leadership changes. */
+  private final Map<Integer, Set<Watcher>> watchersByPartition = new ConcurrentHashMap<>();
 
-  /** The node from which the lead of a partition went last. */
-  private final Map<Integer, String> former = new ConcurrentHashMap<>();
+  /** The previous leader of each partition. */
+  private final Map<Integer, String> previousLeaders = new ConcurrentHashMap<>();
 
-  InFlightRequestTracker(PartitionLeaderRegistry board, ClusterMembership membership) {
-    this.board = board;
+  InFlightRequestTracker(PartitionLeaderRegistry leaderRegistry, ClusterMembership membership) {
+    this.leaderRegistry = leaderRegistry;
     // No reply reaches a member system that has ended, and its timeouts end with it.
-    membership.onEnd(() -> waiting.keySet().forEach(this::cut));
-    board.onSplit(
+    membership.onEnd(() -> watchersByPartition.keySet().forEach(this::notifyWatchers));
+    leaderRegistry.onSplit(
         parent -> watchers(parent).stream().filter(Watcher::follow).toList().forEach(Watcher::run));
-    board.onLeaderChange(
+    leaderRegistry.onLeaderChange(
         (partition, from) -> {
-          former.put(partition, from);
-          cut(partition);
+          previousLeaders.put(partition, from);
+          notifyWatchers(partition);
         });
-    board.onRemoval(
+    leaderRegistry.onRemoval(
         node ->
-            former.forEach(
+            previousLeaders.forEach(
                 (partition, from) -> {
-                  if (from.equals(node) && former.remove(partition, from)) {
-                    cut(partition);
+                  if (from.equals(node) && previousLeaders.remove(partition, from)) {
+                    notifyWatchers(partition);
                   }
                 }));
   }
 
-  /** How long to wait for one answer: less than usual while the lead is new. */
-  Duration attemptTimeout(int partition, Duration usual) {
-    return board.hasMovedWithin(partition, LEADER_CHANGE_WINDOW)
-            && usual.compareTo(SHORT_TIMEOUT) > 0
+  /** The timeout of one attempt: shorter than usual just after a leader change. */
+  Duration attemptTimeout(int partition, Duration defaultTimeout) {
+    return leaderRegistry.hasMovedWithin(partition, LEADER_CHANGE_WINDOW)
+            && defaultTimeout.compareTo(SHORT_TIMEOUT) > 0
         ? SHORT_TIMEOUT
-        : usual;
+        : defaultTimeout;
   }
 
-  /** The answer, or a failure as soon as the lead of the partition moves. */
+  /** Returns the reply, or fails as soon as the partition's leader changes. */
   <T> CompletionStage<T> failOnLeaderChange(IntSupplier partition, CompletionStage<T> answer) {
     CompletableFuture<T> attempt = new CompletableFuture<>();
-    Runnable cut =
+    Runnable abort =
         () -> attempt.completeExceptionally(new IllegalStateException("the entity moves"));
-    Runnable arrived = onLeaderChange(partition, cut);
+    Runnable unregister = onLeaderChange(partition, abort);
     var unused =
         answer.whenComplete(
             (value, failure) -> {
-              arrived.run();
+              unregister.run();
               if (failure == null) {
                 attempt.complete(value);
               } else {
@@ -81,57 +82,56 @@ final class InFlightRequestTracker {
   }
 
   /**
-   * Has something run each time when an entity moves: with the lead of its partition, or to another
-   * partition by a split.
+   * Runs a callback each time an entity moves, whether by a leader change or by a split.
    *
-   * @param partition the entity's, at the time of the call
-   * @return what ends that
+   * @param partition supplies the entity's current partition
+   * @return removes the callback
    */
-  Runnable onLeaderChange(IntSupplier partition, Runnable moved) {
-    Watcher watcher = new Watcher(partition, moved);
+  Runnable onLeaderChange(IntSupplier partition, Runnable onMoved) {
+    Watcher watcher = new Watcher(partition, onMoved);
     watcher.follow();
-    // A split in between has not seen it.
+    // Register again, in case a split happened in between and missed this watcher.
     watcher.follow();
     return watcher::end;
   }
 
-  private void cut(int partition) {
+  private void notifyWatchers(int partition) {
     watchers(partition).forEach(Watcher::run);
   }
 
   private Set<Watcher> watchers(int partition) {
-    return waiting.computeIfAbsent(partition, none -> ConcurrentHashMap.newKeySet());
+    return watchersByPartition.computeIfAbsent(partition, none -> ConcurrentHashMap.newKeySet());
   }
 
   private final class Watcher {
     private final IntSupplier partition;
-    private final Runnable moved;
-    private OptionalInt listedAt = OptionalInt.empty();
+    private final Runnable onMoved;
+    private OptionalInt registeredPartition = OptionalInt.empty();
     private boolean hasEnded;
 
-    Watcher(IntSupplier partition, Runnable moved) {
+    Watcher(IntSupplier partition, Runnable onMoved) {
       this.partition = partition;
-      this.moved = moved;
+      this.onMoved = onMoved;
     }
 
-    /** Lists it under its present partition; returns whether that is another than before. */
+    /** Registers this watcher under its current partition, and returns whether that has changed. */
     synchronized boolean follow() {
       OptionalInt now = OptionalInt.of(partition.getAsInt());
-      if (hasEnded || now.equals(listedAt)) {
+      if (hasEnded || now.equals(registeredPartition)) {
         return false;
       }
-      listedAt.ifPresent(before -> watchers(before).remove(this));
-      listedAt = now;
+      registeredPartition.ifPresent(before -> watchers(before).remove(this));
+      registeredPartition = now;
       return watchers(now.getAsInt()).add(this);
     }
 
     synchronized void end() {
       hasEnded = true;
-      listedAt.ifPresent(before -> watchers(before).remove(this));
+      registeredPartition.ifPresent(before -> watchers(before).remove(this));
     }
 
     void run() {
-      moved.run();
+      onMoved.run();
     }
   }
 }

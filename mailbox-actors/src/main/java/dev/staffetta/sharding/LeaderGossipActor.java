@@ -32,19 +32,19 @@ import org.slf4j.LoggerFactory;
  */
 @JsonTypeName("LeaderBoardActor")
 final class LeaderGossipActor {
-  /** Of the actor, the same on every node: below {@code /system}. */
+  /** The actor's name under {@code /system}, the same on every node. */
   static final String NAME = "leader-board";
 
   private static final Logger log = LoggerFactory.getLogger(LeaderGossipActor.class);
   private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(1);
 
-  /** What it is told. */
+  /** A message to this actor. */
   interface Message {}
 
   /**
-   * What another node knows.
+   * The leaderships that another node knows.
    *
-   * @param teller its name
+   * @param teller the sending node's name
    */
   @JsonTypeName("LeaderBoardActor.Told")
   record LeaderGossip(String teller, List<PartitionLeadership> leaderships)
@@ -54,46 +54,47 @@ final class LeaderGossipActor {
     }
   }
 
-  /** To itself. */
+  /** Control messages that the actor sends to itself. */
   enum GossipSignal implements Message {
-    /** The store may know something new. */
+    /** The store may know of a leader change. */
     LOOK,
-    /** Time to tell all. */
+    /** Send the whole table to all nodes. */
     TELL_ALL
   }
 
-  /** What the store of this node knows. */
+  /** The leaderships that this node's store knows. */
   private record LocalLeaderships(List<PartitionLeadership> leaderships) implements Message {}
 
-  /** A member has come, or is about to go. */
+  /** A member has joined or changed its status. */
   private record MemberChanged(Member member) implements Message {}
 
   /**
-   * A member is gone.
+   * A member was removed.
    *
-   * @param hasDied otherwise it left in order, and has handed over what it had
+   * @param wasDowned whether it was marked down, rather than leaving gracefully after handing over
+   *     its shards
    */
-  private record Removed(Member member, boolean hasDied) implements Message {}
+  private record Removed(Member member, boolean wasDowned) implements Message {}
 
-  private final PartitionLeaderRegistry board;
-  private final Supplier<List<PartitionLeadership>> store;
+  private final PartitionLeaderRegistry registry;
+  private final Supplier<List<PartitionLeadership>> storeLeaderships;
   private final ActorContext<Message> context;
   private final Cluster cluster;
-  private final Executor blocking;
-  private List<PartitionLeadership> lastLooked = List.of();
-  private boolean isLooking;
-  private boolean mustLookAgain;
+  private final Executor blockingExecutor;
+  private List<PartitionLeadership> lastPolled = List.of();
+  private boolean isPolling;
+  private boolean mustPollAgain;
 
   private LeaderGossipActor(
-      PartitionLeaderRegistry board,
-      Supplier<List<PartitionLeadership>> store,
+      PartitionLeaderRegistry registry,
+      Supplier<List<PartitionLeadership>> storeLeaderships,
       ActorContext<Message> context,
       TimerScheduler<Message> timers) {
-    this.board = board;
-    this.store = store;
+    this.registry = registry;
+    this.storeLeaderships = storeLeaderships;
     this.context = context;
     this.cluster = Cluster.get(context.getSystem());
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.blockingExecutor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     timers.startTimerWithFixedDelay(GossipSignal.TELL_ALL, GOSSIP_INTERVAL);
     cluster
         .subscriptions()
@@ -111,43 +112,44 @@ final class LeaderGossipActor {
   }
 
   /**
-   * The actor.
+   * Creates the behavior.
    *
-   * @param store what the store knows; may take a moment
+   * @param storeLeaderships reads the leaderships from the store; may block briefly
    */
   static Behavior<Message> create(
-      PartitionLeaderRegistry board, Supplier<List<PartitionLeadership>> store) {
+      PartitionLeaderRegistry registry, Supplier<List<PartitionLeadership>> storeLeaderships) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new LeaderGossipActor(board, store, context, timers).behavior()));
+                timers ->
+                    new LeaderGossipActor(registry, storeLeaderships, context, timers).behavior()));
   }
 
   private Behavior<Message> behavior() {
     return Behaviors.receive(Message.class)
-        .onMessage(LeaderGossip.class, this::onTold)
-        .onMessage(LocalLeaderships.class, this::onLooked)
-        .onMessage(MemberChanged.class, this::onCame)
+        .onMessage(LeaderGossip.class, this::onGossip)
+        .onMessage(LocalLeaderships.class, this::onPolled)
+        .onMessage(MemberChanged.class, this::onMemberChanged)
         .onMessage(Removed.class, this::onRemoved)
-        .onMessage(GossipSignal.class, this::onWord)
+        .onMessage(GossipSignal.class, this::onGossipSignal)
         .build();
   }
 
-  private Behavior<Message> onWord(GossipSignal word) {
-    // What the store's listener has learnt is told before the store is asked.
-    tellAll();
-    look();
+  private Behavior<Message> onGossipSignal(GossipSignal signal) {
+    // Gossip what the store's listener has learned before asking the store.
+    gossipToAll();
+    pollStore();
     return Behaviors.same();
   }
 
-  private void look() {
-    if (isLooking) {
-      mustLookAgain = true;
+  private void pollStore() {
+    if (isPolling) {
+      mustPollAgain = true;
       return;
     }
-    isLooking = true;
+    isPolling = true;
     context.pipeToSelf(
-        CompletableFuture.supplyAsync(store, blocking),
+        CompletableFuture.supplyAsync(storeLeaderships, blockingExecutor),
         (known, failure) -> {
           if (failure != null) {
             log.warn("Cannot read partition leaders from the store", failure);
@@ -157,31 +159,31 @@ final class LeaderGossipActor {
         });
   }
 
-  private Behavior<Message> onLooked(LocalLeaderships looked) {
-    isLooking = false;
-    List<PartitionLeadership> before = lastLooked;
-    lastLooked = looked.leaderships();
-    if (learn(lastLooked, before::contains)) {
-      tellAll();
+  private Behavior<Message> onPolled(LocalLeaderships polled) {
+    isPolling = false;
+    List<PartitionLeadership> before = lastPolled;
+    lastPolled = polled.leaderships();
+    if (learn(lastPolled, before::contains)) {
+      gossipToAll();
     }
-    if (mustLookAgain) {
-      mustLookAgain = false;
-      look();
+    if (mustPollAgain) {
+      mustPollAgain = false;
+      pollStore();
     }
     return Behaviors.same();
   }
 
-  private Behavior<Message> onTold(LeaderGossip told) {
-    learn(told.leaderships(), leadership -> leadership.node().equals(told.teller()));
-    board.recordContact(told.teller());
+  private Behavior<Message> onGossip(LeaderGossip gossip) {
+    learn(gossip.leaderships(), leadership -> leadership.node().equals(gossip.teller()));
+    registry.recordContact(gossip.teller());
     return Behaviors.same();
   }
 
   private boolean learn(
-      Collection<PartitionLeadership> heard, Predicate<PartitionLeadership> isSure) {
+      Collection<PartitionLeadership> reported, Predicate<PartitionLeadership> isAuthoritative) {
     boolean isNew = false;
-    for (PartitionLeadership leadership : heard) {
-      if (board.learn(leadership, isSure.test(leadership))) {
+    for (PartitionLeadership leadership : reported) {
+      if (registry.learn(leadership, isAuthoritative.test(leadership))) {
         isNew = true;
         log.debug(
             "{} leads partition {}, term {}",
@@ -193,23 +195,25 @@ final class LeaderGossipActor {
     return isNew;
   }
 
-  private Behavior<Message> onCame(MemberChanged came) {
-    if (isOther(came.member())) {
-      tell(came.member().address(), new LeaderGossip(board.self(), List.copyOf(board.all())));
+  private Behavior<Message> onMemberChanged(MemberChanged changed) {
+    if (isOther(changed.member())) {
+      tell(
+          changed.member().address(),
+          new LeaderGossip(registry.self(), List.copyOf(registry.all())));
     }
     return Behaviors.same();
   }
 
   private Behavior<Message> onRemoved(Removed removed) {
-    board.removed(NodeNames.of(removed.member()));
-    if (removed.hasDied()) {
+    registry.removed(NodeNames.of(removed.member()));
+    if (removed.wasDowned()) {
       ShardFailoverAccelerator.begin(Adapter.toClassic(context.getSystem()));
     }
     return Behaviors.same();
   }
 
-  private void tellAll() {
-    LeaderGossip all = new LeaderGossip(board.self(), List.copyOf(board.all()));
+  private void gossipToAll() {
+    LeaderGossip all = new LeaderGossip(registry.self(), List.copyOf(registry.all()));
     if (all.leaderships().isEmpty()) {
       return;
     }
@@ -226,10 +230,10 @@ final class LeaderGossipActor {
     return !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress());
   }
 
-  private void tell(Address address, LeaderGossip told) {
-    ActorSelection there =
+  private void tell(Address address, LeaderGossip gossip) {
+    ActorSelection peer =
         Adapter.toClassic(context.getSystem())
             .actorSelection(new RootActorPath(address, "/").child("system").child(NAME));
-    there.tell(told, org.apache.pekko.actor.ActorRef.noSender());
+    peer.tell(gossip, org.apache.pekko.actor.ActorRef.noSender());
   }
 }

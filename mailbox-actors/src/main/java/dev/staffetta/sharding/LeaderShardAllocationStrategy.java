@@ -21,11 +21,11 @@ import scala.concurrent.Future;
  * <p>Runs in the shard coordinators, on the oldest node.
  */
 final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrategy {
-  private final PartitionLeaderRegistry board;
+  private final PartitionLeaderRegistry leaderRegistry;
   private final Cluster cluster;
 
   LeaderShardAllocationStrategy(ActorSystem system) {
-    this.board = PartitionLeaderRegistry.of(system);
+    this.leaderRegistry = PartitionLeaderRegistry.of(system);
     this.cluster = Cluster.get(system);
   }
 
@@ -33,13 +33,14 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
   public Future<ActorRef> allocateShard(
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
     return Future.successful(
-        regionOf(board.likelyLeader(Integer.parseInt(shardId)), current).orElse(requester));
+        regionOf(leaderRegistry.likelyLeader(Integer.parseInt(shardId)), current)
+            .orElse(requester));
   }
 
   /**
-   * Takes a shard only from a node that has been heard of since its lead went. A dead one would not
-   * let go of it, and the shard stood still until the handoff's timeout; when the node is given up,
-   * its shards are placed anew, which is sooner.
+   * Moves a shard only from a node that has been heard from since it lost the leadership. A dead
+   * node would not release the shard, which would be stuck until the handoff timeout; its shards
+   * are reallocated sooner when it is marked down.
    */
   @Override
   public Future<Set<String>> rebalance(
@@ -51,8 +52,10 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
       while (shards.hasNext()) {
         String shard = shards.next();
         if (!inProgress.contains(shard)
-            && board.hasContactSinceLeaderChange(node, Integer.parseInt(shard))
-            && home(shard, current).filter(home -> !home.equals(region.getKey())).isPresent()) {
+            && leaderRegistry.hasContactSinceLeaderChange(node, Integer.parseInt(shard))
+            && leaderRegion(shard, current)
+                .filter(target -> !target.equals(region.getKey()))
+                .isPresent()) {
           misplaced.add(shard);
         }
       }
@@ -60,8 +63,9 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
     return Future.successful(misplaced);
   }
 
-  private Optional<ActorRef> home(String shardId, Map<ActorRef, IndexedSeq<String>> current) {
-    return regionOf(board.leader(Integer.parseInt(shardId)), current);
+  private Optional<ActorRef> leaderRegion(
+      String shardId, Map<ActorRef, IndexedSeq<String>> current) {
+    return regionOf(leaderRegistry.leader(Integer.parseInt(shardId)), current);
   }
 
   private Optional<ActorRef> regionOf(
@@ -74,7 +78,7 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
                 current.keySet().stream().filter(r -> addressOf(r).equals(address)).findFirst());
   }
 
-  /** The name of a region's node; empty when it is not a member any more. */
+  /** The name of a region's node; the empty string if it is no longer a member. */
   private String node(ActorRef region) {
     Address address = addressOf(region);
     for (Member member : cluster.state().getMembers()) {
@@ -85,7 +89,10 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
     return "";
   }
 
-  /** The coordinator's own node's region is local: its path has no host. */
+  /**
+   * The address of a region. The one on the coordinator's own node is local, so its path has no
+   * host.
+   */
   private Address addressOf(ActorRef region) {
     Address address = region.path().address();
     return address.hasLocalScope() ? cluster.selfMember().address() : address;

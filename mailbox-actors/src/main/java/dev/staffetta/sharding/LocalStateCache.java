@@ -11,41 +11,45 @@ import java.util.function.LongSupplier;
  * messaging their actors. It is not confirmed against the store, so use it only where data may be a
  * few seconds old. Thread-safe.
  *
- * @param <V> a value
+ * @param <V> the cached state's type
  */
 public final class LocalStateCache<V> {
   /**
-   * Then its entity is asked once: one that hears nothing is put to sleep, however much it is used.
+   * After this time the entity is asked again, because one that gets no messages is passivated,
+   * however much its cached state is used.
    */
   static final Duration MAX_AGE = Duration.ofSeconds(5);
 
-  private record PublishedState<V>(Object by, V value, long atNanos) {}
+  private record PublishedState<V>(Object incarnation, V value, long atNanos) {}
 
-  private final LongSupplier nanos;
-  private final Map<String, PublishedState<V>> shown = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
+  private final Map<String, PublishedState<V>> statesByEntity = new ConcurrentHashMap<>();
 
-  public LocalStateCache(LongSupplier nanos) {
-    this.nanos = nanos;
+  public LocalStateCache(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
   }
 
-  /** Empty: that entity is to be asked. */
+  /** An entity's cached state; empty if the entity must be asked. */
   public Optional<V> of(String entity) {
-    return Optional.ofNullable(shown.get(entity))
-        .filter(last -> nanos.getAsLong() - last.atNanos() < MAX_AGE.toNanos())
+    return Optional.ofNullable(statesByEntity.get(entity))
+        .filter(last -> nanoTime.getAsLong() - last.atNanos() < MAX_AGE.toNanos())
         .map(PublishedState::value);
   }
 
   /**
-   * An entity says what it has now.
+   * Publishes an entity's current state.
    *
-   * @param by its incarnation
+   * @param incarnation the publishing incarnation
    */
-  public void publish(String entity, Object by, V value) {
-    shown.put(entity, new PublishedState<>(by, value, nanos.getAsLong()));
+  public void publish(String entity, Object incarnation, V value) {
+    statesByEntity.put(entity, new PublishedState<>(incarnation, value, nanoTime.getAsLong()));
   }
 
-  /** An incarnation ends; its successor may have begun already. */
-  public void withdraw(String entity, Object by) {
-    shown.computeIfPresent(entity, (key, last) -> last.by().equals(by) ? null : last);
+  /**
+   * Removes the state of an incarnation that stops, unless its successor has already replaced it.
+   */
+  public void withdraw(String entity, Object incarnation) {
+    statesByEntity.computeIfPresent(
+        entity, (key, last) -> last.incarnation().equals(incarnation) ? null : last);
   }
 }

@@ -20,7 +20,9 @@ final class MessageTypeRegistry {
   private final Map<Class<?>, String> byClass = new HashMap<>();
 
   /**
-   * @param roots classes, and sealed interfaces, which stand for all that they permit
+   * Creates a registry.
+   *
+   * @param roots message classes, and sealed interfaces that stand for all their permitted subtypes
    */
   MessageTypeRegistry(Collection<Class<?>> roots) {
     roots.forEach(this::add);
@@ -41,15 +43,17 @@ final class MessageTypeRegistry {
   }
 
   static String nameOf(Class<?> type) {
-    JsonTypeName given = type.getAnnotation(JsonTypeName.class);
-    if (given != null) {
-      return given.value();
+    JsonTypeName annotation = type.getAnnotation(JsonTypeName.class);
+    if (annotation != null) {
+      return annotation.value();
     }
-    Class<?> around = type.getEnclosingClass();
-    return around == null ? type.getSimpleName() : nameOf(around) + "." + type.getSimpleName();
+    Class<?> enclosing = type.getEnclosingClass();
+    return enclosing == null
+        ? type.getSimpleName()
+        : nameOf(enclosing) + "." + type.getSimpleName();
   }
 
-  /** The name of a value's kind. */
+  /** The wire name of a type. */
   String name(Class<?> type) {
     String name = byClass.get(type);
     if (name == null) {
@@ -59,12 +63,12 @@ final class MessageTypeRegistry {
     return name;
   }
 
-  /** The class of a name; empty: this version does not know it. */
+  /** The class for a wire name; empty if this version does not know it. */
   Optional<Class<?>> find(String name) {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** All of them, by name. */
+  /** All registered types, by wire name. */
   Map<String, Class<?>> all() {
     return Map.copyOf(byName);
   }

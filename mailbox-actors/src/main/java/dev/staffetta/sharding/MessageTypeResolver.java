@@ -22,12 +22,12 @@ import java.util.List;
 final class MessageTypeResolver extends DefaultTypeResolverBuilder {
   private static final long serialVersionUID = 1;
 
-  private final transient MessageTypeRegistry listed;
+  private final transient MessageTypeRegistry registry;
 
-  MessageTypeResolver(MessageTypeRegistry listed) {
-    // The names are ours: there is nothing left for a validator of class names.
+  MessageTypeResolver(MessageTypeRegistry registry) {
+    // Type ids are looked up in our own registry, so no validator of class names is needed.
     super(DefaultTyping.NON_FINAL, LaissezFaireSubTypeValidator.instance);
-    this.listed = listed;
+    this.registry = registry;
     _idType = JsonTypeInfo.Id.CUSTOM;
     _includeAs = JsonTypeInfo.As.WRAPPER_ARRAY;
   }
@@ -48,31 +48,31 @@ final class MessageTypeResolver extends DefaultTypeResolverBuilder {
       boolean isForWriting,
       boolean isForReading) {
     Class<?> raw = baseType.getRawClass();
-    return new FieldTypeIds(raw.isSealed() ? new MessageTypeRegistry(List.of(raw)) : listed);
+    return new FieldTypeIds(raw.isSealed() ? new MessageTypeRegistry(List.of(raw)) : registry);
   }
 
-  /** The names of one field's values. */
+  /** Maps the types that one field may hold to their wire names. */
   private static final class FieldTypeIds extends TypeIdResolverBase {
-    private final MessageTypeRegistry kinds;
+    private final MessageTypeRegistry types;
 
-    FieldTypeIds(MessageTypeRegistry kinds) {
-      this.kinds = kinds;
+    FieldTypeIds(MessageTypeRegistry types) {
+      this.types = types;
     }
 
     @Override
     public String idFromValue(Object value) {
-      return kinds.name(value.getClass());
+      return types.name(value.getClass());
     }
 
     @Override
     public String idFromValueAndType(Object value, Class<?> type) {
-      return kinds.name(type);
+      return types.name(type);
     }
 
-    /** Of a name that this version does not know Jackson says so. */
+    /** Returns null for an unknown name, which Jackson then reports. */
     @Override
     public JavaType typeFromId(DatabindContext context, String name) {
-      return kinds.find(name).map(context::constructType).orElse(null);
+      return types.find(name).map(context::constructType).orElse(null);
     }
 
     @Override

@@ -16,12 +16,12 @@ public final class NodeNames {
 
   private NodeNames() {}
 
-  /** The role that carries a name. */
+  /** The role that carries a node's name. */
   public static String role(String node) {
     return ROLE_PREFIX + node;
   }
 
-  /** A member's node; its address where no role says. */
+  /** A member's node name; its address if it has no such role. */
   public static String of(Member member) {
     return member.getRoles().stream()
         .filter(role -> role.startsWith(ROLE_PREFIX))
@@ -30,7 +30,7 @@ public final class NodeNames {
         .orElseGet(() -> member.address().toString());
   }
 
-  /** The member that a node is now: of an old and a new one the new. */
+  /** The current member for a node name. Of an old and a new incarnation, it is the new one. */
   public static Optional<Member> member(CurrentClusterState state, String node) {
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> of(member).equals(node))

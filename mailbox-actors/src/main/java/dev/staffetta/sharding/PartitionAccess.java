@@ -11,7 +11,7 @@ public interface PartitionAccess {
   boolean leads(int partition);
 
   /**
-   * Completes when all that was acknowledged by any node can be read here; fails with a {@link
+   * Completes when every write acknowledged by any node can be read here; fails with a {@link
    * dev.staffetta.model.Refusal} otherwise.
    */
   CompletionStage<Void> barrier(int partition);

@@ -33,77 +33,77 @@ import org.apache.pekko.cluster.Cluster;
  * <p>Queries are thread-safe.
  */
 public final class PartitionLeaderRegistry implements Extension {
-  private final String self;
-  private final Map<Integer, PartitionLeadership> newest = new ConcurrentHashMap<>();
+  private final String selfName;
+  private final Map<Integer, PartitionLeadership> leaderships = new ConcurrentHashMap<>();
 
-  /**
-   * When the lead of a partition last went to another node than before, by {@link System#nanoTime}.
-   */
-  private final Map<Integer, Long> movedAt = new ConcurrentHashMap<>();
+  /** When each partition's leader last changed, by {@link System#nanoTime}. */
+  private final Map<Integer, Long> leaderChangeNanos = new ConcurrentHashMap<>();
 
-  /** When each other node last told something, by {@link System#nanoTime}. */
-  private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
+  /** When each other node last sent gossip, by {@link System#nanoTime}. */
+  private final Map<String, Long> lastContactNanos = new ConcurrentHashMap<>();
 
-  private final List<LeaderChangeListener> listeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<String>> removals = new CopyOnWriteArrayList<>();
+  private final List<LeaderChangeListener> leaderChangeListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> removalListeners = new CopyOnWriteArrayList<>();
 
   private final List<IntConsumer> splitListeners = new CopyOnWriteArrayList<>();
 
   /**
-   * A partition that has a leader exists, and so do all before it: this is how splits become known.
+   * Reports the partition count to the store. A partition with a leader exists, as do all before
+   * it; this is how splits become known.
    */
-  private final AtomicReference<IntConsumer> partitionsSeen = new AtomicReference<>(count -> {});
+  private final AtomicReference<IntConsumer> partitionCountListener =
+      new AtomicReference<>(count -> {});
 
-  /** Who is told that something may be new; nobody before the actor has started. */
-  private final AtomicReference<Runnable> wake = new AtomicReference<>(() -> {});
+  /** Notifies the gossip actor of a possible change. Does nothing before the actor has started. */
+  private final AtomicReference<Runnable> wakeGossipActor = new AtomicReference<>(() -> {});
 
   /** Written once, at the start. Only partitions from this number on were split off. */
   private volatile int initialPartitions = Integer.MAX_VALUE;
 
-  private PartitionLeaderRegistry(String self) {
-    this.self = self;
+  private PartitionLeaderRegistry(String selfName) {
+    this.selfName = selfName;
   }
 
-  /** The one of a node, by its own actor system or a member system. */
+  /** The node's registry, given its own actor system or a member system. */
   public static PartitionLeaderRegistry of(ClassicActorSystemProvider system) {
     return Id.INSTANCE.get(ClusterMembership.ownerOf(system));
   }
 
-  /** Starts to exchange what is known with the other nodes. */
+  /** Starts gossiping with the other nodes. */
   public void start(ActorSystem<?> system, Store store) {
     store.onSplit(parent -> splitListeners.forEach(listener -> listener.accept(parent)));
-    partitionsSeen.set(store::learnPartitions);
+    partitionCountListener.set(store::learnPartitions);
     setInitialPartitions(store.initialPartitions());
     ClusterMembership.of(system).runInEach(member -> startGossip(member, store));
   }
 
   private void startGossip(ActorSystem<?> member, Store store) {
-    var board =
+    var gossipActor =
         member.systemActorOf(
             LeaderGossipActor.create(this, () -> ofStore(store)),
             LeaderGossipActor.NAME,
             Props.empty());
-    wake.set(() -> board.tell(LeaderGossipActor.GossipSignal.LOOK));
-    wake.get().run();
+    wakeGossipActor.set(() -> gossipActor.tell(LeaderGossipActor.GossipSignal.LOOK));
+    wakeGossipActor.get().run();
   }
 
   void setInitialPartitions(int count) {
     initialPartitions = count;
   }
 
-  /** A listener for the store of this node, which passes on all it hears. */
+  /** Wraps a listener for this node's store, so that this registry learns of leader changes too. */
   public StoreListener listening(StoreListener next) {
     return new StoreListener() {
       @Override
       public void onLeader(int partition, long term) {
-        learn(new PartitionLeadership(partition, term, self));
-        wake.get().run();
+        learn(new PartitionLeadership(partition, term, selfName));
+        wakeGossipActor.get().run();
         next.onLeader(partition, term);
       }
 
       @Override
       public void onFollower(int partition, Optional<String> leader) {
-        wake.get().run();
+        wakeGossipActor.get().run();
         next.onFollower(partition, leader);
       }
 
@@ -119,14 +119,14 @@ public final class PartitionLeaderRegistry implements Extension {
     };
   }
 
-  /** The name of the node that leads a partition, or led it last. */
+  /** The name of a partition's current or last known leader. */
   public Optional<String> leader(int partition) {
-    return Optional.ofNullable(newest.get(partition)).map(PartitionLeadership::node);
+    return Optional.ofNullable(leaderships.get(partition)).map(PartitionLeadership::node);
   }
 
   /**
-   * The same; for a partition that was just split off and has had no leader, its parent's, which
-   * stands in the first election.
+   * The partition's leader. For a partition that was just split off and has had none, it is the
+   * parent's leader, which is a candidate in the first election.
    */
   Optional<String> likelyLeader(int partition) {
     Optional<String> known = leader(partition);
@@ -135,110 +135,115 @@ public final class PartitionLeaderRegistry implements Extension {
         : leader(new PartitionLayout(initialPartitions, partition + 1).parentOf(partition));
   }
 
-  /** All that is known. */
+  /** All known leaderships. */
   public Collection<PartitionLeadership> all() {
-    return List.copyOf(newest.values());
+    return List.copyOf(leaderships.values());
   }
 
-  /** Whether the lead of a partition has gone to another node a short while ago. */
+  /** Whether a partition's leader has changed within this time. */
   public boolean hasMovedWithin(int partition, Duration time) {
-    Long at = movedAt.get(partition);
+    Long at = leaderChangeNanos.get(partition);
     return at != null && System.nanoTime() - at < time.toNanos();
   }
 
   /** The name of this node. */
   String self() {
-    return self;
+    return selfName;
   }
 
-  /** Another node has told what it knows. */
+  /** Notes that gossip has arrived from a node. */
   void recordContact(String node) {
-    heardAt.put(node, System.nanoTime());
+    lastContactNanos.put(node, System.nanoTime());
   }
 
   /**
-   * Whether a node has been heard of since the lead of a partition went to another: one that has
-   * not may have died with it.
+   * Whether a node has been heard from since the partition's leader changed. If not, its failure
+   * may have caused the change.
    */
   boolean hasContactSinceLeaderChange(String node, int partition) {
-    if (node.equals(self)) {
+    if (node.equals(selfName)) {
       return true;
     }
-    Long heard = heardAt.get(node);
-    Long moved = movedAt.get(partition);
+    Long heard = lastContactNanos.get(node);
+    Long moved = leaderChangeNanos.get(partition);
     return heard != null && (moved == null || heard - moved >= 0);
   }
 
-  /** Is told of each lead that goes from one node to another; must be quick. */
+  /** Is notified of each leader change. Must be quick. */
   public interface LeaderChangeListener {
     /**
-     * A lead has moved.
+     * Called when a partition's leader has changed.
      *
-     * @param from the node that had it before
+     * @param from the previous leader
      */
     void moved(int partition, String from);
   }
 
   /** Adds a listener, and returns what removes it. */
   public Runnable onLeaderChange(LeaderChangeListener listener) {
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
+    leaderChangeListeners.add(listener);
+    return () -> leaderChangeListeners.remove(listener);
   }
 
-  /** Has somebody told from now on of each node that is no member any more; must be quick. */
+  /** Adds a listener for nodes that are removed from the cluster. It must be quick. */
   void onRemoval(Consumer<String> listener) {
-    removals.add(listener);
+    removalListeners.add(listener);
   }
 
-  /** Has somebody told from now on of each partition that has split; must be quick. */
+  /** Adds a listener for partitions that have split. It must be quick. */
   void onSplit(IntConsumer listener) {
     splitListeners.add(listener);
   }
 
-  /** A node is no member any more. */
+  /** Notifies the listeners that a node was removed. */
   void removed(String node) {
-    removals.forEach(listener -> listener.accept(node));
-  }
-
-  /** Takes note of what may be the moment's; whether it was new. */
-  boolean learn(PartitionLeadership heard) {
-    return learn(heard, false);
+    removalListeners.forEach(listener -> listener.accept(node));
   }
 
   /**
-   * Takes note; whether it was new.
-   *
-   * @param isSure whether of two nodes that are said to lead in one term it is this one: it said so
-   *     itself, or this node's store says so again and again. What was only caught in the middle of
-   *     an election is not said twice, and so does not stay.
+   * Records a leadership that may be a transient view during an election, and returns whether it
+   * was new.
    */
-  boolean learn(PartitionLeadership heard, boolean isSure) {
+  boolean learn(PartitionLeadership reported) {
+    return learn(reported, false);
+  }
+
+  /**
+   * Records a leadership, and returns whether it was new.
+   *
+   * @param isAuthoritative whether it overrides another leader of the same term: the node reported
+   *     it itself, or this node's store reports it repeatedly. A transient view during an election
+   *     is not reported twice, so it does not persist.
+   */
+  boolean learn(PartitionLeadership reported, boolean isAuthoritative) {
     AtomicReference<PartitionLeadership> before = new AtomicReference<>();
     PartitionLeadership now =
-        newest.compute(
-            heard.partition(),
+        leaderships.compute(
+            reported.partition(),
             (partition, known) -> {
               before.set(known);
-              return known == null || isNews(heard, known, isSure) ? heard : known;
+              return known == null || supersedes(reported, known, isAuthoritative)
+                  ? reported
+                  : known;
             });
-    partitionsSeen.get().accept(heard.partition() + 1);
+    partitionCountListener.get().accept(reported.partition() + 1);
     PartitionLeadership known = before.get();
     if (now.equals(known)) {
       return false;
     }
-    if (known != null && !known.node().equals(heard.node())) {
-      movedAt.put(heard.partition(), System.nanoTime());
-      listeners.forEach(listener -> listener.moved(heard.partition(), known.node()));
+    if (known != null && !known.node().equals(reported.node())) {
+      leaderChangeNanos.put(reported.partition(), System.nanoTime());
+      leaderChangeListeners.forEach(listener -> listener.moved(reported.partition(), known.node()));
     }
     return true;
   }
 
-  private static boolean isNews(
-      PartitionLeadership heard, PartitionLeadership known, boolean isSure) {
-    return heard.term() > known.term() || (isSure && heard.term() == known.term());
+  private static boolean supersedes(
+      PartitionLeadership reported, PartitionLeadership known, boolean isAuthoritative) {
+    return reported.term() > known.term() || (isAuthoritative && reported.term() == known.term());
   }
 
-  /** What the replicas of this node know, leaders' own word with them. */
+  /** The leaderships that this node's replicas know, including their own. */
   private static List<PartitionLeadership> ofStore(Store store) {
     return store.status().stream()
         .filter(status -> status.leader().isPresent())

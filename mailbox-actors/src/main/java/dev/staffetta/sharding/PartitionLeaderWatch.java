@@ -8,12 +8,14 @@ import java.time.Duration;
  */
 public interface PartitionLeaderWatch {
   /**
-   * Has {@code moved} run each time when another node leads; it must be quick.
+   * Runs a callback each time the leader changes. It must be quick.
    *
-   * @return what ends that
+   * @return removes the callback
    */
-  Runnable onLeaderChange(Runnable moved);
+  Runnable onLeaderChange(Runnable listener);
 
-  /** How long to wait for one answer before asking again: less than usual while a lead is new. */
+  /**
+   * How long to wait for a reply before retrying: shorter than usual just after a leader change.
+   */
   Duration attemptTimeout();
 }

@@ -24,41 +24,43 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
  * @param <M> the commands
  */
 final class PendingCommandTracker<M extends EntityMessage> {
-  private final Set<M> notSeen = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  private final Set<M> pendingCommands = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
 
   private PendingCommandTracker() {}
 
-  /** Makes an entity whose commands are not forgotten. */
+  /** Wraps an entity's behavior so that its pending commands are tracked. */
   static <M extends EntityMessage> Behavior<M> of(
       Class<M> type, Function<PendingCommandTracker<M>, Behavior<M>> entity) {
     return Behaviors.setup(
         context -> {
-          PendingCommandTracker<M> arrivals = new PendingCommandTracker<>();
-          return Behaviors.intercept(() -> arrivals.gate(type), entity.apply(arrivals));
+          PendingCommandTracker<M> tracker = new PendingCommandTracker<>();
+          return Behaviors.intercept(() -> tracker.interceptor(type), entity.apply(tracker));
         });
   }
 
-  /** The entity's command handler; each command counts as seen from then on. */
+  /**
+   * Wraps the entity's command handler, so that a command is no longer tracked once it is handled.
+   */
   <E, S> CommandHandler<M, E, S> seenBy(CommandHandler<M, E, S> handler) {
     return (state, command) -> {
-      if (notSeen.remove(command)) {
-        room.release(command);
+      if (pendingCommands.remove(command)) {
+        backlogLimiter.release(command);
       }
       return handler.apply(state, command);
     };
   }
 
-  private BehaviorInterceptor<M, M> gate(Class<M> type) {
+  private BehaviorInterceptor<M, M> interceptor(Class<M> type) {
     return new BehaviorInterceptor<>(type) {
       @Override
       public Behavior<M> aroundReceive(
           TypedActorContext<M> context, M command, ReceiveTarget<M> target) {
-        if (!(command instanceof EntityMessage.LocalOnly) && !notSeen.contains(command)) {
-          if (!room.tryAdmit(command)) {
+        if (!(command instanceof EntityMessage.LocalOnly) && !pendingCommands.contains(command)) {
+          if (!backlogLimiter.tryAdmit(command)) {
             return Behaviors.same();
           }
-          notSeen.add(command);
+          pendingCommands.add(command);
         }
         return target.apply(context, command);
       }
@@ -67,12 +69,12 @@ final class PendingCommandTracker<M extends EntityMessage> {
       public Behavior<M> aroundSignal(
           TypedActorContext<M> context, Signal signal, SignalTarget<M> target) {
         if (signal instanceof PostStop) {
-          notSeen.forEach(
+          pendingCommands.forEach(
               command ->
                   command.refuse(
                       Refusal.Code.UNAVAILABLE,
                       "the entity stopped before it read the command, try again"));
-          notSeen.clear();
+          pendingCommands.clear();
         }
         return target.apply(context, signal);
       }

@@ -15,10 +15,10 @@ public final class ResidentEntities {
 
   private final long budgetInBytes;
 
-  /** The least recently used first. Guarded by this, as is the next. */
+  /** The entities, least recently used first. This field and the next are guarded by this. */
   private final Map<ActorRef<?>, Resident<?>> residents = new LinkedHashMap<>(16, 0.75f, true);
 
-  private long bytes;
+  private long usedBytes;
 
   private record Resident<M>(ActorRef<M> entity, Footprint<M> footprint) {
     long bytes() {
@@ -31,9 +31,9 @@ public final class ResidentEntities {
   }
 
   /**
-   * What an entity holds in memory, and how to make it leave.
+   * An entity's memory use, and how to evict it.
    *
-   * @param stateBytes estimated
+   * @param stateBytes the estimated size of its state
    * @param idle the message of its idle timeout
    */
   public record Footprint<M>(long stateBytes, M idle) {}
@@ -42,21 +42,24 @@ public final class ResidentEntities {
     this.budgetInBytes = budgetInBytes;
   }
 
-  /** An entity has received a request. It is never evicted for its own size. */
+  /**
+   * Marks an entity as recently used, and evicts others if over budget. An entity is never evicted
+   * for its own size.
+   */
   public synchronized <M> void touch(ActorRef<M> entity, Footprint<M> footprint) {
     Resident<M> resident = new Resident<>(entity, footprint);
     Resident<?> before = residents.put(entity, resident);
-    bytes += resident.bytes() - (before == null ? 0 : before.bytes());
-    while (bytes > budgetInBytes && residents.size() > 1) {
+    usedBytes += resident.bytes() - (before == null ? 0 : before.bytes());
+    while (usedBytes > budgetInBytes && residents.size() > 1) {
       Resident<?> oldest = residents.values().iterator().next();
       remove(oldest.entity());
       oldest.evict();
     }
   }
 
-  /** An entity has stopped. */
+  /** Stops counting an entity. */
   public synchronized void remove(ActorRef<?> entity) {
-    Resident<?> gone = residents.remove(entity);
-    bytes -= gone == null ? 0 : gone.bytes();
+    Resident<?> removed = residents.remove(entity);
+    usedBytes -= removed == null ? 0 : removed.bytes();
   }
 }

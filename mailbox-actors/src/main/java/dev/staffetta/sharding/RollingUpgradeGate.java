@@ -21,18 +21,18 @@ import org.apache.pekko.util.Version;
  */
 public final class RollingUpgradeGate {
   /** Entity types that the previous release lacks. They run nowhere until their feature is open. */
-  private static final Map<String, Feature> NEW_ENTITIES = Map.of();
+  private static final Map<String, Feature> NEW_ENTITY_TYPES = Map.of();
 
   private final ClusterMembership membership;
-  private final Map<String, Feature> newEntities;
+  private final Map<String, Feature> newEntityTypes;
 
   public RollingUpgradeGate(ActorSystem<?> system) {
-    this(system, NEW_ENTITIES);
+    this(system, NEW_ENTITY_TYPES);
   }
 
-  RollingUpgradeGate(ActorSystem<?> system, Map<String, Feature> newEntities) {
+  RollingUpgradeGate(ActorSystem<?> system, Map<String, Feature> newEntityTypes) {
     membership = ClusterMembership.of(system);
-    this.newEntities = newEntities;
+    this.newEntityTypes = newEntityTypes;
   }
 
   /** Whether all nodes that are members now have the feature's level. */
@@ -48,8 +48,8 @@ public final class RollingUpgradeGate {
   }
 
   /**
-   * As {@link #isOpen}, for background work: a node that is not up yet may not know the other
-   * members.
+   * As {@link #isOpen}, but also requires this node to be up, because it may not know the other
+   * members before. For background work.
    */
   public boolean isOpenAndUp(Feature feature) {
     return Cluster.get(membership.current()).selfMember().status().equals(MemberStatus.up())
@@ -73,7 +73,7 @@ public final class RollingUpgradeGate {
 
   /** Whether there can be entities of this type now. */
   boolean hasEntities(String type) {
-    return !newEntities.containsKey(type) || isOpen(newEntities.get(type));
+    return !newEntityTypes.containsKey(type) || isOpen(newEntityTypes.get(type));
   }
 
   static <T> CompletionStage<T> refused() {

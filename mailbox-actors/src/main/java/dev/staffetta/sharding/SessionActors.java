@@ -19,61 +19,65 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Runs the actors that stand for a session towards an entity, such as a subscription or a lease.
+ * Runs the actors that represent a session towards an entity, such as a subscription or a lease.
  * Entities on other nodes send to them, so they run in the member system; the session outlives that
  * system, so each is started again in the next one. Thread-safe.
  */
 public final class SessionActors {
   private final ActorSystem<?> system;
   private final ClusterMembership membership;
-  private final Set<Handle> running = ConcurrentHashMap.newKeySet();
+  private final Set<Handle> openHandles = ConcurrentHashMap.newKeySet();
 
   public SessionActors(ActorSystem<?> system) {
     this.system = system;
     this.membership = ClusterMembership.of(system);
-    membership.onRejoin(() -> running.forEach(Handle::spawn));
+    membership.onRejoin(() -> openHandles.forEach(Handle::spawn));
   }
 
   /**
    * Starts an actor, which runs until it stops itself or is closed.
    *
-   * @param close the message on which it stops
-   * @param behavior is called for each member system, and must hold what the next start needs
+   * @param closeMessage the message on which it stops
+   * @param behavior called for each member system; must keep the state that the next start needs
    */
-  public Handle start(String kind, Object close, Function<Handle, Behavior<Object>> behavior) {
-    Handle handle = new Handle(kind, close, behavior);
-    running.add(handle);
+  public Handle start(
+      String namePrefix, Object closeMessage, Function<Handle, Behavior<Object>> behavior) {
+    Handle handle = new Handle(namePrefix, closeMessage, behavior);
+    openHandles.add(handle);
     handle.spawn();
     return handle;
   }
 
   /** The address of an actor in whichever member system it runs. */
   public final class Handle {
-    private final String kind;
-    private final Object close;
+    private final String namePrefix;
+    private final Object closeMessage;
     private final Function<Handle, Behavior<Object>> behavior;
 
-    // Guarded by this.
+    // This field and the next are guarded by this.
     private Optional<ActorSystem<?>> spawnedIn = Optional.empty();
     private Optional<ActorRef<Object>> actor = Optional.empty();
 
-    private Handle(String kind, Object close, Function<Handle, Behavior<Object>> behavior) {
-      this.kind = kind;
-      this.close = close;
+    private Handle(
+        String namePrefix, Object closeMessage, Function<Handle, Behavior<Object>> behavior) {
+      this.namePrefix = namePrefix;
+      this.closeMessage = closeMessage;
       this.behavior = behavior;
     }
 
-    /** The message is lost while the node is outside the cluster. */
+    /** Sends a message to the actor. It is lost while the node is outside the cluster. */
     public synchronized void tell(Object message) {
       actor.ifPresent(ref -> ref.tell(message));
     }
 
     public synchronized void close() {
-      running.remove(this);
-      tell(close);
+      openHandles.remove(this);
+      tell(closeMessage);
     }
 
-    /** Refuses the result and closes the actor after the timeout, also if it is not running. */
+    /**
+     * Fails the result and closes the actor after the timeout, even if the actor is not running.
+     */
     public void expect(CompletableFuture<?> result, Duration timeout, String refusal) {
       Cancellable timer =
           system
@@ -92,8 +96,9 @@ public final class SessionActors {
 
     private synchronized void spawn() {
       ActorSystem<?> member = membership.current();
-      // By identity: actor systems of one name are equal.
-      if (!running.contains(this) || spawnedIn.filter(earlier -> earlier == member).isPresent()) {
+      // Compare by identity, because actor systems with the same name are equal.
+      if (!openHandles.contains(this)
+          || spawnedIn.filter(earlier -> earlier == member).isPresent()) {
         return;
       }
       spawnedIn = Optional.of(member);
@@ -102,14 +107,14 @@ public final class SessionActors {
             Optional.of(
                 member.systemActorOf(
                     Behaviors.intercept(StopDetector::new, behavior.apply(this)),
-                    kind + "-" + UUID.randomUUID(),
+                    namePrefix + "-" + UUID.randomUUID(),
                     Props.empty()));
       } catch (IllegalStateException terminating) {
         actor = Optional.empty();
       }
     }
 
-    /** Tells an actor that ends by itself from one that ends with its system. */
+    /** Distinguishes an actor that stops by itself from one that stops with its system. */
     private final class StopDetector extends BehaviorInterceptor<Object, Object> {
       StopDetector() {
         super(Object.class);
@@ -120,7 +125,7 @@ public final class SessionActors {
           TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         Behavior<Object> next = target.apply(context, message);
         if (!Behavior.isAlive(next)) {
-          running.remove(Handle.this);
+          openHandles.remove(Handle.this);
         }
         return next;
       }

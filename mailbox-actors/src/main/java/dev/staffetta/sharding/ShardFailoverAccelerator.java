@@ -20,21 +20,26 @@ import org.slf4j.LoggerFactory;
 final class ShardFailoverAccelerator {
   private static final Logger log = LoggerFactory.getLogger(ShardFailoverAccelerator.class);
 
-  /** After the removal; what has to be waited for takes some tens of milliseconds, or more. */
-  private static final long[] AT_MILLIS = {20, 50, 90, 140, 200, 280, 380, 500};
+  /**
+   * When to send the messages, in milliseconds after the removal. Pekko is ready for them after
+   * some tens of milliseconds, or more.
+   */
+  private static final long[] SEND_DELAYS_MILLIS = {20, 50, 90, 140, 200, 280, 380, 500};
 
-  private static final String COORDINATORS = "/system/sharding/*Coordinator/singleton/coordinator";
+  private static final String COORDINATOR_PATHS =
+      "/system/sharding/*Coordinator/singleton/coordinator";
 
-  /** To a region: ask again for all that waits. */
-  static final Optional<Object> ASK_AGAIN = word("ShardRegion$Retry$");
+  /** Makes a shard region retry all its pending requests. */
+  static final Optional<Object> ASK_AGAIN = internalMessage("ShardRegion$Retry$");
 
-  /** To a coordinator that knows where shards were: begin to answer. */
-  static final Optional<Object> BEGIN = word("ShardCoordinator$Internal$StateInitialized$");
+  /** Makes a coordinator that has recovered its state begin to answer. */
+  static final Optional<Object> BEGIN =
+      internalMessage("ShardCoordinator$Internal$StateInitialized$");
 
   private ShardFailoverAccelerator() {}
 
-  /** They are not for other programs, so the compiler does not know them. */
-  private static Optional<Object> word(String name) {
+  /** Loads one of Pekko's internal messages by reflection, because they are not public API. */
+  private static Optional<Object> internalMessage(String name) {
     try {
       return Optional.of(
           Class.forName("org.apache.pekko.cluster.sharding." + name).getField("MODULE$").get(null));
@@ -44,16 +49,17 @@ final class ShardFailoverAccelerator {
     }
   }
 
-  /** A node was removed just now. */
+  /** Speeds up the failover after a node was just removed. */
   static void begin(ActorSystem system) {
-    for (long millis : AT_MILLIS) {
+    for (long millis : SEND_DELAYS_MILLIS) {
       CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
-          .execute(() -> hurry(system));
+          .execute(() -> sendRetries(system));
     }
   }
 
-  private static void hurry(ActorSystem system) {
-    BEGIN.ifPresent(begin -> system.actorSelection(COORDINATORS).tell(begin, ActorRef.noSender()));
+  private static void sendRetries(ActorSystem system) {
+    BEGIN.ifPresent(
+        begin -> system.actorSelection(COORDINATOR_PATHS).tell(begin, ActorRef.noSender()));
     ClusterSharding sharding = ClusterSharding.get(system);
     ASK_AGAIN.ifPresent(
         again ->

@@ -8,10 +8,13 @@ import dev.staffetta.journal.SpaceFreeingEvent;
  * @param <S> the entity's state
  */
 public interface StateChange<S> extends SpaceFreeingEvent {
-  /** The state after this. */
+  /** Returns the state after this change. */
   S applyTo(S state);
 
-  /** Removals are written when the disk is nearly full too. */
+  /**
+   * False by default. Removals override this, so that they are written even when the disk is nearly
+   * full.
+   */
   @Override
   default boolean freesSpace() {
     return false;

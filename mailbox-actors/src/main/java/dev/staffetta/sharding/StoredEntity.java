@@ -27,156 +27,157 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * nothing, are answered once the state is confirmed to be current. A crash leaves only the changes
  * of complete writes; waiting callers are told to retry.
  *
- * <p>A concrete entity supplies its state, its changes, its messages, and what follows from them.
+ * <p>A concrete entity supplies its state, its events, its messages, and their side effects.
  *
- * @param <M> what it is told
- * @param <C> what is written of it
+ * @param <M> its message type
+ * @param <C> its persisted events
  * @param <S> its state
- * @param <X> what its decisions and answers depend on beside the state
+ * @param <X> the inputs to its decisions and answers other than the state
  */
 public abstract class StoredEntity<M extends EntityMessage, C extends StateChange<S>, S, X>
     extends EventSourcedBehavior<M, C, S> {
   private static final int BATCH_BYTES = 256 * 1024;
 
-  private final StartContext<M> start;
-  private final EntityHost<M> place;
-  private final InternalMessages<M> own;
+  private final StartContext<M> startContext;
+  private final EntityHost<M> host;
+  private final InternalMessages<M> internalMessages;
   private final int snapshotEvery;
 
-  // What follows is this incarnation's alone and is used on the actor's thread only.
+  // The following fields are not persisted, and are used only on the actor's thread.
 
-  private final ConsistentReadQueue<StateQuery<S, X, ?>> questions;
-  private final Queue<EntityCommand<S, C, X, ?>> gathered = new ArrayDeque<>();
-  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
-  private Optional<CommandBatch<S, C, X>> writing = Optional.empty();
-  private boolean isFlushDue;
+  private final ConsistentReadQueue<StateQuery<S, X, ?>> readQueue;
+  private final Queue<EntityCommand<S, C, X, ?>> pendingCommands = new ArrayDeque<>();
+  private final EntityBacklogLimiter backlogLimiter = new EntityBacklogLimiter();
+  private Optional<CommandBatch<S, C, X>> batchInFlight = Optional.empty();
+  private boolean isFlushScheduled;
 
-  /** What an entity's actor begins with. */
+  /** What an entity's constructor needs from its actor. */
   public record StartContext<M extends EntityMessage>(
       PendingCommandTracker<M> arrivals, ActorContext<M> context, TimerScheduler<M> timers) {}
 
   /**
-   * What an entity tells itself, among the messages of its kind.
+   * The messages, of the entity's own type, that this base class sends to the actor.
    *
-   * @param storeSaid what the store has, see {@link StoreCheckResult}
-   * @param flush write what has gathered
-   * @param stop leave; its shard says so too
+   * @param storeSaid wraps the result of a store check, see {@link StoreCheckResult}
+   * @param flush triggers the write of the pending commands
+   * @param stop stops the entity; its shard sends it too
    */
   public record InternalMessages<M>(Function<OptionalLong, M> storeSaid, M flush, M stop) {}
 
-  /** What the store has of the entity, read after it was sure that its node leads. */
+  /** The entity's position in the store, read after the node's leadership was confirmed. */
   public interface StoreCheckResult extends EntityMessage.LocalOnly {
-    /** Of the last change; empty: nobody can say. */
+    /** The sequence number of the last event; empty if unknown. */
     OptionalLong sequenceNumber();
   }
 
-  /** An entity's actor. */
+  /** Creates the behavior of an entity. */
   public static <M extends EntityMessage> Behavior<M> start(
       Class<M> type, Function<StartContext<M>, Behavior<M>> entity) {
     return PendingCommandTracker.of(
         type,
-        arrivals ->
+        tracker ->
             Behaviors.setup(
                 context ->
                     Behaviors.withTimers(
-                        timers -> entity.apply(new StartContext<>(arrivals, context, timers)))));
+                        timers -> entity.apply(new StartContext<>(tracker, context, timers)))));
   }
 
   /**
-   * An entity.
+   * Creates an entity.
    *
-   * @param persistenceId what its changes are filed under
-   * @param snapshotEvery so many changes
+   * @param persistenceId the id under which its events are stored
+   * @param snapshotEvery the number of events between two snapshots
    */
   protected StoredEntity(
       String persistenceId,
-      StartContext<M> start,
-      EntityHost<M> place,
-      InternalMessages<M> own,
+      StartContext<M> startContext,
+      EntityHost<M> host,
+      InternalMessages<M> internalMessages,
       int snapshotEvery) {
     super(PersistenceId.ofUniqueId(persistenceId));
-    this.start = start;
-    this.place = place;
-    this.own = own;
+    this.startContext = startContext;
+    this.host = host;
+    this.internalMessages = internalMessages;
     this.snapshotEvery = snapshotEvery;
-    this.questions = new ConsistentReadQueue<>(start.context(), place, own.storeSaid());
+    this.readQueue =
+        new ConsistentReadQueue<>(startContext.context(), host, internalMessages.storeSaid());
   }
 
   /**
-   * What decisions and answers depend on now.
+   * The current inputs to decisions and answers.
    *
-   * @param lastChange sequence number of the entity's last change; 0: it has none
+   * @param lastChange the sequence number of the entity's last event; 0 if none
    */
   protected abstract X decisionContext(long lastChange);
 
-  /** Does what one of its own messages is for. */
+  /** Handles a message that is neither a command, a query nor an internal message. */
   protected abstract Effect<C, S> onOther(S state, M message);
 
-  /** Empty for an entity whose type bounds its number in another way. */
+  /** The entity's memory use; empty if its type limits the number of entities in another way. */
   protected Optional<ResidentEntities.Footprint<M>> footprint(S state) {
     return Optional.empty();
   }
 
-  /** A write gets no further command once it weighs so much. */
+  /** The size at which a batch takes no further commands. */
   protected int batchBytes() {
     return BATCH_BYTES;
   }
 
-  /** Decides a command; an entity may note what else follows from it, or have it wait. */
+  /** Decides a command. An entity may override this to add side effects or to defer the command. */
   protected void decide(CommandBatch<S, C, X> batch, EntityCommand<S, C, X, ?> command) {
     batch.take(command);
   }
 
-  /** The state after a change that was decided; an entity may note whom it will tell of it. */
+  /** Applies a newly decided event. An entity may override this to collect notifications. */
   protected S changed(S before, C change) {
     return change.applyTo(before);
   }
 
-  /** The state is there, from before: what it says is unfinished may go on. */
+  /** Called after recovery, to resume unfinished work. */
   protected void recovered(S state) {}
 
-  /** Something was written; then those are answered who asked for it. */
+  /** Called after a batch is persisted, before its replies are sent. */
   protected void written(S state) {}
 
-  /** Questions were answered, and the state is the current one. */
+  /** Called after the state was confirmed to be current and the waiting queries were answered. */
   protected void confirmed(S state) {}
 
-  /** The actor ends: whoever waits for more than a write or an answer is to be told. */
+  /** Called when the actor stops, to fail callers that wait for more than a write or a query. */
   protected void ended() {}
 
   @Override
   public final CommandHandler<M, C, S> commandHandler() {
-    return start.arrivals().seenBy(this::onMessage);
+    return startContext.arrivals().seenBy(this::onMessage);
   }
 
-  @SuppressWarnings("unchecked") // Its messages are about its own state.
+  @SuppressWarnings("unchecked") // An entity's commands and queries are typed for its own state.
   private Effect<C, S> onMessage(S state, M message) {
     if (message instanceof EntityRequest<?>) {
-      footprint(state).ifPresent(size -> place.touch(start.context().getSelf(), size));
+      footprint(state).ifPresent(size -> host.touch(startContext.context().getSelf(), size));
     }
     if (message instanceof EntityCommand<?, ?, ?, ?> command) {
       enqueue((EntityCommand<S, C, X, ?>) command);
       return Effect().none();
-    } else if (message instanceof StateQuery<?, ?, ?> question) {
-      questions.add((StateQuery<S, X, ?>) question);
+    } else if (message instanceof StateQuery<?, ?, ?> query) {
+      readQueue.add((StateQuery<S, X, ?>) query);
       return Effect().none();
-    } else if (message instanceof StoreCheckResult said) {
-      onStoreSaid(state, said);
+    } else if (message instanceof StoreCheckResult result) {
+      onStoreChecked(state, result);
       return Effect().none();
-    } else if (message.equals(own.flush())) {
+    } else if (message.equals(internalMessages.flush())) {
       return flush(state);
     }
-    return message.equals(own.stop()) ? Effect().stop() : onOther(state, message);
+    return message.equals(internalMessages.stop()) ? Effect().stop() : onOther(state, message);
   }
 
   /**
-   * What is about to be written was applied when it was decided. Pekko does so once more, and looks
-   * only at the state after all of it.
+   * The events being persisted were already applied when they were decided, so this returns the
+   * batch's state. Pekko uses only the state after the last of them.
    */
   @Override
   public final EventHandler<S, C> eventHandler() {
     return (state, change) ->
-        writing.map(CommandBatch::state).orElseGet(() -> change.applyTo(state));
+        batchInFlight.map(CommandBatch::state).orElseGet(() -> change.applyTo(state));
   }
 
   @Override
@@ -192,68 +193,71 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
         .build();
   }
 
-  // Commands: gather, decide, write, answer.
+  // Commands: batch, decide, persist, reply.
 
-  /** Has a command decided and written with the next ones, if there is room for it. */
+  /** Queues a command for the next batch, if the backlog limiter admits it. */
   protected final void enqueue(EntityCommand<S, C, X, ?> command) {
-    if (room.tryAdmit(command)) {
-      gathered.add(command);
+    if (backlogLimiter.tryAdmit(command)) {
+      pendingCommands.add(command);
       flushSoon();
     }
   }
 
-  /** Behind all commands that have come meanwhile, so that they are gathered first. */
+  /**
+   * Schedules a flush behind the commands already in the actor's mailbox, so that they join the
+   * batch.
+   */
   private void flushSoon() {
-    if (!isFlushDue) {
-      isFlushDue = true;
-      start.context().getSelf().tell(own.flush());
+    if (!isFlushScheduled) {
+      isFlushScheduled = true;
+      startContext.context().getSelf().tell(internalMessages.flush());
     }
   }
 
   private Effect<C, S> flush(S state) {
-    isFlushDue = false;
+    isFlushScheduled = false;
     CommandBatch<S, C, X> batch =
         new CommandBatch<>(
             state,
-            decisionContext(lastSequenceNumber(start.context())),
-            place::hasRoom,
+            decisionContext(lastSequenceNumber(startContext.context())),
+            host::hasRoom,
             this::changed);
-    while (!gathered.isEmpty()
+    while (!pendingCommands.isEmpty()
         && batch.weightInBytes() < batchBytes()
-        && (batch.changes().isEmpty() || !gathered.peek().beginsWrite())) {
-      EntityCommand<S, C, X, ?> next = gathered.poll();
-      room.release(next);
+        && (batch.changes().isEmpty() || !pendingCommands.peek().beginsWrite())) {
+      EntityCommand<S, C, X, ?> next = pendingCommands.poll();
+      backlogLimiter.release(next);
       decide(batch, next);
     }
-    if (!gathered.isEmpty()) {
+    if (!pendingCommands.isEmpty()) {
       flushSoon();
     }
     if (batch.changes().isEmpty()) {
       if (!batch.commands().isEmpty()) {
-        questions.add(batch);
+        readQueue.add(batch);
       }
       return Effect().none();
     }
-    writing = Optional.of(batch);
+    batchInFlight = Optional.of(batch);
     return Effect()
         .persist(batch.changes())
         .thenRun(
             after -> {
-              writing = Optional.empty();
+              batchInFlight = Optional.empty();
               written(after);
               batch.answer();
             });
   }
 
-  // Questions: nothing is told that may be old.
+  // Answers the waiting queries if the state is current, and otherwise passivates the stale entity.
 
-  private void onStoreSaid(S state, StoreCheckResult said) {
-    long lastChange = lastSequenceNumber(start.context());
+  private void onStoreChecked(S state, StoreCheckResult result) {
+    long lastChange = lastSequenceNumber(startContext.context());
     boolean isCurrent =
-        questions.onStoreChecked(
-            said.sequenceNumber(),
+        readQueue.onStoreChecked(
+            result.sequenceNumber(),
             lastChange,
-            question -> answer(question, state, decisionContext(lastChange)));
+            query -> answer(query, state, decisionContext(lastChange)));
     if (isCurrent) {
       confirmed(state);
     } else {
@@ -261,37 +265,38 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     }
   }
 
-  /** Answers a question; an entity may note what else follows from it, or have it wait. */
-  protected <R> void answer(StateQuery<S, X, R> question, S state, X context) {
+  /** Answers a query. An entity may override this to add side effects or to defer the query. */
+  protected <R> void answer(StateQuery<S, X, R> query, S state, X context) {
     try {
-      R answer = question.answer(state, context);
-      question
+      R answer = query.answer(state, context);
+      query
           .chunked(answer, state)
           .ifPresentOrElse(
-              parcel -> ChunkedReplySender.answer(start.context(), question.replyTo(), parcel),
-              () -> question.replyTo().tell(EntityReply.done(answer)));
+              chunkedReply ->
+                  ChunkedReplySender.answer(startContext.context(), query.replyTo(), chunkedReply),
+              () -> query.replyTo().tell(EntityReply.done(answer)));
     } catch (Refusal refusal) {
-      question.refuse(refusal.code(), refusal.getMessage());
+      query.refuse(refusal.code(), refusal.getMessage());
     }
   }
 
-  // Its end.
+  // Stopping.
 
-  /** Whether nobody waits for it. */
+  /** Whether no command or query is waiting. */
   protected final boolean isIdle() {
-    return gathered.isEmpty() && questions.isEmpty();
+    return pendingCommands.isEmpty() && readQueue.isEmpty();
   }
 
-  /** Asks its shard to let it go, losing no message. */
+  /** Asks the shard to passivate this entity, without losing messages. */
   protected final void requestPassivation() {
-    place.passivate(start.context().getSelf());
+    host.passivate(startContext.context().getSelf());
   }
 
   private void refuseAll() {
-    writing.ifPresent(CommandBatch::refuse);
-    gathered.forEach(CommandBatch::refuse);
-    questions.refuseAll();
-    place.release(start.context().getSelf());
+    batchInFlight.ifPresent(CommandBatch::refuse);
+    pendingCommands.forEach(CommandBatch::refuse);
+    readQueue.refuseAll();
+    host.release(startContext.context().getSelf());
     ended();
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 /** A list of names as a {@link ChunkedReply}. */
 @JsonTypeName("TextParcel")
 public record TextChunkedReply(List<String> value) implements ChunkedReply<List<String>> {
-  /** Names of at most 320 characters fit {@link ChunkedReply#CHUNK_BYTES} many times. */
+  /** With names of at most 320 characters, this many fit into {@link ChunkedReply#CHUNK_BYTES}. */
   private static final int ITEMS_PER_CHUNK = 500;
 
   public TextChunkedReply {
@@ -30,7 +30,7 @@ public record TextChunkedReply(List<String> value) implements ChunkedReply<List<
     return new TextChunk(value.subList(first, Math.min(first + ITEMS_PER_CHUNK, value.size())));
   }
 
-  /** A stretch of the list. */
+  /** One chunk of the list. */
   @JsonTypeName("TextParcel.Texts")
   record TextChunk(List<String> texts) implements EntityMessage {
     TextChunk {
@@ -38,7 +38,7 @@ public record TextChunkedReply(List<String> value) implements ChunkedReply<List<
     }
   }
 
-  /** The whole list comes of its parts. */
+  /** Reassembles the list from its chunks. */
   @JsonTypeName("TextParcel.TextLabel")
   record TextHeader() implements Header<List<String>> {
     @Override

@@ -19,41 +19,44 @@ public abstract class ValueCodecs extends SimpleModule {
 
   protected ValueCodecs() {}
 
-  /** Says how a type's values are written and read; of an interface, those of all its classes. */
+  /**
+   * Registers the encoder and decoder of a type. For an interface, they apply to all its
+   * implementations.
+   */
   protected final <T> void registerCodec(
-      Class<T> type, Function<T, byte[]> write, Function<byte[], T> read) {
-    addSerializer(type, new Writer<>(type, write));
-    addDeserializer(type, new Reader<>(type, read));
+      Class<T> type, Function<T, byte[]> encoder, Function<byte[], T> decoder) {
+    addSerializer(type, new Writer<>(type, encoder));
+    addDeserializer(type, new Reader<>(type, decoder));
   }
 
   private static final class Writer<T> extends StdScalarSerializer<T> {
     private static final long serialVersionUID = 1;
-    private final transient Function<T, byte[]> write;
+    private final transient Function<T, byte[]> encoder;
 
-    Writer(Class<T> type, Function<T, byte[]> write) {
+    Writer(Class<T> type, Function<T, byte[]> encoder) {
       super(type);
-      this.write = write;
+      this.encoder = encoder;
     }
 
     @Override
     public void serialize(T value, JsonGenerator to, SerializerProvider provider)
         throws IOException {
-      to.writeBinary(write.apply(value));
+      to.writeBinary(encoder.apply(value));
     }
   }
 
   private static final class Reader<T> extends StdScalarDeserializer<T> {
     private static final long serialVersionUID = 1;
-    private final transient Function<byte[], T> read;
+    private final transient Function<byte[], T> decoder;
 
-    Reader(Class<T> type, Function<byte[], T> read) {
+    Reader(Class<T> type, Function<byte[], T> decoder) {
       super(type);
-      this.read = read;
+      this.decoder = decoder;
     }
 
     @Override
     public T deserialize(JsonParser from, DeserializationContext context) throws IOException {
-      return read.apply(from.getBinaryValue());
+      return decoder.apply(from.getBinaryValue());
     }
   }
 }

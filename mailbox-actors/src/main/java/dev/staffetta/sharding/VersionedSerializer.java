@@ -21,7 +21,9 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
   private final Map<String, VersionedCodec<?, ?>> byManifest = new LinkedHashMap<>();
 
   /**
-   * @param identifier written beside the bytes: never to be changed
+   * Creates a serializer.
+   *
+   * @param identifier stored with the bytes, so it must never change
    */
   protected VersionedSerializer(int identifier) {
     this.identifier = identifier;
@@ -41,21 +43,21 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
     }
   }
 
-  /** Adds a form; of two for one class the later is written. */
+  /** Registers a format. Of two formats for one class, the later one is used for writing. */
   protected final <T, P extends MessageLite> void registerCodec(
       String manifest, Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
     registerCodec(manifest, type, write, bytes -> read.apply(parser.parseFrom(bytes)));
   }
 
-  /** The same for a form that is not read by its generated parser. */
+  /** Registers a format that has its own decoder instead of the generated parser. */
   protected final <T, P extends MessageLite> void registerCodec(
       String manifest, Class<T> type, Function<T, P> write, Decoder<T> read) {
-    VersionedCodec<T, P> form = new VersionedCodec<>(manifest, type, write, read);
-    byClass.put(type, form);
-    byManifest.put(manifest, form);
+    VersionedCodec<T, P> codec = new VersionedCodec<>(manifest, type, write, read);
+    byClass.put(type, codec);
+    byManifest.put(manifest, codec);
   }
 
-  /** All that it reads. */
+  /** The manifests of all readable formats. */
   final Set<String> manifests() {
     return Set.copyOf(byManifest.keySet());
   }
@@ -67,34 +69,34 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
 
   @Override
   public final String manifest(Object value) {
-    return registerCodec(value).manifest();
+    return codecFor(value).manifest();
   }
 
   @Override
   public final byte[] toBinary(Object value) {
-    return registerCodec(value).bytes(value);
+    return codecFor(value).bytes(value);
   }
 
   @Override
   public final Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    VersionedCodec<?, ?> form = byManifest.get(manifest);
-    if (form == null) {
+    VersionedCodec<?, ?> codec = byManifest.get(manifest);
+    if (codec == null) {
       throw new NotSerializableException(
           "'" + manifest + "' is not of this version, which knows " + byManifest.keySet());
     }
     try {
-      return form.read().decode(bytes);
+      return codec.read().decode(bytes);
     } catch (IOException e) {
       throw new IllegalArgumentException("the bytes of '" + manifest + "' are damaged", e);
     }
   }
 
-  private VersionedCodec<?, ?> registerCodec(Object value) {
-    VersionedCodec<?, ?> form = byClass.get(value.getClass());
-    if (form == null) {
+  private VersionedCodec<?, ?> codecFor(Object value) {
+    VersionedCodec<?, ?> codec = byClass.get(value.getClass());
+    if (codec == null) {
       throw new IllegalArgumentException(
           getClass().getSimpleName() + " does not write " + value.getClass());
     }
-    return form;
+    return codec;
   }
 }
