@@ -15,13 +15,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Decides which stored grants are in force. What it reads is at most two seconds old, and it keeps
- * an answer for one more. Thread-safe.
+ * Decides which stored grants are in force. What it reads is at most two seconds old, and it caches
+ * a result for one more second. Thread-safe.
  */
 final class AccessResolver {
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
-  /** An answer weighs one, and one more for each of its folders. */
+  /** The cache's capacity. A result weighs one, plus one for each of its folders. */
   private static final int MAX_WEIGHT = 200_000;
 
   private record Pair(AccountId owner, AccountId user) {}
@@ -33,19 +33,20 @@ final class AccessResolver {
 
   private final SharingNoteStore notes;
   private final Principals principals;
-  private final ChangeFeed changes;
-  private final Cache<Pair, Answer> answers =
+  private final ChangeFeed changeFeed;
+  private final Cache<Pair, Answer> accessCache =
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_WEIGHT)
           .<Pair, Answer>weigher(
-              (pair, answer) -> 1 + answer.access().map(it -> it.folders().size()).orElse(0))
+              (pair, answer) ->
+                  1 + answer.access().map(granted -> granted.folders().size()).orElse(0))
           .expireAfterWrite(MAX_AGE)
           .build();
 
-  AccessResolver(SharingNoteStore notes, Principals principals, ChangeFeed changes) {
+  AccessResolver(SharingNoteStore notes, Principals principals, ChangeFeed changeFeed) {
     this.notes = notes;
     this.principals = principals;
-    this.changes = changes;
+    this.changeFeed = changeFeed;
   }
 
   /** See {@link dev.staffetta.ports.Sharing#access}. */
@@ -67,7 +68,7 @@ final class AccessResolver {
   CompletionStage<List<Access>> grantsTo(AccountId user) {
     return notes
         .cached(user)
-        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> inForceOrNot(owner, user)))
+        .thenCompose(note -> Stages.mapInBatches(note.owners(), owner -> storedAccess(owner, user)))
         .thenApply(all -> sorted(all, Access::owner));
   }
 
@@ -76,25 +77,25 @@ final class AccessResolver {
     return notes
         .cached(owner)
         .thenCompose(
-            note -> Stages.mapInBatches(note.grantees(), user -> inForceOrNot(owner, user)))
+            note -> Stages.mapInBatches(note.grantees(), user -> storedAccess(owner, user)))
         .thenApply(all -> sorted(all, Access::user));
   }
 
   private CompletionStage<Optional<Access>> inForce(AccountId owner, AccountId user) {
     Pair pair = new Pair(owner, user);
     long now = System.nanoTime();
-    Answer known = answers.getIfPresent(pair);
-    if (known != null
-        && now - known.askedNanos() < MAX_AGE.toNanos()
-        && !changes.hasChangedSince(owner, known.askedNanos())
-        && !changes.hasChangedSince(user, known.askedNanos())) {
-      return CompletableFuture.completedStage(known.access());
+    Answer cached = accessCache.getIfPresent(pair);
+    if (cached != null
+        && now - cached.askedNanos() < MAX_AGE.toNanos()
+        && !changeFeed.hasChangedSince(owner, cached.askedNanos())
+        && !changeFeed.hasChangedSince(user, cached.askedNanos())) {
+      return CompletableFuture.completedStage(cached.access());
     }
     return stored(owner, user)
         .thenCompose(
             found ->
                 found
-                    .map(this::despiteSuspensions)
+                    .map(this::applySuspensions)
                     .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())))
         .thenCompose(
             access ->
@@ -105,14 +106,14 @@ final class AccessResolver {
                         .thenApply(isAllowed -> access.filter(any -> isAllowed)))
         .thenApply(
             access -> {
-              // Only owners with a grant are kept, since a client can name any number of others.
-              access.ifPresent(any -> answers.put(pair, new Answer(access, now)));
+              // Only owners with a grant are cached, since a client can name any number of others.
+              access.ifPresent(any -> accessCache.put(pair, new Answer(access, now)));
               return access;
             });
   }
 
-  /** A suspended domain's mail is closed to everyone. */
-  private CompletionStage<Optional<Access>> despiteSuspensions(Grant grant) {
+  /** The access that remains under suspensions. A suspended domain's mail is closed to everyone. */
+  private CompletionStage<Optional<Access>> applySuspensions(Grant grant) {
     if (grant.isUserSuspended() || !grant.isOwnerSuspended()) {
       return CompletableFuture.completedStage(
           Optional.of(grant.access()).filter(any -> !grant.isUserSuspended()));
@@ -125,11 +126,14 @@ final class AccessResolver {
                     .filter(rest -> !isClosed && !rest.isEmpty()));
   }
 
-  private CompletionStage<Optional<Access>> inForceOrNot(AccountId owner, AccountId user) {
+  private CompletionStage<Optional<Access>> storedAccess(AccountId owner, AccountId user) {
     return stored(owner, user).thenApply(found -> found.map(Grant::access));
   }
 
-  /** An account that is not in the user's index is not looked at, so nothing tells of it. */
+  /**
+   * The stored grant. An owner that is not in the user's index is not looked at, so nothing reveals
+   * whether it exists.
+   */
   private CompletionStage<Optional<Grant>> stored(AccountId owner, AccountId user) {
     return notes
         .cached(user)

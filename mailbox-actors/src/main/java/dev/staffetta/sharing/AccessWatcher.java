@@ -20,26 +20,29 @@ import org.slf4j.LoggerFactory;
  */
 final class AccessWatcher {
   private static final Logger log = LoggerFactory.getLogger(AccessWatcher.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final AccessResolver resolver;
   private final SharingNoteStore notes;
   private final Map<AccountId, Watch> watches = new ConcurrentHashMap<>();
-  private final Set<Watch> polled = ConcurrentHashMap.newKeySet();
+  private final Set<Watch> polledWatches = ConcurrentHashMap.newKeySet();
 
   AccessWatcher(AccessResolver resolver, SharingNoteStore notes) {
     this.resolver = resolver;
     this.notes = notes;
   }
 
-  void start(ActorSystem<?> system, ChangeFeed changes) {
-    changes.listen(
+  void start(ActorSystem<?> system, ChangeFeed changeFeed) {
+    changeFeed.listen(
         account -> Optional.ofNullable(watches.get(account)).ifPresent(Watch::announced));
     ClusterMembership.of(system).onRejoin(() -> watches.values().forEach(this::pollIfShared));
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            INTERVAL, INTERVAL, () -> polled.forEach(Watch::poll), system.executionContext());
+            POLL_INTERVAL,
+            POLL_INTERVAL,
+            () -> polledWatches.forEach(Watch::poll),
+            system.executionContext());
   }
 
   /** See {@link dev.staffetta.ports.Sharing#subscribe}. */
@@ -69,7 +72,7 @@ final class AccessWatcher {
         .whenComplete(
             (note, failure) -> {
               if (failure != null || note.exists()) {
-                polled.add(watch);
+                polledWatches.add(watch);
               }
             });
   }
@@ -79,8 +82,11 @@ final class AccessWatcher {
     private final AccountId user;
     private final Map<Object, Runnable> listeners = new ConcurrentHashMap<>();
 
-    /** Empty at first, since a subscriber may have seen something else. Guarded by this. */
-    private Optional<List<Seen>> last = Optional.empty();
+    /**
+     * The access at the last poll. Empty at first, since a subscriber may have seen something else.
+     * Guarded by this.
+     */
+    private Optional<List<Seen>> lastSeen = Optional.empty();
 
     private boolean isPolling;
 
@@ -90,16 +96,17 @@ final class AccessWatcher {
 
     void announced() {
       synchronized (this) {
-        // Subscribers now read an access that may come and go between two polls.
-        last = Optional.empty();
+        // Subscribers now read an access that may change back before the next poll, so that poll
+        // must notify them again.
+        lastSeen = Optional.empty();
       }
-      polled.add(this);
+      polledWatches.add(this);
       callListeners();
     }
 
     void poll() {
       if (listeners.isEmpty()) {
-        polled.remove(this);
+        polledWatches.remove(this);
       } else if (begin()) {
         resolver
             .sharedWith(user)
@@ -114,7 +121,7 @@ final class AccessWatcher {
       }
     }
 
-    /** One that throws must not end the polling or the announcements for all others. */
+    /** A listener that throws must not end the polling or the announcements for all others. */
     private void callListeners() {
       for (Runnable listener : listeners.values()) {
         try {
@@ -131,16 +138,19 @@ final class AccessWatcher {
       return wasIdle;
     }
 
-    /** Whether the access has changed, or cannot be told. */
+    /** Ends a poll, and returns whether the access has changed or is unknown. */
     private synchronized boolean finish(Optional<List<Seen>> now) {
-      boolean hasChanged = now.isEmpty() || !now.equals(last);
-      last = now;
+      boolean hasChanged = now.isEmpty() || !now.equals(lastSeen);
+      lastSeen = now;
       isPolling = false;
       return hasChanged;
     }
   }
 
-  /** Differs after a rename of the owner too, which an {@link Access} does not. */
+  /**
+   * An access with its owner's address, so that it also differs after a rename, which an {@link
+   * Access} alone does not.
+   */
   private record Seen(Access access, String address) {
     Seen(Access access) {
       this(access, access.owner().address());

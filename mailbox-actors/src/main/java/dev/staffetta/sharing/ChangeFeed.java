@@ -15,13 +15,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * caches to expire. An announcement can be lost; no revocation depends on one. Thread-safe.
  */
 final class ChangeFeed {
-  /** Longer than any cache entry lives. */
-  private static final Duration MEMORY = Duration.ofMinutes(1);
+  /** How long a change is remembered: longer than any cache entry lives. */
+  private static final Duration CHANGE_RETENTION = Duration.ofMinutes(1);
 
   private static final int MAX_ENTRIES = 100_000;
 
   private final Cache<AccountId, Long> changedAtNanos =
-      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).expireAfterWrite(MEMORY).build();
+      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).expireAfterWrite(CHANGE_RETENTION).build();
   private final List<Consumer<AccountId>> listeners = new CopyOnWriteArrayList<>();
   private final ClusterTopic<SharingChanged> topic;
 
@@ -37,7 +37,7 @@ final class ChangeFeed {
             });
   }
 
-  /** This node's caches know of the change when this returns. */
+  /** Announces a change. This node's caches know of it when this returns. */
   void announce(AccountId account) {
     record(account);
     topic.publish(new SharingChanged(account));

@@ -66,10 +66,10 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
   }
 
   @Override
-  public CompletionStage<Void> swapNames(AccountId account, String one, String other) {
-    return ReservedFolderNames.checkRename(folders, account, one, other)
-        .thenCompose(allowed -> ReservedFolderNames.checkRename(folders, account, other, one))
-        .thenCompose(allowed -> folders.swapNames(account, one, other));
+  public CompletionStage<Void> swapNames(AccountId account, String first, String second) {
+    return ReservedFolderNames.checkRename(folders, account, first, second)
+        .thenCompose(allowed -> ReservedFolderNames.checkRename(folders, account, second, first))
+        .thenCompose(allowed -> folders.swapNames(account, first, second));
   }
 
   @Override
@@ -88,14 +88,14 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
     return folders.unsubscribe(account, name);
   }
 
-  private CompletionStage<Void> inherit(SharingNote known, String name, MailboxId created) {
+  private CompletionStage<Void> inherit(SharingNote cachedNote, String name, MailboxId created) {
     AccountId owner = created.account();
     return folders
         .tree(owner)
         .thenApply(tree -> tree.nearestParent(name).map(MailboxId::number))
         .thenCompose(
             parent ->
-                parent.filter(known.sharedFolders()::contains).isEmpty()
+                parent.filter(cachedNote.sharedFolders()::contains).isEmpty()
                     ? Stages.done()
                     : notes
                         .change(
@@ -110,11 +110,12 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
   private CompletionStage<Void> dropDeleted(AccountId owner) {
     // The tree is read after the note, so a folder that only the note has is not a new one.
     return ifShared(
-        owner, known -> folders.tree(owner).thenCompose(tree -> drop(owner, known, tree)));
+        owner,
+        cachedNote -> folders.tree(owner).thenCompose(tree -> drop(owner, cachedNote, tree)));
   }
 
-  private CompletionStage<Void> drop(AccountId owner, SharingNote known, FolderTree tree) {
-    Set<Long> deleted = new HashSet<>(known.sharedFolders());
+  private CompletionStage<Void> drop(AccountId owner, SharingNote cachedNote, FolderTree tree) {
+    Set<Long> deleted = new HashSet<>(cachedNote.sharedFolders());
     tree.folders()
         .values()
         .forEach(folder -> folder.mailbox().ifPresent(id -> deleted.remove(id.number())));
@@ -122,7 +123,9 @@ record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
         ? Stages.done()
         : notes
             .change(owner, note -> note.withoutFolders(deleted))
-            .thenAccept(changed -> deleted.forEach(one -> announce(known.granteesOf(one))));
+            .thenAccept(
+                changed ->
+                    deleted.forEach(folderNumber -> announce(cachedNote.granteesOf(folderNumber))));
   }
 
   /** The folder has been changed already, so a failure here does not fail the command. */

@@ -28,7 +28,7 @@ record GrantWriter(
   /**
    * A change of a grant.
    *
-   * @param owner with its current address
+   * @param owner the owner, with its current address
    * @param check sees the owner's note within the atomic change, and may refuse
    * @param ifDomainsDiffer the refusal to add rights where the domains may not share
    */
@@ -45,16 +45,16 @@ record GrantWriter(
   /**
    * The notes that a change builds on.
    *
-   * @param mayAdd whether all is prepared for adding rights
+   * @param mayAdd whether the preparations for adding rights are done
    */
-  private record Basis(SharingNote owners, SharingNote grantees, boolean mayAdd) {}
+  private record Basis(SharingNote ownerNote, SharingNote granteeNote, boolean mayAdd) {}
 
   CompletionStage<Result> write(Request request) {
     return notes
         .current(request.owner())
         .thenCombine(
             notes.current(request.grantee()),
-            (owners, grantees) -> new Basis(owners, grantees, false))
+            (ownerNote, granteeNote) -> new Basis(ownerNote, granteeNote, false))
         .thenCompose(basis -> prepare(request, basis))
         .thenCompose(
             basis ->
@@ -79,20 +79,22 @@ record GrantWriter(
   }
 
   private CompletionStage<Basis> prepare(Request request, Basis basis) {
-    request.check().accept(basis.owners());
-    Access before = grant(request, basis, basis.owners());
+    request.check().accept(basis.ownerNote());
+    Access before = grant(request, basis, basis.ownerNote());
     if (!addsRights(before, request.edit().apply(before))) {
       return CompletableFuture.completedStage(basis);
     }
     return requireAllowed(request)
-        .thenCompose(allowed -> removedGranteesIfFull(basis.owners(), request.grantee()))
+        .thenCompose(allowed -> removedGranteesIfFull(basis.ownerNote(), request.grantee()))
         .thenCompose(
-            removed -> notes.change(request.owner(), it -> it.created().withoutGrantees(removed)))
+            removed ->
+                notes.change(
+                    request.owner(), current -> current.created().withoutGrantees(removed)))
         .thenCompose(
-            owners ->
+            ownerNote ->
                 index
-                    .add(request.owner(), request.grantee(), basis.grantees())
-                    .thenApply(grantees -> new Basis(owners.after(), grantees, true)))
+                    .add(request.owner(), request.grantee(), basis.granteeNote())
+                    .thenApply(granteeNote -> new Basis(ownerNote.after(), granteeNote, true)))
         .thenCompose(
             prepared ->
                 folders
@@ -140,12 +142,12 @@ record GrantWriter(
       return note;
     }
     if (!addsRights(before, after)) {
-      return note.withGrant(after, basis.grantees());
+      return note.withGrant(after, basis.granteeNote());
     }
-    if (!basis.mayAdd() || note.incarnation() != basis.owners().incarnation()) {
+    if (!basis.mayAdd() || note.incarnation() != basis.ownerNote().incarnation()) {
       throw new Refusal(Refusal.Code.UNAVAILABLE, "the grant was changed meanwhile; try again");
     }
-    return withinLimits(note.withGrant(after, basis.grantees()));
+    return withinLimits(note.withGrant(after, basis.granteeNote()));
   }
 
   private CompletionStage<Result> finish(
@@ -156,12 +158,12 @@ record GrantWriter(
     CompletionStage<?> indexed =
         result.after().isEmpty()
             ? index.removeIfUnused(request.owner(), request.grantee()).exceptionally(stale -> null)
-            : index.confirm(request.owner(), request.grantee(), basis.grantees());
+            : index.confirm(request.owner(), request.grantee(), basis.granteeNote());
     return indexed.thenApply(done -> result);
   }
 
   private static Access grant(Request request, Basis basis, SharingNote note) {
-    return note.grantTo(request.owner(), request.grantee(), basis.grantees());
+    return note.grantTo(request.owner(), request.grantee(), basis.granteeNote());
   }
 
   private static boolean addsRights(Access before, Access after) {

@@ -22,12 +22,13 @@ record GranteeIndex(SharingNoteStore notes, Principals principals) {
    *
    * @return the grantee's note afterwards
    */
-  CompletionStage<SharingNote> add(AccountId owner, AccountId grantee, SharingNote known) {
-    CompletionStage<?> room =
-        isFull(known, owner)
-            ? Stages.mapInBatches(known.owners(), other -> removeIfUnused(other, grantee))
+  CompletionStage<SharingNote> add(AccountId owner, AccountId grantee, SharingNote granteeNote) {
+    CompletionStage<?> pruned =
+        isFull(granteeNote, owner)
+            ? Stages.mapInBatches(granteeNote.owners(), other -> removeIfUnused(other, grantee))
             : Stages.done();
-    return room.thenCompose(
+    return pruned
+        .thenCompose(
             made ->
                 notes.change(
                     grantee,
@@ -43,10 +44,14 @@ record GranteeIndex(SharingNoteStore notes, Principals principals) {
         .thenApply(SharingNoteStore.Changed::after);
   }
 
-  /** Follows the write of a grant to the account of this note. */
-  CompletionStage<?> confirm(AccountId owner, AccountId grantee, SharingNote known) {
+  /**
+   * Stamps an entry again after its grant was written, unless the grantee's account has been
+   * replaced.
+   */
+  CompletionStage<?> confirm(AccountId owner, AccountId grantee, SharingNote granteeNote) {
     return notes.change(
-        grantee, note -> note.incarnation() == known.incarnation() ? note.withOwner(owner) : note);
+        grantee,
+        note -> note.incarnation() == granteeNote.incarnation() ? note.withOwner(owner) : note);
   }
 
   /** Removes an entry, unless its owner exists and has a grant for the grantee. */
@@ -64,12 +69,13 @@ record GranteeIndex(SharingNoteStore notes, Principals principals) {
             });
   }
 
-  private CompletionStage<Boolean> isUsed(AccountId owner, AccountId grantee, SharingNote its) {
+  private CompletionStage<Boolean> isUsed(
+      AccountId owner, AccountId grantee, SharingNote granteeNote) {
     return notes
         .current(owner)
         .thenCompose(
             note ->
-                note.grantTo(owner, grantee, its).isEmpty()
+                note.grantTo(owner, grantee, granteeNote).isEmpty()
                     ? CompletableFuture.completedStage(false)
                     : principals.locate(owner).thenApply(Optional::isPresent));
   }

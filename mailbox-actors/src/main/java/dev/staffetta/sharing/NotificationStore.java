@@ -48,20 +48,21 @@ record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
         SharingProto.Notifications.newBuilder()
             .setState(all.state())
             .setOldestState(all.oldestState());
-    for (ShareNotification one : all.list()) {
+    for (ShareNotification item : all.list()) {
       SharingProto.Notification.Builder added =
           stored
               .addListBuilder()
-              .setId(one.id())
-              .setCreatedMillis(one.created().toEpochMilli())
-              .setOwner(encode(one.folder().account()))
-              .setMailbox(one.folder().number())
-              .setName(one.name())
-              .setOldRights(one.oldRights().bits())
-              .setNewRights(one.newRights().bits());
-      one.changedBy().ifPresent(actor -> added.setChangedBy(encode(actor)));
+              .setId(item.id())
+              .setCreatedMillis(item.created().toEpochMilli())
+              .setOwner(encode(item.folder().account()))
+              .setMailbox(item.folder().number())
+              .setName(item.name())
+              .setOldRights(item.oldRights().bits())
+              .setNewRights(item.newRights().bits());
+      item.changedBy().ifPresent(actor -> added.setChangedBy(encode(actor)));
     }
-    all.removed().forEach(one -> stored.addRemovedBuilder().setId(one.id()).setState(one.state()));
+    all.removed()
+        .forEach(item -> stored.addRemovedBuilder().setId(item.id()).setState(item.state()));
     return stored.build();
   }
 
@@ -78,7 +79,7 @@ record NotificationStore(AccountDataStore accountData, ChangeFeed changes) {
         stored.getOldestState(),
         stored.getListList().stream().map(NotificationStore::decode).toList(),
         stored.getRemovedList().stream()
-            .map(one -> new ShareNotifications.Removal(one.getId(), one.getState()))
+            .map(item -> new ShareNotifications.Removal(item.getId(), item.getState()))
             .toList());
   }
 

@@ -22,8 +22,11 @@ final class Principals {
   private final AccountLocator locator;
   private final DomainSettingsStore settings;
 
-  /** Looking for a renamed account at its first address takes two more round trips. */
-  private final Cache<String, AccountId> renamed =
+  /**
+   * The current addresses of renamed accounts, by key. A lookup at the original address takes two
+   * more round trips.
+   */
+  private final Cache<String, AccountId> renamedAccounts =
       CacheBuilder.newBuilder().maximumSize(MAX_RENAMED).build();
 
   Principals(AccountLocator locator, DomainSettingsStore settings) {
@@ -36,7 +39,8 @@ final class Principals {
     if (AccountAddressValidator.account(AccountId.ofKey(account.key()).address()).isEmpty()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    AccountId last = Optional.ofNullable(renamed.getIfPresent(account.key())).orElse(account);
+    AccountId last =
+        Optional.ofNullable(renamedAccounts.getIfPresent(account.key())).orElse(account);
     return locator
         .byKey(last)
         .thenApply(
@@ -44,7 +48,7 @@ final class Principals {
               found
                   .map(LocatedAccount::account)
                   .filter(now -> !now.address().equals(last.address()))
-                  .ifPresent(now -> renamed.put(now.key(), now));
+                  .ifPresent(now -> renamedAccounts.put(now.key(), now));
               return found;
             });
   }
@@ -57,7 +61,7 @@ final class Principals {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return locate(account)
-        .thenCompose(own -> mayShare(own, wanted.get()))
+        .thenCompose(located -> mayShare(located, wanted.get()))
         .thenCompose(
             isAllowed ->
                 isAllowed
@@ -102,7 +106,10 @@ final class Principals {
         : mayShare(one.get().account(), other);
   }
 
-  /** Cached settings are too old for a revocation within five seconds. */
+  /**
+   * A domain's sharing group, from the current settings: cached ones are too old for a revocation
+   * within five seconds.
+   */
   private CompletionStage<Optional<String>> group(String domain) {
     return Stages.unless(Refusal.Code.NONEXISTENT, settings.current(domain))
         .thenApply(found -> found.flatMap(all -> all.get(DomainSettings.SHARING_GROUP)));

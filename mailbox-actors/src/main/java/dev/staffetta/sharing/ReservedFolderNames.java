@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * IMAP.
  */
 final class ReservedFolderNames {
-  private static final String ROOT =
+  private static final String NAMESPACE_ROOT =
       OtherUsersNamespace.PREFIX.substring(0, OtherUsersNamespace.PREFIX.length() - 1);
 
   private ReservedFolderNames() {}
@@ -33,10 +33,10 @@ final class ReservedFolderNames {
         : Stages.done();
   }
 
-  /** The same for the new names of a folder and of all that move with it. */
+  /** Checks the new names of a renamed folder and of its descendants. */
   static CompletionStage<Void> checkRename(
       Folders folders, AccountId account, String from, String to) {
-    if (!to.equals(ROOT) && !to.equals(OtherUsersNamespace.PREFIX)) {
+    if (!to.equals(NAMESPACE_ROOT) && !to.equals(OtherUsersNamespace.PREFIX)) {
       return check(to);
     }
     return folders

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Remembers which messages have lately been put into a team's Sent folder, and by whom. */
+/**
+ * Remembers which messages have recently been put into a team's Sent folder, and whether by a
+ * client or the server.
+ */
 record SentCopyLog(AccountDataStore accountData, Clock clock) {
   /** The longest time between sending a message and saving it that still gives one copy. */
   static final Duration WINDOW = Duration.ofHours(1);
@@ -32,10 +35,13 @@ record SentCopyLog(AccountDataStore accountData, Clock clock) {
               all -> SharingProto.SentCopies.newBuilder().addAllCopies(all).build());
   private static final int MAX_ENTRIES = 200;
 
-  /** The same for a client's copy and the server's; empty: the message has no Message-ID. */
+  /**
+   * A fingerprint that is equal for a client's copy and the server's; empty if the message has no
+   * Message-ID.
+   */
   static Optional<Long> fingerprint(SpooledMessage message) {
     MessageEnvelope header = message.summary().envelope();
-    // With the subject, since some programs give all their messages one id.
+    // Includes the subject, since some mail clients give all their messages the same id.
     return header
         .messageId()
         .map(id -> CharMatcher.whitespace().removeFrom(id + header.subject().orElse("")))

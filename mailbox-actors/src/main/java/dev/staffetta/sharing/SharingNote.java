@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
- * What one account stores of sharing: the grants that it has made, and an index of the accounts
- * that may have made grants to it. Immutable.
+ * An account's sharing data: the grants that it has made, and an index of the accounts that may
+ * have made grants to it. Immutable.
  *
  * <p>The note is erased with its account, whose key may then be used again. A grant names the
  * incarnation of its grantee's note, so it never passes to the next account with that key.
@@ -29,32 +29,32 @@ public final class SharingNote {
 
   public static final AccountDataCodec<SharingNote> CODEC =
       AccountDataCodec.protobuf(AccountDataTypes.SHARING, SharingProto.Note.parser())
-          .map(SharingNote::new, value -> value.exists() ? value.stored : ABSENT.stored);
+          .map(SharingNote::new, value -> value.exists() ? value.proto : ABSENT.proto);
 
-  private final SharingProto.Note stored;
+  private final SharingProto.Note proto;
 
-  private SharingNote(SharingProto.Note stored) {
-    this.stored = stored;
+  private SharingNote(SharingProto.Note proto) {
+    this.proto = proto;
   }
 
-  /** Tells accounts with the same key apart; 0: the account has never taken part in sharing. */
+  /** Distinguishes accounts with the same key; 0 if the account has never taken part in sharing. */
   public long incarnation() {
-    return stored.getIncarnation();
+    return proto.getIncarnation();
   }
 
-  /** The accounts that this one has made grants to, with their first addresses. */
+  /** The accounts that this one has made grants to, with their original addresses. */
   public List<AccountId> grantees() {
-    return stored.getGrantsMap().keySet().stream().map(AccountId::ofKey).toList();
+    return proto.getGrantsMap().keySet().stream().map(AccountId::ofKey).toList();
   }
 
-  /** The accounts that may have made grants to this one, with their first addresses. */
+  /** The accounts that may have made grants to this one, with their original addresses. */
   public List<AccountId> owners() {
-    return stored.getOwnersMap().keySet().stream().map(AccountId::ofKey).toList();
+    return proto.getOwnersMap().keySet().stream().map(AccountId::ofKey).toList();
   }
 
   /** What this note's account, the owner, has granted to the account of another note. */
   public Access grantTo(AccountId owner, AccountId user, SharingNote usersNote) {
-    SharingProto.Grant grant = stored.getGrantsMap().get(user.key());
+    SharingProto.Grant grant = proto.getGrantsMap().get(user.key());
     if (grant == null || grant.getIncarnation() != usersNote.incarnation()) {
       return Access.none(owner, user);
     }
@@ -75,28 +75,31 @@ public final class SharingNote {
   }
 
   int sizeInBytes() {
-    return stored.getSerializedSize();
+    return proto.getSerializedSize();
   }
 
-  /** Differs after each {@link #withOwner} of this owner; empty: it is not in the index. */
+  /**
+   * The stamp of an owner's index entry, which changes with each {@link #withOwner}; empty if there
+   * is no entry.
+   */
   Optional<Long> stampOf(AccountId owner) {
-    return Optional.ofNullable(stored.getOwnersMap().get(owner.key()));
+    return Optional.ofNullable(proto.getOwnersMap().get(owner.key()));
   }
 
   boolean hasGrantee(AccountId user) {
-    return stored.containsGrants(user.key());
+    return proto.containsGrants(user.key());
   }
 
   /** The numbers of all folders that have grants of their own. */
   public Set<Long> sharedFolders() {
-    return stored.getGrantsMap().values().stream()
+    return proto.getGrantsMap().values().stream()
         .flatMap(grant -> grant.getFoldersMap().keySet().stream())
         .collect(Collectors.toSet());
   }
 
   /** The accounts with a grant on one folder. */
   List<AccountId> granteesOf(long folder) {
-    return stored.getGrantsMap().entrySet().stream()
+    return proto.getGrantsMap().entrySet().stream()
         .filter(grant -> grant.getValue().containsFolders(folder))
         .map(grant -> AccountId.ofKey(grant.getKey()))
         .toList();
@@ -104,30 +107,29 @@ public final class SharingNote {
 
   /** Whether anybody may have been allowed to send as this account. */
   boolean hasSenders() {
-    return stored.getGrantsMap().values().stream()
-        .anyMatch(grant -> grant.getTeam().getMaySendAs());
+    return proto.getGrantsMap().values().stream().anyMatch(grant -> grant.getTeam().getMaySendAs());
   }
 
   int folderGrantCount() {
-    return stored.getGrantsMap().values().stream()
+    return proto.getGrantsMap().values().stream()
         .mapToInt(SharingProto.Grant::getFoldersCount)
         .sum();
   }
 
-  /** With an incarnation. */
+  /** Returns this note with an incarnation, generating one if it has none. */
   SharingNote created() {
-    return exists() ? this : of(stored.toBuilder().setIncarnation(random()));
+    return exists() ? this : of(proto.toBuilder().setIncarnation(random()));
   }
 
   SharingNote withOwner(AccountId owner) {
-    return of(created().stored.toBuilder().putOwners(owner.key(), random()));
+    return of(created().proto.toBuilder().putOwners(owner.key(), random()));
   }
 
   SharingNote withoutOwner(AccountId owner) {
-    return of(stored.toBuilder().removeOwners(owner.key()));
+    return of(proto.toBuilder().removeOwners(owner.key()));
   }
 
-  /** With a grant in place of the one to the same key; an empty one removes that. */
+  /** Replaces the grant to the same account key; an empty grant removes it. */
   SharingNote withGrant(Access access, SharingNote usersNote) {
     if (access.isEmpty()) {
       return withoutGrantees(List.of(access.user()));
@@ -143,19 +145,19 @@ public final class SharingNote {
                     .setIsReadOnly(team.isReadOnly())
                     .setMaySendAs(team.maySendAs()));
     access.folders().forEach((number, rights) -> grant.putFolders(number, rights.bits()));
-    return of(stored.toBuilder().putGrants(access.user().key(), grant.build()));
+    return of(proto.toBuilder().putGrants(access.user().key(), grant.build()));
   }
 
   SharingNote withoutGrantees(Collection<AccountId> users) {
-    SharingProto.Note.Builder result = stored.toBuilder();
+    SharingProto.Note.Builder result = proto.toBuilder();
     users.forEach(user -> result.removeGrants(user.key()));
     return of(result);
   }
 
-  /** With a folder's grants copied to a new folder, except where that has its own. */
+  /** Copies a folder's grants to a new folder, except where that has its own. */
   SharingNote withInherited(long parent, long child) {
-    SharingProto.Note.Builder result = stored.toBuilder();
-    stored
+    SharingProto.Note.Builder result = proto.toBuilder();
+    proto
         .getGrantsMap()
         .forEach(
             (key, grant) -> {
@@ -169,8 +171,8 @@ public final class SharingNote {
   }
 
   SharingNote withoutFolders(Set<Long> numbers) {
-    SharingProto.Note.Builder result = stored.toBuilder();
-    stored
+    SharingProto.Note.Builder result = proto.toBuilder();
+    proto
         .getGrantsMap()
         .forEach(
             (key, grant) -> {
@@ -187,12 +189,12 @@ public final class SharingNote {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof SharingNote that && stored.equals(that.stored);
+    return other instanceof SharingNote that && proto.equals(that.proto);
   }
 
   @Override
   public int hashCode() {
-    return stored.hashCode();
+    return proto.hashCode();
   }
 
   private static SharingNote of(SharingProto.Note.Builder note) {

@@ -20,8 +20,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Reads, caches and changes {@link SharingNote}s. Thread-safe.
  *
- * <p>A note that exists is never older than {@link RecentRead#MAX_AGE}. That there is none is
- * believed without asking a quorum, because being wrong about it can only deny access.
+ * <p>A cached note that exists is never older than {@link RecentRead#MAX_AGE}. The absence of a
+ * note is trusted without asking a quorum, because being wrong about it can only deny access.
  */
 final class SharingNoteStore {
   /** How long a node without a replica remembers that an account has no note. */
@@ -38,7 +38,7 @@ final class SharingNoteStore {
 
   private final Store store;
   private final AccountDataStore accountData;
-  private final ChangeFeed changes;
+  private final ChangeFeed changeFeed;
   private final Cache<AccountId, Entry> cache =
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_STORED_BYTES)
@@ -47,26 +47,26 @@ final class SharingNoteStore {
           .expireAfterWrite(REMOTE_ABSENCE_AGE)
           .build();
 
-  SharingNoteStore(Store store, AccountDataStore accountData, ChangeFeed changes) {
+  SharingNoteStore(Store store, AccountDataStore accountData, ChangeFeed changeFeed) {
     this.store = store;
     this.accountData = accountData;
-    this.changes = changes;
+    this.changeFeed = changeFeed;
   }
 
   CompletionStage<SharingNote> cached(AccountId account) {
-    Entry known = cache.getIfPresent(account);
-    if (known != null
-        && System.nanoTime() - known.asOfNanos() < known.maxAge().toNanos()
-        && !changes.hasChangedSince(account, known.asOfNanos())) {
-      return CompletableFuture.completedStage(known.note());
+    Entry cachedEntry = cache.getIfPresent(account);
+    if (cachedEntry != null
+        && System.nanoTime() - cachedEntry.asOfNanos() < cachedEntry.maxAge().toNanos()
+        && !changeFeed.hasChangedSince(account, cachedEntry.asOfNanos())) {
+      return CompletableFuture.completedStage(cachedEntry.note());
     }
-    long asked = System.nanoTime();
+    long startNanos = System.nanoTime();
     return isAbsentFromReplica(account)
         .thenCompose(
             isAbsent ->
                 isAbsent
                     ? CompletableFuture.completedStage(
-                        new Entry(SharingNote.ABSENT, asked, LOCAL_ABSENCE_AGE))
+                        new Entry(SharingNote.ABSENT, startNanos, LOCAL_ABSENCE_AGE))
                     : recent(account))
         .thenApply(
             entry -> {
@@ -75,12 +75,12 @@ final class SharingNoteStore {
             });
   }
 
-  /** With all acknowledged changes. */
+  /** Reads a note with all acknowledged changes. */
   CompletionStage<SharingNote> current(AccountId account) {
     return accountData.read(account, SharingNote.CODEC);
   }
 
-  /** Changes a note atomically, and announces that, also if the outcome is unknown. */
+  /** Changes a note atomically, and announces the change even if the outcome is unknown. */
   CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingNote> change) {
     return accountData
         .change(
@@ -93,13 +93,16 @@ final class SharingNoteStore {
                   Optional.empty(),
                   new Changed(before, after));
             })
-        .whenComplete((changed, failure) -> changes.announce(account));
+        .whenComplete((changed, failure) -> changeFeed.announce(account));
   }
 
-  /** A replica that lacks the account itself, such as one that is being rebuilt, cannot tell. */
+  /**
+   * Whether the local replica shows that the account has no note. A replica that lacks the account
+   * itself, such as one that is being rebuilt, cannot tell.
+   */
   private CompletionStage<Boolean> isAbsentFromReplica(AccountId account) {
     int partition = store.partitionOf(account.key());
-    if (!store.hasReplica(partition) || changes.hasChangedRecently(account)) {
+    if (!store.hasReplica(partition) || changeFeed.hasChangedRecently(account)) {
       return CompletableFuture.completedStage(false);
     }
     byte[] entity = StoreKeys.highest(Account.TYPE.name() + "|" + account.key());
@@ -119,21 +122,21 @@ final class SharingNoteStore {
         .thenCompose(
             found ->
                 found
-                    .filter(read -> !changes.hasChangedSince(account, read.asOfNanos()))
+                    .filter(read -> !changeFeed.hasChangedSince(account, read.asOfNanos()))
                     .map(read -> new Entry(read.value(), read.asOfNanos(), RecentRead.MAX_AGE))
                     .map(CompletableFuture::completedStage)
                     .orElseGet(() -> atLeader(account)));
   }
 
   private CompletionStage<Entry> atLeader(AccountId account) {
-    long asked = System.nanoTime();
+    long startNanos = System.nanoTime();
     boolean hasReplica = store.hasReplica(store.partitionOf(account.key()));
     return current(account)
         .thenApply(
             note ->
                 new Entry(
                     note,
-                    asked,
+                    startNanos,
                     note.exists() || hasReplica ? RecentRead.MAX_AGE : REMOTE_ABSENCE_AGE));
   }
 

@@ -36,26 +36,26 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link Sharing} over account notes. A node has one. Thread-safe. */
+/** {@link Sharing} over account notes. One per node; thread-safe. */
 public final class StoredSharing implements Sharing {
   private static final Logger log = LoggerFactory.getLogger(StoredSharing.class);
 
   private final Folders folders;
   private final Supplier<DirectoryListing> listing;
   private final Clock clock;
-  private final RollingUpgradeGate upgrade;
-  private final ChangeFeed changes;
+  private final RollingUpgradeGate upgradeGate;
+  private final ChangeFeed changeFeed;
   private final SharingNoteStore notes;
   private final Principals principals;
   private final AccessResolver resolver;
   private final AccessWatcher watcher;
-  private final GrantWriter writer;
+  private final GrantWriter grantWriter;
   private final NotificationStore notifications;
 
   /**
-   * What sharing is built on.
+   * The services that sharing is built on.
    *
-   * @param listing of the directory, which is constructed later
+   * @param listing supplies the directory listing, which is constructed later
    */
   public record Dependencies(
       Store store,
@@ -65,24 +65,25 @@ public final class StoredSharing implements Sharing {
       DomainSettingsStore domainSettings,
       Supplier<DirectoryListing> listing) {}
 
-  public StoredSharing(ActorSystem<?> system, Dependencies with, Clock clock) {
-    this.folders = with.folders();
-    this.listing = with.listing();
+  public StoredSharing(ActorSystem<?> system, Dependencies dependencies, Clock clock) {
+    this.folders = dependencies.folders();
+    this.listing = dependencies.listing();
     this.clock = clock;
-    this.upgrade = new RollingUpgradeGate(system);
-    this.changes = new ChangeFeed(system);
-    this.notes = new SharingNoteStore(with.store(), with.accountData(), changes);
-    this.principals = new Principals(with.accounts(), with.domainSettings());
-    this.resolver = new AccessResolver(notes, principals, changes);
+    this.upgradeGate = new RollingUpgradeGate(system);
+    this.changeFeed = new ChangeFeed(system);
+    this.notes = new SharingNoteStore(dependencies.store(), dependencies.accountData(), changeFeed);
+    this.principals = new Principals(dependencies.accounts(), dependencies.domainSettings());
+    this.resolver = new AccessResolver(notes, principals, changeFeed);
     this.watcher = new AccessWatcher(resolver, notes);
-    this.writer = new GrantWriter(notes, new GranteeIndex(notes, principals), principals, folders);
-    this.notifications = new NotificationStore(with.accountData(), changes);
-    watcher.start(system, changes);
+    this.grantWriter =
+        new GrantWriter(notes, new GranteeIndex(notes, principals), principals, folders);
+    this.notifications = new NotificationStore(dependencies.accountData(), changeFeed);
+    watcher.start(system, changeFeed);
   }
 
-  /** The folders, with grants that follow their creation and deletion. */
+  /** A view of the folders whose grants are updated when folders are created and deleted. */
   public Folders inheritingFolders() {
-    return new FolderGrants(folders, notes, changes);
+    return new FolderGrants(folders, notes, changeFeed);
   }
 
   @Override
@@ -128,7 +129,8 @@ public final class StoredSharing implements Sharing {
                             owner,
                             grantee,
                             grant -> withRights(grant, folder.number(), change),
-                            // A revoked grantee must not use the cache to grant itself rights.
+                            // Check again on the current note: a revoked grantee must not use the
+                            // cache to grant itself rights.
                             note ->
                                 requireAdminister(note.grantTo(owner, actor, actorsNote), folder),
                             Principals.noAccount(grantee))))
@@ -227,7 +229,7 @@ public final class StoredSharing implements Sharing {
       Optional<AccountId> actor,
       AccountId account,
       Function<AccountId, GrantWriter.Request> requestOf) {
-    return upgrade
+    return upgradeGate
         .orRefuse(Feature.SHARING, () -> require(account))
         .thenApply(requestOf)
         .thenCompose(
@@ -236,7 +238,7 @@ public final class StoredSharing implements Sharing {
                 throw new Refusal(
                     Refusal.Code.CANNOT, request.owner() + " always has all rights on itself");
               }
-              return writer.write(request);
+              return grantWriter.write(request);
             })
         .thenCompose(
             result ->
@@ -245,7 +247,10 @@ public final class StoredSharing implements Sharing {
                     : report(actor, result).thenApply(reported -> true));
   }
 
-  /** The grant is written by now, so a notification that fails is only logged. */
+  /**
+   * Logs a changed grant and notifies the grantee. The grant is already written, so a failed
+   * notification is only logged.
+   */
   private CompletionStage<Void> report(Optional<AccountId> actor, GrantWriter.Result result) {
     Access after = result.after();
     log.info(
@@ -260,7 +265,9 @@ public final class StoredSharing implements Sharing {
     return folders
         .tree(after.owner())
         .thenCompose(
-            tree -> notifications.change(after.user(), all -> notified(all, actor, result, tree)))
+            tree ->
+                notifications.change(
+                    after.user(), all -> withNotifications(all, actor, result, tree)))
         .exceptionally(
             failure -> {
               log.warn("Cannot notify {} of a grant: {}", after.user(), failure.toString());
@@ -268,8 +275,11 @@ public final class StoredSharing implements Sharing {
             });
   }
 
-  /** A changed team grant is reported once, for INBOX. */
-  private ShareNotifications notified(
+  /**
+   * Adds a notification for each folder whose rights changed. A changed team grant is reported
+   * once, for INBOX.
+   */
+  private ShareNotifications withNotifications(
       ShareNotifications all,
       Optional<AccountId> actor,
       GrantWriter.Result change,

@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
   private static final Logger log = LoggerFactory.getLogger(TeamSentFolder.class);
-  private static final String DEFAULT_NAME = "Sent";
+  private static final String DEFAULT_FOLDER_NAME = "Sent";
 
   private final StoredSharing sharing;
   private final Folders folders;
   private final Mailboxes mailboxes;
   private final Quotas quotas;
-  private final SentCopyLog copies;
+  private final SentCopyLog sentCopyLog;
   private final Clock clock;
 
   public TeamSentFolder(
@@ -54,7 +54,7 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
     this.folders = folders;
     this.mailboxes = mailboxes;
     this.quotas = quotas;
-    this.copies = new SentCopyLog(accountData, clock);
+    this.sentCopyLog = new SentCopyLog(accountData, clock);
     this.clock = clock;
   }
 
@@ -77,7 +77,8 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
 
   @Override
   public CompletionStage<Void> fileCopy(AccountId team, SpooledMessage message) {
-    // The id of the delivery may be in use in this account, if the team is a recipient too.
+    // Use a new content id: the delivery's id may be in use in this account, if the team is a
+    // recipient too.
     SpooledMessage copy =
         new HeaderRewrittenMessage(message, ContentId.random(), ByteString.emptyByteString(), 0);
     return folders
@@ -87,7 +88,9 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
                 sentFolder(tree)
                     .map(CompletableFuture::completedStage)
                     .orElseGet(
-                        () -> folders.create(team, DEFAULT_NAME, Optional.of(SpecialUse.SENT))))
+                        () ->
+                            folders.create(
+                                team, DEFAULT_FOLDER_NAME, Optional.of(SpecialUse.SENT))))
         .thenCompose(
             sent ->
                 earlierCopy(sent, copy)
@@ -108,8 +111,8 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
       MailboxId id, SpooledMessage message, Set<String> flags, Instant internalDate) {
     return isJustSentAsTeam(id, internalDate)
         .thenCompose(
-            isSo ->
-                !isSo
+            mayBeCopy ->
+                !mayBeCopy
                     ? mailboxes.append(id, message, flags, internalDate)
                     : earlierCopy(id, message)
                         .thenApply(found -> found.filter(SentCopy::getIsByServer))
@@ -155,15 +158,18 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
 
   private CompletionStage<Optional<SentCopy>> earlierCopy(MailboxId sent, SpooledMessage message) {
     return SentCopyLog.fingerprint(message)
-        .map(fingerprint -> copies.find(sent, fingerprint))
+        .map(fingerprint -> sentCopyLog.find(sent, fingerprint))
         .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 
-  /** The message is stored by now, so a failure here risks no more than a second copy. */
+  /**
+   * Records a filed copy. The message is already stored, so a failure here risks only a second
+   * copy.
+   */
   private CompletionStage<Appended> recorded(
       MailboxId sent, SpooledMessage message, Appended appended, boolean isByServer) {
     return SentCopyLog.fingerprint(message)
-        .map(fingerprint -> copies.record(sent, fingerprint, appended.uid(), isByServer))
+        .map(fingerprint -> sentCopyLog.record(sent, fingerprint, appended.uid(), isByServer))
         .orElseGet(() -> CompletableFuture.completedStage(false))
         .handle((done, failure) -> appended);
   }
@@ -173,6 +179,6 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
         .filter(folder -> folder.use().equals(Optional.of(SpecialUse.SENT)))
         .flatMap(folder -> folder.mailbox().stream())
         .findFirst()
-        .or(() -> tree.mailbox(DEFAULT_NAME));
+        .or(() -> tree.mailbox(DEFAULT_FOLDER_NAME));
   }
 }
