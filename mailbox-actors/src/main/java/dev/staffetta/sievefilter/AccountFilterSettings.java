@@ -24,13 +24,13 @@ public record AccountFilterSettings(
   static final AccountFilterSettings NONE =
       new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, SenderLists.NONE, 0);
 
-  /** Whether mail that comes in has to be looked at for them. */
+  /** Whether any of these settings applies to incoming mail. */
   boolean isActive() {
     return scripts.active().isPresent() || absence.isEnabled() || !senders.isEmpty();
   }
 
-  AccountFilterSettings with(SieveScripts others) {
-    return new AccountFilterSettings(others, absence, senders, time);
+  AccountFilterSettings with(SieveScripts newScripts) {
+    return new AccountFilterSettings(newScripts, absence, senders, time);
   }
 
   AccountFilterSettings with(VacationSettings other) {
@@ -41,8 +41,8 @@ public record AccountFilterSettings(
     return new AccountFilterSettings(scripts, absence, other, time);
   }
 
-  AccountFilterSettings at(long newTime) {
-    return new AccountFilterSettings(scripts, absence, senders, newTime);
+  AccountFilterSettings at(long newActivation) {
+    return new AccountFilterSettings(scripts, absence, senders, newActivation);
   }
 
   private static AccountFilterSettings fromProto(RulesProto.Rules rules) {
@@ -58,12 +58,12 @@ public record AccountFilterSettings(
                             script.getText(),
                             script.getIsActive()))
                 .toList()),
-        absence(rules.getAbsence()),
+        vacation(rules.getAbsence()),
         new SenderLists(rules.getAllowedSendersList(), rules.getBlockedSendersList()),
         rules.getTime());
   }
 
-  private static VacationSettings absence(RulesProto.Absence absence) {
+  private static VacationSettings vacation(RulesProto.Absence absence) {
     return new VacationSettings(
         absence.getIsEnabled(),
         absence.hasFromMillis()

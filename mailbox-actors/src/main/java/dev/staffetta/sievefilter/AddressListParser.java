@@ -10,12 +10,12 @@ import java.util.List;
  * groups.
  */
 final class AddressListParser {
-  /** So many are looked at in a field. */
+  /** The maximum number of addresses parsed per field. */
   private static final int MAX_ADDRESSES = 1000;
 
   private AddressListParser() {}
 
-  /** Those in a field's value, a char an octet. */
+  /** The addresses in a header field's value, given as one character per octet. */
   static List<MailAddress> inField(String octets) {
     return AddressParser.parse(octets, MAX_ADDRESSES).stream()
         .filter(address -> !address.isGroupMark())
@@ -26,7 +26,7 @@ final class AddressListParser {
         .toList();
   }
 
-  /** Those in a text. */
+  /** The addresses in Unicode text. */
   static List<MailAddress> inText(String text) {
     return inField(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }

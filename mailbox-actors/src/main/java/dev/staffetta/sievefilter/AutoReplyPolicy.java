@@ -14,40 +14,41 @@ import java.util.stream.Collectors;
  * does (RFC 3834 2, RFC 5230 4.5 and 4.6).
  */
 final class AutoReplyPolicy {
-  /** Where a mail names whom it is for. */
-  private static final Set<String> RECIPIENTS =
+  /** The header fields that name a message's recipients. */
+  private static final Set<String> RECIPIENT_FIELDS =
       Set.of("to", "cc", "bcc", "resent-to", "resent-cc", "resent-bcc");
 
-  /** Local parts of programs, without what divides their words. */
+  /** Local parts of automated senders, without separator characters. */
   private static final Set<String> AUTOMATED_LOCAL_PARTS =
       Set.of("mailerdaemon", "listserv", "majordomo", "noreply", "donotreply", "bounce", "bounces");
 
-  private static final Set<String> BULK =
+  private static final Set<String> BULK_PRECEDENCES =
       Set.of("bulk", "junk", "list", "auto_reply", "auto-reply");
 
-  /** Of what a program wants no answers, in its own words. */
-  private static final Set<String> SUPPRESSED = Set.of("all", "oof", "autoreply");
+  /** The values of X-Auto-Response-Suppress that forbid an auto-reply. */
+  private static final Set<String> SUPPRESS_VALUES = Set.of("all", "oof", "autoreply");
 
   private AutoReplyPolicy() {}
 
   /**
-   * Whether it is.
+   * Whether a message may get an auto-reply.
    *
-   * @param own addresses of the reader
+   * @param userAddresses the user's addresses
    */
-  static boolean isEligible(SieveInputMessage mail, Collection<MailAddress> own) {
-    Set<String> names = own.stream().map(AutoReplyPolicy::folded).collect(Collectors.toSet());
-    return mail.sender().filter(sender -> isPerson(sender, names)).isPresent()
-        && mail.header().stream().noneMatch(AutoReplyPolicy::isOfProgram)
+  static boolean isEligible(SieveInputMessage mail, Collection<MailAddress> userAddresses) {
+    Set<String> normalizedAddresses =
+        userAddresses.stream().map(AutoReplyPolicy::normalize).collect(Collectors.toSet());
+    return mail.sender().filter(sender -> isPerson(sender, normalizedAddresses)).isPresent()
+        && mail.header().stream().noneMatch(AutoReplyPolicy::marksAutomatedMail)
         && mail.header().stream()
-            .filter(field -> RECIPIENTS.contains(field.name()))
+            .filter(field -> RECIPIENT_FIELDS.contains(field.name()))
             .flatMap(field -> AddressListParser.inField(field.value()).stream())
-            .anyMatch(address -> names.contains(folded(address)));
+            .anyMatch(address -> normalizedAddresses.contains(normalize(address)));
   }
 
-  private static boolean isPerson(MailAddress sender, Set<String> own) {
+  private static boolean isPerson(MailAddress sender, Set<String> userAddresses) {
     String localPart = sender.localPart().toLowerCase(Locale.ROOT);
-    return !own.contains(folded(sender))
+    return !userAddresses.contains(normalize(sender))
         && !AUTOMATED_LOCAL_PARTS.contains(localPart.replaceAll("[-_.]", ""))
         && !localPart.startsWith("owner-")
         && !localPart.startsWith("bounce-")
@@ -67,22 +68,22 @@ final class AutoReplyPolicy {
     return field.value().replaceAll("\\([^()]*+\\)|\"", " ").toLowerCase(Locale.ROOT).strip();
   }
 
-  private static boolean isOfProgram(Field field) {
+  private static boolean marksAutomatedMail(Field field) {
     String value = keyword(field);
     return switch (field.name()) {
       case "auto-submitted" -> isAutoSubmitted(field);
-      case "precedence", "x-precedence" -> BULK.contains(value);
+      case "precedence", "x-precedence" -> BULK_PRECEDENCES.contains(value);
       case "x-auto-response-suppress" ->
-          Arrays.stream(value.split("[\\s,;]+", -1)).anyMatch(SUPPRESSED::contains);
+          Arrays.stream(value.split("[\\s,;]+", -1)).anyMatch(SUPPRESS_VALUES::contains);
       case "x-autoreply", "x-autorespond" -> true;
       case "content-type" -> value.startsWith("multipart/report");
-      // RFC 2369, RFC 2919.
+      // Mailing list fields (RFC 2369, RFC 2919).
       default -> field.name().startsWith("list-");
     };
   }
 
-  /** The same for all ways to write an address, with whatever detail (RFC 5233 1). */
-  private static String folded(MailAddress address) {
+  /** Normalizes an address: case-folded, and without a subaddress (RFC 5233 1). */
+  private static String normalize(MailAddress address) {
     int detail = address.localPart().indexOf('+');
     return AccountId.fold(
             detail > 0 ? address.localPart().substring(0, detail) : address.localPart())

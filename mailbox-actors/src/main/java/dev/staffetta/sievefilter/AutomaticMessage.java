@@ -11,10 +11,10 @@ import org.apache.pekko.util.ByteString;
 /**
  * A vacation auto-reply or Sieve notification that is ready to be sent.
  *
- * @param kind a sender who had one of this kind lately gets no other
- * @param interval how long ago that must be
- * @param from whose domain signs it
- * @param content names it; the same for the same mail
+ * @param kind a recipient who recently got a message of this kind gets no other
+ * @param interval the minimum time between two messages of this kind to one recipient
+ * @param from the sender, whose domain signs it
+ * @param content its content id, the same for the same triggering message
  * @param message without its Return-Path
  * @param fileCopy where the account gets a copy of it
  */
@@ -27,7 +27,7 @@ public record AutomaticMessage(
     ByteString message,
     Optional<SieveAction.FileInto> fileCopy) {
 
-  /** One of which no copy is filed. */
+  /** A message of which no copy is filed. */
   public AutomaticMessage(
       String kind,
       Duration interval,

@@ -21,86 +21,91 @@ record AutomaticMessageLog(RulesProto.Answers stored) {
       AccountDataCodec.protobuf(AccountDataTypes.AUTO_REPLIES, RulesProto.Answers.parser())
           .map(AutomaticMessageLog::new, AutomaticMessageLog::stored);
 
-  /** Whoever comes while so many are remembered gets none: no reader has so many writers. */
+  /**
+   * The maximum number of remembered replies. Beyond it, new senders get none; no user has that
+   * many real correspondents.
+   */
   static final int MAX_REMEMBERED_REPLIES = 4_000;
 
-  /** Answers that wait to be sent, which takes a second, may take so many octets. */
+  /** The maximum total size of replies waiting to be sent, which normally takes a second. */
   static final int MAX_WAITING_OCTETS = 256 * 1024;
 
-  /** What is done about an answer. */
+  /** The decision on an automatic message. */
   enum Decision {
     SENT,
-    /** Its sender had one lately. */
+    /** The recipient got one recently. */
     GIVEN_BEFORE,
-    /** Too many senders had one. */
+    /** Too many replies are remembered already. */
     TOO_MANY_GIVEN,
-    /** Too much is on its way; there is room in a moment. */
+    /** Too many replies are waiting to be sent; there will be room shortly. */
     TOO_MUCH_WAITING
   }
 
-  /** What is to be done about an answer now. */
-  Decision decide(AutomaticMessage answer, Instant now) {
-    long mark = mark(answer);
+  /** Decides whether to send an automatic message now. */
+  Decision decide(AutomaticMessage reply, Instant now) {
+    long replyHash = hashOf(reply);
     boolean isWaiting =
         stored.getWaitingList().stream()
             .anyMatch(
                 waiting ->
-                    waiting.getContentHigh() == answer.content().high()
-                        && waiting.getContentLow() == answer.content().low());
+                    waiting.getContentHigh() == reply.content().high()
+                        && waiting.getContentLow() == reply.content().low());
     if (isWaiting
         || stored.getGivenList().stream()
-            .anyMatch(given -> given.getMark() == mark && holds(given, now))) {
+            .anyMatch(given -> given.getMark() == replyHash && isUnexpired(given, now))) {
       return Decision.GIVEN_BEFORE;
     }
-    if (stored.getGivenList().stream().filter(given -> holds(given, now)).count()
+    if (stored.getGivenList().stream().filter(given -> isUnexpired(given, now)).count()
         >= MAX_REMEMBERED_REPLIES) {
       return Decision.TOO_MANY_GIVEN;
     }
     long octets =
         stored.getWaitingList().stream().mapToLong(waiting -> waiting.getMessage().size()).sum();
-    return octets > 0 && octets + answer.message().size() > MAX_WAITING_OCTETS
+    return octets > 0 && octets + reply.message().size() > MAX_WAITING_OCTETS
         ? Decision.TOO_MUCH_WAITING
         : Decision.SENT;
   }
 
-  /** With an answer more, and without what is too long ago to matter. */
-  AutomaticMessageLog with(AutomaticMessage answer, Instant now) {
-    RulesProto.Answers.Builder more = RulesProto.Answers.newBuilder();
-    stored.getGivenList().stream().filter(given -> holds(given, now)).forEach(more::addGiven);
-    more.addGiven(
+  /** Adds a reply, and drops expired entries. */
+  AutomaticMessageLog with(AutomaticMessage reply, Instant now) {
+    RulesProto.Answers.Builder builder = RulesProto.Answers.newBuilder();
+    stored.getGivenList().stream()
+        .filter(given -> isUnexpired(given, now))
+        .forEach(builder::addGiven);
+    builder.addGiven(
         RulesProto.Given.newBuilder()
-            .setMark(mark(answer))
-            .setUntilSeconds(now.plus(answer.interval()).getEpochSecond()));
-    more.addAllWaiting(stored.getWaitingList());
-    more.addWaiting(
+            .setMark(hashOf(reply))
+            .setUntilSeconds(now.plus(reply.interval()).getEpochSecond()));
+    builder.addAllWaiting(stored.getWaitingList());
+    builder.addWaiting(
         RulesProto.Waiting.newBuilder()
-            .setContentHigh(answer.content().high())
-            .setContentLow(answer.content().low())
-            .setToLocalPart(answer.to().localPart())
-            .setToDomain(answer.to().domain())
-            .setFromDomain(answer.from().domain())
-            .setMessage(ByteString.copyFrom(answer.message().toArrayUnsafe())));
-    return new AutomaticMessageLog(more.build());
+            .setContentHigh(reply.content().high())
+            .setContentLow(reply.content().low())
+            .setToLocalPart(reply.to().localPart())
+            .setToDomain(reply.to().domain())
+            .setFromDomain(reply.from().domain())
+            .setMessage(ByteString.copyFrom(reply.message().toArrayUnsafe())));
+    return new AutomaticMessageLog(builder.build());
   }
 
-  private static boolean holds(RulesProto.Given given, Instant now) {
+  private static boolean isUnexpired(RulesProto.Given given, Instant now) {
     return given.getUntilSeconds() > now.getEpochSecond();
   }
 
-  private static long mark(AutomaticMessage answer) {
-    MailAddress to = answer.to();
+  private static long hashOf(AutomaticMessage reply) {
+    MailAddress to = reply.to();
     return Hashing.sha256()
         .hashString(
-            answer.kind() + "\n" + to.toString().toLowerCase(Locale.ROOT), StandardCharsets.UTF_8)
+            reply.kind() + "\n" + to.toString().toLowerCase(Locale.ROOT), StandardCharsets.UTF_8)
         .asLong();
   }
 
-  /** The answers that are not sent yet. */
+  /** The replies that are not sent yet. */
   List<RulesProto.Waiting> waiting() {
     return stored.getWaitingList();
   }
 
-  /** Without those that are. */
+  /** Removes sent replies from those waiting. */
   AutomaticMessageLog without(List<RulesProto.Waiting> sent) {
     return new AutomaticMessageLog(
         RulesProto.Answers.newBuilder()

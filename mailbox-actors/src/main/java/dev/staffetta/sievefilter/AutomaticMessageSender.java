@@ -44,75 +44,75 @@ public final class AutomaticMessageSender {
   private final AccountDataStore accountData;
   private final DeliveryService deliveries;
   private final Accounts accounts;
-  private final DkimSigningService signatures;
+  private final DkimSigningService dkimSigner;
   private final Clock clock;
 
-  /** The last round of sending of each account for which one is under way. */
-  private final Map<AccountId, CompletionStage<Void>> rounds = new ConcurrentHashMap<>();
+  /** The latest sending round of each account that has one in progress. */
+  private final Map<AccountId, CompletionStage<Void>> latestRounds = new ConcurrentHashMap<>();
 
   private AutomaticMessageSender(
       AccountDataStore accountData,
       DeliveryService deliveries,
       Accounts accounts,
-      DkimSigningService signatures,
+      DkimSigningService dkimSigner,
       Clock clock) {
     this.accountData = accountData;
     this.deliveries = deliveries;
     this.accounts = accounts;
-    this.signatures = signatures;
+    this.dkimSigner = dkimSigner;
     this.clock = clock;
   }
 
-  /** One that sends, from now on, also what other nodes took. */
+  /** Starts the sender, which also sends the messages that other nodes queued. */
   public static AutomaticMessageSender start(
       AccountDataStore accountData,
       DeliveryService deliveries,
       Accounts accounts,
-      DkimSigningService signatures,
+      DkimSigningService dkimSigner,
       Clock clock) {
-    AutomaticMessageSender desk =
-        new AutomaticMessageSender(accountData, deliveries, accounts, signatures, clock);
-    accountData.onDue(AccountDataTypes.AUTO_REPLIES, desk::sendInTurn);
-    return desk;
+    AutomaticMessageSender sender =
+        new AutomaticMessageSender(accountData, deliveries, accounts, dkimSigner, clock);
+    accountData.onDue(AccountDataTypes.AUTO_REPLIES, sender::sendSerially);
+    return sender;
   }
 
   /**
-   * Done when the answer is sure to be sent, or is not due. May be repeated. Refused with {@link
-   * Refusal.Code#LIMIT} when the account has used up its recipient limit.
+   * Queues a message. Completes when it is certain to be sent, or is not due. Idempotent. Refused
+   * with {@link Refusal.Code#LIMIT} when the account has used up its recipient limit.
    *
    * @return whether this call has queued it
    */
-  public CompletionStage<Boolean> submit(AccountId account, AutomaticMessage answer) {
+  public CompletionStage<Boolean> submit(AccountId account, AutomaticMessage reply) {
     Instant now = clock.instant();
     return accountData
         .read(account, AutomaticMessageLog.CODEC)
         .thenCompose(
             stored ->
-                stored.decide(answer, now) == AutomaticMessageLog.Decision.SENT
-                    ? count(account, answer.to())
+                stored.decide(reply, now) == AutomaticMessageLog.Decision.SENT
+                    ? countRecipient(account, reply.to())
                     : DONE)
-        .thenCompose(counted -> write(account, answer, now));
+        .thenCompose(counted -> write(account, reply, now));
   }
 
-  private CompletionStage<Void> count(AccountId account, MailAddress to) {
+  private CompletionStage<Void> countRecipient(AccountId account, MailAddress to) {
     return deliveries
         .find(to)
         .thenCompose(
-            who ->
-                who == DeliveryService.RecipientStatus.REMOTE
+            status ->
+                status == DeliveryService.RecipientStatus.REMOTE
                     ? accounts.countRecipient(account)
                     : DONE);
   }
 
-  private CompletionStage<Boolean> write(AccountId account, AutomaticMessage answer, Instant now) {
+  private CompletionStage<Boolean> write(AccountId account, AutomaticMessage reply, Instant now) {
     return accountData
         .change(
             account,
             AutomaticMessageLog.CODEC,
             before -> {
-              AutomaticMessageLog.Decision decision = before.decide(answer, now);
+              AutomaticMessageLog.Decision decision = before.decide(reply, now);
               return decision == AutomaticMessageLog.Decision.SENT
-                  ? new Change<>(Optional.of(before.with(answer, now)), Optional.of(now), decision)
+                  ? new Change<>(Optional.of(before.with(reply, now)), Optional.of(now), decision)
                   : Change.none(decision);
             })
         .thenApply(
@@ -120,13 +120,13 @@ public final class AutomaticMessageSender {
               switch (decision) {
                 case SENT ->
                     log.info(
-                        "{}: automatic message {} to {}", account, answer.content(), answer.to());
+                        "{}: automatic message {} to {}", account, reply.content(), reply.to());
                 case GIVEN_BEFORE -> {}
                 case TOO_MANY_GIVEN ->
                     log.info(
                         "{}: no automatic message to {}, recipient limit reached",
                         account,
-                        answer.to());
+                        reply.to());
                 case TOO_MUCH_WAITING ->
                     throw new Refusal(
                         Refusal.Code.UNAVAILABLE, "too many automatic messages are in progress");
@@ -136,14 +136,14 @@ public final class AutomaticMessageSender {
   }
 
   /** Each message sets a timer, and concurrent rounds would each send all that wait. */
-  private CompletionStage<Void> sendInTurn(AccountId account) {
+  private CompletionStage<Void> sendSerially(AccountId account) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    return Optional.ofNullable(rounds.put(account, ended))
+    return Optional.ofNullable(latestRounds.put(account, ended))
         .orElse(DONE)
         .thenCompose(before -> sendWaiting(account))
         .whenComplete(
             (done, failure) -> {
-              rounds.remove(account, ended);
+              latestRounds.remove(account, ended);
               ended.complete(null);
             });
   }
@@ -155,30 +155,32 @@ public final class AutomaticMessageSender {
             stored -> {
               List<RulesProto.Waiting> waiting = stored.waiting();
               CompletionStage<Void> sent = DONE;
-              for (RulesProto.Waiting answer : waiting) {
-                sent = sent.thenCompose(done -> send(account, answer));
+              for (RulesProto.Waiting reply : waiting) {
+                sent = sent.thenCompose(done -> send(account, reply));
               }
-              return waiting.isEmpty() ? DONE : sent.thenCompose(done -> forget(account, waiting));
+              return waiting.isEmpty()
+                  ? DONE
+                  : sent.thenCompose(done -> removeSent(account, waiting));
             });
   }
 
-  private CompletionStage<Void> forget(AccountId account, List<RulesProto.Waiting> sent) {
+  private CompletionStage<Void> removeSent(AccountId account, List<RulesProto.Waiting> sent) {
     return accountData.update(account, AutomaticMessageLog.CODEC, before -> before.without(sent));
   }
 
-  /** From the null sender (RFC 3834 4), to whom nobody reports what becomes of it. */
-  private CompletionStage<Void> send(AccountId account, RulesProto.Waiting answer) {
-    MailAddress to = new MailAddress(answer.getToLocalPart(), answer.getToDomain());
-    ContentId content = new ContentId(answer.getContentHigh(), answer.getContentLow());
-    ByteString text = ByteString.fromArrayUnsafe(answer.getMessage().toByteArray());
+  /** Sends from the null sender (RFC 3834 4), so that no bounce comes back. */
+  private CompletionStage<Void> send(AccountId account, RulesProto.Waiting reply) {
+    MailAddress to = new MailAddress(reply.getToLocalPart(), reply.getToDomain());
+    ContentId content = new ContentId(reply.getContentHigh(), reply.getContentLow());
+    ByteString text = ByteString.fromArrayUnsafe(reply.getMessage().toByteArray());
     return deliveries
         .find(to)
         .thenCompose(
-            who ->
-                who == DeliveryService.RecipientStatus.UNKNOWN
+            status ->
+                status == DeliveryService.RecipientStatus.UNKNOWN
                     ? DONE
-                    : signatures
-                        .sign(answer.getFromDomain(), Source.single(text))
+                    : dkimSigner
+                        .sign(reply.getFromDomain(), Source.single(text))
                         .thenCompose(
                             signature ->
                                 deliveries.deliver(

@@ -31,25 +31,25 @@ public final class DuplicateTracker {
 
   private final AccountDataStore accountData;
 
-  private record Entry(long untilSeconds, int delivery) {}
+  private record Entry(long untilSeconds, int deliveryHash) {}
 
   public DuplicateTracker(AccountDataStore accountData) {
     this.accountData = accountData;
   }
 
-  /** The IDs that other deliveries than this one have recorded. */
+  /** The IDs that deliveries other than this one have recorded. */
   CompletionStage<Set<Long>> seenBefore(AccountId account, ContentId delivery, Instant now) {
     return accountData
         .read(account, CODEC)
         .thenApply(
             stored -> {
               Map<Long, Entry> entries = parse(stored, now);
-              entries.values().removeIf(entry -> entry.delivery() == mark(delivery));
+              entries.values().removeIf(entry -> entry.deliveryHash() == hashOf(delivery));
               return Set.copyOf(entries.keySet());
             });
   }
 
-  /** May be repeated. */
+  /** Records the IDs of a delivery. Idempotent. */
   CompletionStage<Void> record(
       AccountId account, ContentId delivery, List<TrackedId> ids, Instant now) {
     return accountData.update(
@@ -61,8 +61,8 @@ public final class DuplicateTracker {
             if (!entries.containsKey(id.id()) || id.isRenewed()) {
               int first =
                   Optional.ofNullable(entries.remove(id.id()))
-                      .map(Entry::delivery)
-                      .orElse(mark(delivery));
+                      .map(Entry::deliveryHash)
+                      .orElse(hashOf(delivery));
               entries.put(id.id(), new Entry(now.plus(id.lifetime()).getEpochSecond(), first));
             }
           }
@@ -70,7 +70,7 @@ public final class DuplicateTracker {
         });
   }
 
-  private static int mark(ContentId delivery) {
+  private static int hashOf(ContentId delivery) {
     return Long.hashCode(delivery.high() * 31 + delivery.low());
   }
 
@@ -95,7 +95,7 @@ public final class DuplicateTracker {
                 stored
                     .addIds(each.getKey())
                     .addUntilSeconds(each.getValue().untilSeconds())
-                    .addDeliveries(each.getValue().delivery()));
+                    .addDeliveries(each.getValue().deliveryHash()));
     return stored.build();
   }
 }

@@ -31,21 +31,22 @@ public final class FilterSettingsStore {
   private static final Logger log = LoggerFactory.getLogger(FilterSettingsStore.class);
 
   private final AccountDataStore accountData;
-  private final FilteredAccountRegistry known;
+  private final FilteredAccountRegistry registry;
   private final BooleanSupplier isUpgraded;
   private final BooleanSupplier hasNewExtensions;
 
-  /** Where it is known which accounts have rules, so that nobody asks for those of others. */
+  /** Records which accounts have filters, so that the settings of other accounts are never read. */
   public interface FilteredAccountRegistry {
     /**
-     * An account is about to have rules. Done when no node takes it for one without.
+     * Registers an account that is about to have filters. Completes when no node assumes any more
+     * that it has none.
      *
-     * @param time which time it is; higher than all before
+     * @param activation the activation number, higher than all before
      */
-    CompletionStage<Void> begin(AccountId account, long time);
+    CompletionStage<Void> begin(AccountId account, long activation);
 
-    /** It has none any more, unless another time began. */
-    CompletionStage<Void> end(AccountId account, long time);
+    /** Unregisters an account, unless a later activation has begun. */
+    CompletionStage<Void> end(AccountId account, long activation);
   }
 
   /**
@@ -53,23 +54,25 @@ public final class FilterSettingsStore {
    *     it rewrites the settings
    */
   public FilterSettingsStore(
-      AccountDataStore accountData, FilteredAccountRegistry known, BooleanSupplier isUpgraded) {
-    this(accountData, known, isUpgraded, isUpgraded);
+      AccountDataStore accountData, FilteredAccountRegistry registry, BooleanSupplier isUpgraded) {
+    this(accountData, registry, isUpgraded, isUpgraded);
   }
 
   /**
+   * Creates the store.
+   *
    * @param hasNewExtensions whether all nodes can run a script with {@link
    *     CompiledSieveScript#newExtensions}
    */
   public FilterSettingsStore(
       AccountDataStore accountData,
-      FilteredAccountRegistry known,
+      FilteredAccountRegistry registry,
       BooleanSupplier isUpgraded,
       BooleanSupplier hasNewExtensions) {
     this.hasNewExtensions = hasNewExtensions;
     this.isUpgraded = isUpgraded;
     this.accountData = accountData;
-    this.known = known;
+    this.registry = registry;
   }
 
   CompletionStage<AccountFilterSettings> of(AccountId account) {
@@ -80,13 +83,13 @@ public final class FilterSettingsStore {
   public CompletionStage<Void> announce(AccountId account) {
     return of(account)
         .thenCompose(
-            rules ->
-                rules.isActive()
-                    ? known.begin(account, rules.time())
+            settings ->
+                settings.isActive()
+                    ? registry.begin(account, settings.time())
                     : CompletableFuture.completedStage(null));
   }
 
-  /** The scripts among them. */
+  /** The accounts' Sieve scripts. */
   public SieveScriptStore scripts() {
     return new SieveScriptStore() {
       @Override
@@ -100,17 +103,19 @@ public final class FilterSettingsStore {
         return FilterSettingsStore.this
             .change(
                 account,
-                rules -> {
-                  SieveScripts after = change.apply(rules.scripts());
-                  after.changedSince(rules.scripts()).forEach(FilterSettingsStore.this::read);
-                  return rules.with(after);
+                settings -> {
+                  SieveScripts after = change.apply(settings.scripts());
+                  after
+                      .changedSince(settings.scripts())
+                      .forEach(FilterSettingsStore.this::validate);
+                  return settings.with(after);
                 })
             .thenApply(AccountFilterSettings::scripts);
       }
     };
   }
 
-  private void read(SieveScript script) {
+  private void validate(SieveScript script) {
     try {
       List<String> extensions = CompiledSieveScript.compile(script.text()).newExtensions();
       if (!extensions.isEmpty() && !hasNewExtensions.getAsBoolean()) {
@@ -125,7 +130,7 @@ public final class FilterSettingsStore {
     }
   }
 
-  /** What is answered for who is away. */
+  /** The accounts' vacation settings. */
   public VacationSettingsStore vacationSettings() {
     return new VacationSettingsStore() {
       @Override
@@ -137,7 +142,7 @@ public final class FilterSettingsStore {
       public CompletionStage<VacationSettings> change(
           AccountId account, UnaryOperator<VacationSettings> change) {
         return FilterSettingsStore.this
-            .change(account, rules -> rules.with(change.apply(rules.absence())))
+            .change(account, settings -> settings.with(change.apply(settings.absence())))
             .thenApply(AccountFilterSettings::absence);
       }
     };
@@ -161,7 +166,7 @@ public final class FilterSettingsStore {
                   "sender lists cannot be changed until all nodes are upgraded"));
         }
         return FilterSettingsStore.this
-            .change(account, rules -> rules.with(change.apply(rules.senders())))
+            .change(account, settings -> settings.with(change.apply(settings.senders())))
             .thenApply(AccountFilterSettings::senders);
       }
     };
@@ -173,59 +178,66 @@ public final class FilterSettingsStore {
   }
 
   /**
-   * What a change came to.
+   * The result of a change.
    *
-   * @param isWritten whether it was; if not, it has to be known first that there are rules
+   * @param isWritten false if the account must first be registered as having filters
    */
   private record UpdateResult(
       AccountFilterSettings before, AccountFilterSettings after, boolean isWritten) {}
 
   /**
-   * @param begun which time was announced, if any was
+   * Applies a change.
+   *
+   * @param registeredActivation the activation number that was registered, if any
    */
   private CompletionStage<AccountFilterSettings> change(
-      AccountId account, UnaryOperator<AccountFilterSettings> change, OptionalLong begun) {
+      AccountId account,
+      UnaryOperator<AccountFilterSettings> change,
+      OptionalLong registeredActivation) {
     return accountData
         .change(
             account,
             AccountFilterSettings.CODEC,
             before -> {
               AccountFilterSettings after = change.apply(before);
-              boolean isBeginning = after.isActive() && !before.isActive();
-              if (isBeginning && begun.orElse(0) <= before.time()) {
+              boolean isActivating = after.isActive() && !before.isActive();
+              if (isActivating && registeredActivation.orElse(0) <= before.time()) {
                 return Change.none(new UpdateResult(before, after, false));
               }
-              AccountFilterSettings kept = isBeginning ? after.at(begun.getAsLong()) : after;
+              AccountFilterSettings kept =
+                  isActivating ? after.at(registeredActivation.getAsLong()) : after;
               return new Change<>(
                   kept.equals(before) ? Optional.empty() : Optional.of(kept),
                   Optional.empty(),
                   new UpdateResult(before, kept, true));
             })
         .thenCompose(
-            step -> {
-              if (!step.isWritten()) {
-                long time = step.before().time() + 1;
-                return known
-                    .begin(account, time)
-                    .thenCompose(done -> change(account, change, OptionalLong.of(time)));
+            result -> {
+              if (!result.isWritten()) {
+                long activation = result.before().time() + 1;
+                return registry
+                    .begin(account, activation)
+                    .thenCompose(done -> change(account, change, OptionalLong.of(activation)));
               }
-              return step.before().isActive() && !step.after().isActive()
-                  ? end(account, step.after())
-                  : CompletableFuture.completedStage(step.after());
+              return result.before().isActive() && !result.after().isActive()
+                  ? end(account, result.after())
+                  : CompletableFuture.completedStage(result.after());
             });
   }
 
-  /** Whether that gets known or not: it costs a question a mail at most. */
+  /**
+   * Unregisters an account. A failure is ignored, since it costs at most one lookup per message.
+   */
   private CompletionStage<AccountFilterSettings> end(
-      AccountId account, AccountFilterSettings rules) {
-    return known
-        .end(account, rules.time())
+      AccountId account, AccountFilterSettings settings) {
+    return registry
+        .end(account, settings.time())
         .handle(
             (done, failure) -> {
               if (failure != null) {
                 log.info("{}: its domain still lists it as having filters", account, failure);
               }
-              return rules;
+              return settings;
             });
   }
 }

@@ -27,20 +27,20 @@ record NotificationComposer(VacationReplyComposer authors) {
   private static final int MAX_BODY_LENGTH = 4_000;
 
   /** RFC 5436 2.7: an automatic message, such as another notification, causes none. */
-  static boolean isEligible(SieveInputMessage mail) {
-    return mail.header().stream().noneMatch(AutoReplyPolicy::isAutoSubmitted);
+  static boolean isEligible(SieveInputMessage original) {
+    return original.header().stream().noneMatch(AutoReplyPolicy::isAutoSubmitted);
   }
 
   CompletionStage<List<AutomaticMessage>> compose(
-      List<SieveAction> actions, SieveInputMessage mail) {
+      List<SieveAction> actions, SieveInputMessage original) {
     CompletionStage<List<AutomaticMessage>> all = CompletableFuture.completedStage(List.of());
     for (SieveAction action : actions) {
-      if (action instanceof Notify notify && isEligible(mail)) {
+      if (action instanceof Notify notify && isEligible(original)) {
         all =
             all.thenCombine(
-                authors.author(mail.input().account(), notify.from()),
+                authors.author(original.input().account(), notify.from()),
                 (before, author) ->
-                    Stream.concat(before.stream(), Stream.of(compose(notify, author, mail)))
+                    Stream.concat(before.stream(), Stream.of(compose(notify, author, original)))
                         .toList());
       }
     }
@@ -48,17 +48,18 @@ record NotificationComposer(VacationReplyComposer authors) {
   }
 
   private static AutomaticMessage compose(
-      Notify notify, SieveAction.Vacation.Author author, SieveInputMessage mail) {
-    AccountId account = mail.input().account();
+      Notify notify, SieveAction.Vacation.Author author, SieveInputMessage original) {
+    AccountId account = original.input().account();
     ContentId content =
-        mail.input()
+        original
+            .input()
             .message()
             .content()
             .derived("notify", account.key(), notify.recipient().toString());
     String subject =
         notify
             .subject()
-            .or(() -> mail.field("subject").map(EncodedWords::decode))
+            .or(() -> original.field("subject").map(EncodedWords::decode))
             .filter(text -> !text.isBlank())
             .orElse("New message");
     String body =
@@ -68,7 +69,8 @@ record NotificationComposer(VacationReplyComposer authors) {
             .orElseGet(
                 () ->
                     "A new message has arrived"
-                        + mail.field("from")
+                        + original
+                            .field("from")
                             .map(from -> " from " + EncodedWords.decode(from))
                             .orElse("")
                         + ".");
@@ -78,16 +80,17 @@ record NotificationComposer(VacationReplyComposer authors) {
             author.address(),
             author.name(),
             notify.recipient(),
-            mail.input().now(),
+            original.input().now(),
             Optional.of(subject),
             new AutomaticReply.TextBody(
                 Optional.of(Ascii.truncate(body, MAX_BODY_LENGTH, "...")), Optional.empty()),
             new AutomaticReply.OriginalMessage(
                 Optional.empty(), Optional.empty(), Optional.empty()));
     String trigger =
-        mail.field("message-id")
+        original
+            .field("message-id")
             .filter(id -> !id.isEmpty())
-            .map(id -> id + "\n" + mail.field("subject").orElse(""))
+            .map(id -> id + "\n" + original.field("subject").orElse(""))
             .orElse(content.toString());
     return new AutomaticMessage(
         "notify " + trigger,

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The operator's Sieve scripts, which apply to every account.
  *
- * @param global those for {@code include :global}, by name
+ * @param global the scripts for {@code include :global}, by name
  */
 public record OperatorScripts(
     List<NamedScript> before, List<NamedScript> after, Map<String, CompiledSieveScript> global) {
@@ -26,7 +26,9 @@ public record OperatorScripts(
     global = Map.copyOf(global);
   }
 
-  /** Reads and compiles all of them; fails with a message that names the file. Blocks. */
+  /**
+   * Reads and compiles all configured scripts; fails with a message that names the file. Blocks.
+   */
   public static OperatorScripts load(DeliverySettings.Sieve settings) throws SieveFileException {
     Map<String, CompiledSieveScript> global = new HashMap<>();
     if (settings.globalDirectory().isPresent()) {
@@ -48,9 +50,11 @@ public record OperatorScripts(
    *
    * @param personal finds the account's other scripts
    */
-  public SieveProgram around(Optional<NamedScript> own, SieveProgram.Library personal) {
+  public SieveProgram around(Optional<NamedScript> accountScript, SieveProgram.Library personal) {
     return new SieveProgram(
-        Stream.of(before.stream(), own.stream(), after.stream()).flatMap(some -> some).toList(),
+        Stream.of(before.stream(), accountScript.stream(), after.stream())
+            .flatMap(scripts -> scripts)
+            .toList(),
         name ->
             name.location() == ScriptReference.Location.GLOBAL
                 ? Optional.ofNullable(global.get(name.name()))

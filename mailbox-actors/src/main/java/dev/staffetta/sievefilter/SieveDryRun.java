@@ -36,9 +36,9 @@ public final class SieveDryRun {
   private static final String NOT_SENT = " (not sent for this message)";
 
   /**
-   * What would happen.
+   * The result of a dry run.
    *
-   * @param actions one line each, in the manner of Sieve commands
+   * @param actions one line each, in the style of Sieve commands
    * @param error the runtime error, if there was one
    */
   public record Report(List<String> actions, Optional<String> error) {}
@@ -46,7 +46,7 @@ public final class SieveDryRun {
   /**
    * The delivery to simulate.
    *
-   * @param folders the account's folders; none: every folder is assumed to exist for {@code
+   * @param folders the account's folders; if empty, every folder is assumed to exist for {@code
    *     fileinto}
    */
   public record Scenario(
@@ -58,7 +58,7 @@ public final class SieveDryRun {
 
   private SieveDryRun() {}
 
-  /** Reads the message into memory; no ID counts as a duplicate. */
+  /** Runs a program on a message in memory. No ID counts as a duplicate. */
   public static Report run(SieveProgram program, ByteString text, Scenario scenario) {
     SpooledMessage message = new InMemoryMessage(ContentId.random(), text);
     SieveMessageReader reader = SieveInputMessage.reader(message.summary(), program);
@@ -113,9 +113,10 @@ public final class SieveDryRun {
   }
 
   private static String describe(SieveAction action, Scenario scenario, SieveInputMessage mail) {
-    String kept = scenario.isSpam() ? "Junk" : "INBOX";
+    String keepFolder = scenario.isSpam() ? "Junk" : "INBOX";
     if (action instanceof SieveAction.Keep keep) {
-      return (keep.isFiled() ? "fileinto \"INBOX\"" : "keep (" + kept + ")") + flags(keep.flags());
+      return (keep.isFiled() ? "fileinto \"INBOX\"" : "keep (" + keepFolder + ")")
+          + flags(keep.flags());
     } else if (action instanceof SieveAction.FileInto target) {
       Optional<String> found = SieveFolderNames.find(mail.folders(), target);
       if (found.isEmpty() && OtherUsersNamespace.contains(target.mailbox())) {
@@ -125,7 +126,7 @@ public final class SieveDryRun {
             + " (if shared with the account)";
       }
       if (found.isEmpty() && !target.create() && !scenario.folders().isEmpty()) {
-        return "keep (" + kept + "), as there is no folder \"" + target.mailbox() + "\"";
+        return "keep (" + keepFolder + "), as there is no folder \"" + target.mailbox() + "\"";
       }
       String name =
           found.orElseGet(
@@ -150,13 +151,13 @@ public final class SieveDryRun {
           + (NotificationComposer.isEligible(mail) ? "" : NOT_SENT);
     }
     SieveAction.Vacation vacation = (SieveAction.Vacation) action;
-    List<MailAddress> own =
+    List<MailAddress> userAddresses =
         new ArrayList<>(List.of(mail.recipient(), mail.input().finalRecipient()));
-    vacation.addresses().forEach(written -> own.addAll(AddressListParser.inText(written)));
+    vacation.addresses().forEach(text -> userAddresses.addAll(AddressListParser.inText(text)));
     return "vacation "
         + quoted(vacation.reason())
         + fileCopy(vacation.fileCopy())
-        + (AutoReplyPolicy.isEligible(mail, own) ? "" : NOT_SENT);
+        + (AutoReplyPolicy.isEligible(mail, userAddresses) ? "" : NOT_SENT);
   }
 
   private static String fileCopy(Optional<SieveAction.FileInto> target) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The result of applying an account's filters to a message.
  *
- * @param script what the scripts want done
+ * @param script the actions that the scripts chose
  * @param automaticMessages the vacation auto-reply and notifications that are due
  */
 public record SieveFilterResult(SieveResult script, List<AutomaticMessage> automaticMessages) {
@@ -23,9 +23,9 @@ public record SieveFilterResult(SieveResult script, List<AutomaticMessage> autom
   }
 
   /**
-   * Limits a result to what may be done with spam: filing and discarding. Whatever else would have
-   * disposed of the message keeps it. Its IDs are not tracked, or a forgery could displace the real
-   * message.
+   * Limits a result to what may be done with spam: filing and discarding. A message that would only
+   * have been redirected or rejected is kept. Its IDs are not tracked, or a forgery could displace
+   * the real message.
    */
   static SieveResult forSpam(SieveResult result) {
     List<SieveAction> actions =

@@ -35,60 +35,65 @@ import org.slf4j.LoggerFactory;
 public final class SieveFilterRunner {
   private static final Logger log = LoggerFactory.getLogger(SieveFilterRunner.class);
 
-  /** How often scripts run again for shared folders that they had not named before. */
+  /**
+   * The maximum number of times that scripts run again for shared folders that they had not named
+   * before.
+   */
   private static final int MAX_RERUNS = 4;
 
-  /** Characters of the texts of scripts that are kept as they were read. */
+  /** The capacity of the compiled script cache, in characters of source text. */
   private static final long MAX_CACHED_SCRIPT_CHARS = 8L * 1024 * 1024;
 
-  /** How long a fault that was logged is not logged again. */
+  /** The minimum time before the same script error is logged again. */
   private static final Duration ERROR_LOG_INTERVAL = Duration.ofDays(1);
 
   private static final int MAX_REMEMBERED_ERRORS = 10_000;
 
-  private final FilterSettingsStore kept;
+  private final FilterSettingsStore settingsStore;
   private final OperatorScripts operatorScripts;
   private final DuplicateTracker duplicates;
   private final SieveMailboxReader mailboxes;
-  private final NotificationComposer notifications;
-  private final Executor blocking;
-  private final VacationReplyComposer answers;
+  private final NotificationComposer notificationComposer;
+  private final Executor blockingExecutor;
+  private final VacationReplyComposer vacationComposer;
   private final Materializer materializer;
   private final ZoneId zone;
 
-  private final Cache<String, CompiledSieveScript> read =
+  private final Cache<String, CompiledSieveScript> compiledScripts =
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_CACHED_SCRIPT_CHARS)
           .weigher((String text, CompiledSieveScript script) -> 1000 + text.length())
           .build();
 
-  private final Cache<String, Boolean> logged =
+  private final Cache<String, Boolean> loggedErrors =
       CacheBuilder.newBuilder()
           .expireAfterWrite(ERROR_LOG_INTERVAL)
           .maximumSize(MAX_REMEMBERED_ERRORS)
           .build();
 
   /**
-   * @param blocking runs the scripts that may take long
-   * @param zone in which scripts tell the time
+   * Creates the runner.
+   *
+   * @param blockingExecutor runs the scripts that may take long
+   * @param zone the time zone for scripts' date tests
    */
   public SieveFilterRunner(
-      FilterSettingsStore kept,
+      FilterSettingsStore settingsStore,
       OperatorScripts operatorScripts,
       DuplicateTracker duplicates,
       SieveMailboxReader mailboxes,
-      VacationReplyComposer answers,
+      VacationReplyComposer vacationComposer,
       Materializer materializer,
-      Executor blocking,
+      Executor blockingExecutor,
       ZoneId zone) {
-    this.kept = kept;
+    this.settingsStore = settingsStore;
     this.operatorScripts = operatorScripts;
     this.duplicates = duplicates;
     this.mailboxes = mailboxes;
-    this.answers = answers;
-    this.notifications = new NotificationComposer(answers);
+    this.vacationComposer = vacationComposer;
+    this.notificationComposer = new NotificationComposer(vacationComposer);
     this.materializer = materializer;
-    this.blocking = blocking;
+    this.blockingExecutor = blockingExecutor;
     this.zone = zone;
   }
 
@@ -100,11 +105,11 @@ public final class SieveFilterRunner {
   /** An account's filters, which are read only if its domain says that it has some. */
   public CompletionStage<AccountFilterSettings> settings(AccountId account, boolean hasFilters) {
     return hasFilters
-        ? kept.of(account)
+        ? settingsStore.of(account)
         : CompletableFuture.completedStage(AccountFilterSettings.NONE);
   }
 
-  /** Decides what becomes of a message. Fails only if the account's data is unavailable. */
+  /** Decides what to do with a message. Fails only if the account's data is unavailable. */
   public CompletionStage<SieveFilterResult> filter(
       AccountFilterSettings settings, SieveInput input) {
     if (settings.scripts().active().isEmpty()
@@ -114,33 +119,34 @@ public final class SieveFilterRunner {
     }
     AccountId account = input.account();
     SieveProgram program = program(account, settings.scripts());
-    CompletionStage<SieveMailboxes> own = mailboxes.own(account, program);
+    CompletionStage<SieveMailboxes> ownMailboxes = mailboxes.own(account, program);
     CompletionStage<Set<Long>> seenIds =
         program.needsDuplicates()
             ? duplicates.seenBefore(account, input.message().content(), input.now())
             : CompletableFuture.completedStage(Set.of());
-    return read(input.message(), program)
+    return readMessage(input.message(), program)
         .thenCompose(
             reader ->
-                own.thenCombineAsync(
+                ownMailboxes.thenCombineAsync(
                     seenIds,
-                    (known, seen) ->
+                    (knownMailboxes, seen) ->
                         run(
                             program,
                             settings,
-                            SieveInputMessage.of(input, zone, program, reader, known.own(), seen)
-                                .with(known),
+                            SieveInputMessage.of(
+                                    input, zone, program, reader, knownMailboxes.own(), seen)
+                                .with(knownMailboxes),
                             0),
                     executorFor(program)))
         .thenCompose(result -> result);
   }
 
-  /** Reads folders with the rights of a script's owner. */
+  /** The reader that reads folders with the rights of a script's owner. */
   public SieveMailboxReader mailboxes() {
     return mailboxes;
   }
 
-  /** Records the IDs that a script has tested, once the message is stored. May be repeated. */
+  /** Records the IDs that a script has tested, once the message is stored. Idempotent. */
   public CompletionStage<Void> recordIds(SieveInput input, List<SieveResult.TrackedId> ids) {
     return duplicates.record(input.account(), input.message().content(), ids, input.now());
   }
@@ -155,7 +161,7 @@ public final class SieveFilterRunner {
         scripts.active().flatMap(active -> compileActive(account, active)), personal);
   }
 
-  /** Empty if it no longer compiles: then it does nothing. */
+  /** Compiles the active script; empty if it no longer compiles, in which case it is skipped. */
   private Optional<SieveProgram.NamedScript> compileActive(AccountId account, SieveScript active) {
     try {
       return Optional.of(
@@ -169,15 +175,16 @@ public final class SieveFilterRunner {
   }
 
   private CompiledSieveScript compile(SieveScript script) throws InvalidScriptException {
-    CompiledSieveScript compiled = read.getIfPresent(script.text());
+    CompiledSieveScript compiled = compiledScripts.getIfPresent(script.text());
     if (compiled == null) {
       compiled = CompiledSieveScript.compile(script.text());
-      read.put(script.text(), compiled);
+      compiledScripts.put(script.text(), compiled);
     }
     return compiled;
   }
 
-  private CompletionStage<SieveMessageReader> read(SpooledMessage message, SieveProgram program) {
+  private CompletionStage<SieveMessageReader> readMessage(
+      SpooledMessage message, SieveProgram program) {
     SieveMessageReader reader = SieveInputMessage.reader(message.summary(), program);
     Optional<ByteString> inMemory = message.inMemory();
     if (inMemory.isPresent()) {
@@ -192,7 +199,7 @@ public final class SieveFilterRunner {
   }
 
   private Executor executorFor(SieveProgram program) {
-    return program.isExpensive() ? blocking : Runnable::run;
+    return program.isExpensive() ? blockingExecutor : Runnable::run;
   }
 
   private CompletionStage<SieveFilterResult> run(
@@ -202,30 +209,31 @@ public final class SieveFilterRunner {
       return withAutomaticMessages(result, settings, mail);
     }
     if (reruns == MAX_RERUNS) {
-      String fault =
+      String error =
           "the script tests shared folders in more than "
               + MAX_RERUNS
               + " steps that depend on each other";
       return withAutomaticMessages(
-          new SieveResult(SieveFilterResult.KEEP.script().actions(), Optional.of(fault)),
+          new SieveResult(SieveFilterResult.KEEP.script().actions(), Optional.of(error)),
           settings,
           mail);
     }
     return mailboxes
         .withShared(mail.input().account(), program, mail.mailboxes())
         .thenComposeAsync(
-            known -> run(program, settings, mail.with(known), reruns + 1), executorFor(program));
+            knownMailboxes -> run(program, settings, mail.with(knownMailboxes), reruns + 1),
+            executorFor(program));
   }
 
   private CompletionStage<SieveFilterResult> withAutomaticMessages(
       SieveResult result, AccountFilterSettings settings, SieveInputMessage mail) {
     SieveInput input = mail.input();
-    result.fault().ifPresent(fault -> logOnce(input.account(), fault));
+    result.fault().ifPresent(error -> logOnce(input.account(), error));
     if (input.spamStatus() == SieveMessage.SpamStatus.SPAM) {
       return CompletableFuture.completedStage(
           new SieveFilterResult(SieveFilterResult.forSpam(result), List.of()));
     }
-    return answers
+    return vacationComposer
         .composeReply(
             input.account(),
             settings.absence(),
@@ -234,15 +242,15 @@ public final class SieveFilterRunner {
             input.isForOthers(),
             input.message().content())
         .thenCombine(
-            notifications.compose(result.actions(), mail),
+            notificationComposer.compose(result.actions(), mail),
             (reply, notices) ->
                 new SieveFilterResult(
                     result, Stream.concat(reply.stream(), notices.stream()).toList()));
   }
 
-  private void logOnce(AccountId account, String fault) {
-    if (logged.asMap().putIfAbsent(account + " " + fault, true) == null) {
-      log.warn("{}: cannot run the Sieve script, delivering to INBOX: {}", account, fault);
+  private void logOnce(AccountId account, String error) {
+    if (loggedErrors.asMap().putIfAbsent(account + " " + error, true) == null) {
+      log.warn("{}: cannot run the Sieve script, delivering to INBOX: {}", account, error);
     }
   }
 }

@@ -16,7 +16,7 @@ public final class SieveFolderNames {
   private static final Pattern INBOX_PREFIX =
       Pattern.compile("^INBOX[./]", Pattern.CASE_INSENSITIVE);
 
-  /** Each dot of a name costs a search through all folders. */
+  /** Longer names are not mapped, since each dot costs a search through all folders. */
   private static final int MAX_MAPPED_LENGTH = 255;
 
   private SieveFolderNames() {}
@@ -77,11 +77,11 @@ public final class SieveFolderNames {
 
   private static Optional<String> findAmong(
       FolderTree tree, String name, Predicate<FolderTree.Folder> isEligible) {
-    return findAtPlace(tree, name, isEligible)
-        .or(() -> findAtPlace(tree, INBOX_PREFIX.matcher(name).replaceFirst(""), isEligible));
+    return findByPath(tree, name, isEligible)
+        .or(() -> findByPath(tree, INBOX_PREFIX.matcher(name).replaceFirst(""), isEligible));
   }
 
-  private static Optional<String> findAtPlace(
+  private static Optional<String> findByPath(
       FolderTree tree, String name, Predicate<FolderTree.Folder> isEligible) {
     String exact = tree.nameOf(name);
     if (Optional.ofNullable(tree.folders().get(exact)).filter(isEligible).isPresent()) {

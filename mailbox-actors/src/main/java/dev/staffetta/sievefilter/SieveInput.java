@@ -22,8 +22,8 @@ public record SieveInput(
     SieveMessage.SpamStatus spamStatus,
     Instant now) {
   /**
-   * The account's address, with the detail if the sender named one of its plus addresses, also in
-   * an alias domain.
+   * The account's address, with the subaddress if the sender named one of its plus addresses, even
+   * in an alias domain.
    */
   MailAddress finalRecipient() {
     return AccountId.fold(recipient.localPart()).startsWith(account.localPart() + "+")

@@ -22,9 +22,9 @@ import org.apache.pekko.util.ByteString;
 /**
  * An inbound message as an account's Sieve script sees it.
  *
- * @param header names of its fields are in lower case
- * @param body nothing, if no script asks for it; likewise the rest
- * @param seenIds of earlier messages, for the test {@code duplicate}
+ * @param header its fields, with lower-case names
+ * @param body empty if no script needs it; likewise the structure, mailboxes and seen IDs
+ * @param seenIds the IDs of earlier messages, for the test {@code duplicate}
  */
 record SieveInputMessage(
     SieveInput input,
@@ -45,7 +45,7 @@ record SieveInputMessage(
     return new SieveMessageReader(message, program.needsBody(), program.needsParts());
   }
 
-  /** Of a message that the reader has been offered. */
+  /** Builds the view of a message whose bytes the reader has consumed. */
   static SieveInputMessage of(
       SieveInput input,
       ZoneId zone,
@@ -63,9 +63,9 @@ record SieveInputMessage(
         seenIds);
   }
 
-  /** The same, with more known of the account's mailboxes. */
-  SieveInputMessage with(SieveMailboxes known) {
-    return new SieveInputMessage(input, arrival, header, body, structure, known, seenIds);
+  /** A copy with more of the account's mailboxes loaded. */
+  SieveInputMessage with(SieveMailboxes loaded) {
+    return new SieveInputMessage(input, arrival, header, body, structure, loaded, seenIds);
   }
 
   FolderTree folders() {
@@ -93,8 +93,9 @@ record SieveInputMessage(
   }
 
   /**
-   * As Postfix and Fastmail add them. They are not stored, since all recipients get the same
-   * content. A message that Fastmail has forwarded keeps its own X-Delivered-To.
+   * The delivery header fields, as Postfix and Fastmail add them. They are not stored, since all
+   * recipients get the same content. A message that Fastmail has forwarded keeps its own
+   * X-Delivered-To.
    */
   @Override
   public List<Field> deliveryFields() {
@@ -122,7 +123,7 @@ record SieveInputMessage(
     return SieveFolderNames.findById(folders(), id).isPresent();
   }
 
-  /** The first field of a name, given in lower case. */
+  /** The value of the first header field with a lower-case name. */
   Optional<String> field(String name) {
     return header.stream().filter(field -> field.name().equals(name)).map(Field::value).findFirst();
   }
@@ -139,13 +140,14 @@ record SieveInputMessage(
 
   @Override
   public boolean hasMailbox(Optional<String> name, SpecialUse use) {
-    Optional<String> wanted = name.flatMap(written -> SieveFolderNames.find(folders(), written));
+    Optional<String> wanted =
+        name.flatMap(folderName -> SieveFolderNames.find(folders(), folderName));
     return folders().folders().entrySet().stream()
         .filter(folder -> folder.getValue().use().equals(Optional.of(use)))
         .anyMatch(folder -> name.isEmpty() || wanted.equals(Optional.of(folder.getKey())));
   }
 
-  /** RFC 5183 4.1. */
+  /** The items of the environment extension (RFC 5183 4.1). */
   @Override
   public Optional<String> environment(String item) {
     return switch (item) {

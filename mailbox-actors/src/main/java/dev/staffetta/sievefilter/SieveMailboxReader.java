@@ -35,7 +35,9 @@ public final class SieveMailboxReader {
     this.accountData = accountData;
   }
 
-  /** RFC 5490 3.1: either of the two rights will do. */
+  /**
+   * Whether a script may file into a folder: the insert or the post right suffices (RFC 5490 3.1).
+   */
   public static boolean allowsFiling(FolderAccess folder) {
     return folder.rights().hasAny(Rights.INSERT.plus(Rights.POST));
   }
@@ -45,7 +47,7 @@ public final class SieveMailboxReader {
     return new VisibleFoldersReader(folders, sharing, accountData).forNames(account, names);
   }
 
-  /** As much of the account's own data as the scripts look at. */
+  /** Reads as much of the account's own folders and annotations as the scripts need. */
   CompletionStage<SieveMailboxes> own(AccountId account, SieveProgram program) {
     CompletionStage<FolderTree> tree =
         program.needsMailboxes()
@@ -58,8 +60,8 @@ public final class SieveMailboxReader {
 
   /** Adds the shared folders that a run has named. */
   CompletionStage<SieveMailboxes> withShared(
-      AccountId account, SieveProgram program, SieveMailboxes asked) {
-    List<String> names = asked.sharedNames();
+      AccountId account, SieveProgram program, SieveMailboxes previous) {
+    List<String> names = previous.sharedNames();
     return visibleFolders(account, names)
         .thenCompose(
             visible -> {
@@ -69,7 +71,7 @@ public final class SieveMailboxReader {
                       .map(folder -> folder.id().account())
                       .distinct()
                       .toList();
-              return annotations(owners, program).thenApply(all -> asked.with(visible, all));
+              return annotations(owners, program).thenApply(all -> previous.with(visible, all));
             });
   }
 

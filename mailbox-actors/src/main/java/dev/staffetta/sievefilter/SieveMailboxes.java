@@ -24,54 +24,57 @@ import org.apache.pekko.util.ByteString;
  */
 final class SieveMailboxes {
   private final AccountId account;
-  private final FolderTree own;
+  private final FolderTree ownFolders;
   private final Map<AccountId, MetadataAnnotations> annotations;
-  private final Optional<VisibleFolders> shared;
+  private final Optional<VisibleFolders> sharedFolders;
 
-  /** The names in the namespace of other users for which {@link #shared} was read. */
-  private final Set<String> read;
+  /** The names in the namespace of other users for which {@link #sharedFolders} was read. */
+  private final Set<String> loadedNames;
 
-  private final Set<String> unread = new HashSet<>();
+  private final Set<String> missingNames = new HashSet<>();
 
   SieveMailboxes(
-      AccountId account, FolderTree own, Map<AccountId, MetadataAnnotations> annotations) {
-    this(account, own, annotations, Optional.empty(), Set.of());
+      AccountId account, FolderTree ownFolders, Map<AccountId, MetadataAnnotations> annotations) {
+    this(account, ownFolders, annotations, Optional.empty(), Set.of());
   }
 
   private SieveMailboxes(
       AccountId account,
-      FolderTree own,
+      FolderTree ownFolders,
       Map<AccountId, MetadataAnnotations> annotations,
-      Optional<VisibleFolders> shared,
-      Set<String> read) {
+      Optional<VisibleFolders> sharedFolders,
+      Set<String> loadedNames) {
     this.account = account;
-    this.own = own;
+    this.ownFolders = ownFolders;
     this.annotations = Map.copyOf(annotations);
-    this.shared = shared;
-    this.read = read;
+    this.sharedFolders = sharedFolders;
+    this.loadedNames = loadedNames;
   }
 
   FolderTree own() {
-    return own;
+    return ownFolders;
   }
 
-  /** RFC 5490 3.1. */
+  /**
+   * Whether a folder exists and allows delivery, for the test {@code mailboxexists} (RFC 5490 3.1).
+   */
   boolean canFileInto(String name) {
-    return SieveFolderNames.find(own, name).isPresent()
+    return SieveFolderNames.find(ownFolders, name).isPresent()
         || findShared(name).filter(SieveMailboxReader::allowsFiling).isPresent();
   }
 
   /**
-   * As GETMETADATA would answer the account.
+   * An annotation's value, as GETMETADATA would return it to the account.
    *
-   * @param mailbox empty: the server
+   * @param mailbox empty for a server annotation
    */
   Optional<ByteString> annotation(Optional<String> mailbox, String entry) {
     if (mailbox.isEmpty()) {
       return stored(account, MetadataAnnotations.ACCOUNT, entry);
     }
     Optional<FolderTree.Folder> folder =
-        SieveFolderNames.find(own, mailbox.get()).map(name -> own.folders().get(name));
+        SieveFolderNames.find(ownFolders, mailbox.get())
+            .map(name -> ownFolders.folders().get(name));
     if (folder.isEmpty()) {
       return findShared(mailbox.get())
           .filter(
@@ -85,28 +88,32 @@ final class SieveMailboxes {
         : folder.get().mailbox().flatMap(id -> stored(account, id.number(), entry));
   }
 
-  /** Whether the script has asked only about what was read. */
+  /** Whether all shared folders that the script named have been read. */
   boolean isComplete() {
-    return unread.isEmpty();
+    return missingNames.isEmpty();
   }
 
   /** All shared folders that this run and earlier ones have named. */
   List<String> sharedNames() {
-    return Stream.concat(read.stream(), unread.stream()).toList();
+    return Stream.concat(loadedNames.stream(), missingNames.stream()).toList();
   }
 
-  /** For the next run, with what was read for {@link #sharedNames}. */
-  SieveMailboxes with(VisibleFolders folders, Map<AccountId, MetadataAnnotations> ofOwners) {
+  /** The mailboxes for the next run, with what was read for {@link #sharedNames}. */
+  SieveMailboxes with(
+      VisibleFolders folders, Map<AccountId, MetadataAnnotations> ownerAnnotations) {
     Map<AccountId, MetadataAnnotations> all = new HashMap<>(annotations);
-    all.putAll(ofOwners);
-    return new SieveMailboxes(account, own, all, Optional.of(folders), Set.copyOf(sharedNames()));
+    all.putAll(ownerAnnotations);
+    return new SieveMailboxes(
+        account, ownFolders, all, Optional.of(folders), Set.copyOf(sharedNames()));
   }
 
   private Optional<FolderAccess> findShared(String name) {
-    if (OtherUsersNamespace.contains(name) && !read.contains(name)) {
-      unread.add(name);
+    if (OtherUsersNamespace.contains(name) && !loadedNames.contains(name)) {
+      missingNames.add(name);
     }
-    return shared.filter(any -> read.contains(name)).flatMap(folders -> folders.find(name));
+    return sharedFolders
+        .filter(any -> loadedNames.contains(name))
+        .flatMap(folders -> folders.find(name));
   }
 
   private Optional<ByteString> stored(AccountId owner, long mailbox, String entry) {

@@ -23,21 +23,24 @@ import java.util.stream.Stream;
  * settings.
  */
 public final class VacationReplyComposer {
-  /** Of a notice; RFC 5230 4.1 has it so for scripts that do not say. */
+  /**
+   * The minimum time between two replies from the vacation settings to one sender; also the default
+   * for scripts (RFC 5230 4.1).
+   */
   private static final Duration DEFAULT_INTERVAL = Duration.ofDays(7);
 
-  private static final CompletionStage<Optional<AutomaticMessage>> NOTHING =
+  private static final CompletionStage<Optional<AutomaticMessage>> NO_REPLY =
       CompletableFuture.completedStage(Optional.empty());
 
-  private final BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs;
-  private final BiFunction<String, AccountId, CompletionStage<Boolean>> mayShow;
+  private final BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> maySendAs;
+  private final BiFunction<String, AccountId, CompletionStage<Boolean>> mayUseDisplayName;
 
   /**
-   * An answer that is wanted, whoever the mail is from.
+   * The auto-reply to send, independent of the sender.
    *
    * @param kind see {@link AutomaticMessage}
-   * @param from empty: the account
-   * @param addresses that are the reader's, too
+   * @param from empty for the account's own address
+   * @param addresses further addresses of the user
    */
   private record ReplyTemplate(
       String kind,
@@ -45,7 +48,7 @@ public final class VacationReplyComposer {
       Optional<String> subject,
       Optional<Vacation.Author> from,
       List<String> addresses,
-      AutomaticReply.Body words,
+      AutomaticReply.Body body,
       Optional<SieveAction.FileInto> fileCopy) {
     static ReplyTemplate of(Vacation vacation) {
       return new ReplyTemplate(
@@ -60,81 +63,89 @@ public final class VacationReplyComposer {
           vacation.fileCopy());
     }
 
-    /** Who changes his notice tells those, too, who had the one before. */
-    static ReplyTemplate of(VacationSettings notice) {
+    /**
+     * The kind includes a hash of the settings, so that after a change earlier senders get a reply
+     * again.
+     */
+    static ReplyTemplate of(VacationSettings settings) {
       return new ReplyTemplate(
-          "notice " + Hashing.sha256().hashString(notice.toString(), StandardCharsets.UTF_8),
+          "notice " + Hashing.sha256().hashString(settings.toString(), StandardCharsets.UTF_8),
           DEFAULT_INTERVAL,
-          notice.subject(),
+          settings.subject(),
           Optional.empty(),
           List.of(),
-          new AutomaticReply.TextBody(notice.text(), notice.html()),
+          new AutomaticReply.TextBody(settings.text(), settings.html()),
           Optional.empty());
     }
   }
 
   /**
-   * @param mayWriteAs whether an address is an account's own to write under
-   * @param mayShow whether an account may use a display name
+   * Creates the composer.
+   *
+   * @param maySendAs whether an account may send from an address
+   * @param mayUseDisplayName whether an account may use a display name
    */
   public VacationReplyComposer(
-      BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs,
-      BiFunction<String, AccountId, CompletionStage<Boolean>> mayShow) {
-    this.mayShow = mayShow;
-    this.mayWriteAs = mayWriteAs;
+      BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> maySendAs,
+      BiFunction<String, AccountId, CompletionStage<Boolean>> mayUseDisplayName) {
+    this.mayUseDisplayName = mayUseDisplayName;
+    this.maySendAs = maySendAs;
   }
 
   /**
-   * What is answered to a mail; empty: nothing.
+   * Composes the auto-reply to a message; empty if none is due.
    *
-   * @param actions that the rules take; one that answers counts more than the notice
-   * @param isForOthers whether the mail's recipient stands for others, too
-   * @param content of the mail
+   * @param actions the scripts' actions; a vacation action overrides the vacation settings
+   * @param hasOtherRecipients whether the recipient address also leads to other recipients
+   * @param content the incoming message's content id
    */
   CompletionStage<Optional<AutomaticMessage>> composeReply(
       AccountId account,
-      VacationSettings notice,
+      VacationSettings settings,
       List<SieveAction> actions,
       SieveInputMessage mail,
-      boolean isForOthers,
+      boolean hasOtherRecipients,
       ContentId content) {
-    Optional<ReplyTemplate> wanted = wanted(notice, actions, mail);
-    if (wanted.isEmpty()) {
-      return NOTHING;
+    Optional<ReplyTemplate> template = chooseTemplate(settings, actions, mail);
+    if (template.isEmpty()) {
+      return NO_REPLY;
     }
-    return own(account, wanted.get(), mail.recipient(), isForOthers)
+    return userAddresses(account, template.get(), mail.recipient(), hasOtherRecipients)
         .thenCompose(
-            own ->
-                AutoReplyPolicy.isEligible(mail, own)
-                    ? author(account, wanted.get().from())
+            userAddresses ->
+                AutoReplyPolicy.isEligible(mail, userAddresses)
+                    ? author(account, template.get().from())
                         .thenApply(
                             author ->
                                 Optional.of(
-                                    written(
-                                        wanted.get(),
+                                    buildMessage(
+                                        template.get(),
                                         author,
                                         mail,
                                         content.derived("answer", account.key()))))
-                    : NOTHING);
+                    : NO_REPLY);
   }
 
-  /** RFC 5230 4.5: the reader's addresses; an alias is one if it leads to nobody else. */
-  private CompletionStage<List<MailAddress>> own(
-      AccountId account, ReplyTemplate wanted, MailAddress recipient, boolean isForOthers) {
-    List<MailAddress> own = new ArrayList<>(List.of(address(account)));
-    wanted.addresses().stream()
-        .flatMap(written -> AddressListParser.inText(written).stream())
-        .forEach(own::add);
-    return isForOthers
-        ? CompletableFuture.completedStage(own)
-        : mayWriteAs
+  /** The user's addresses (RFC 5230 4.5). An alias counts only if it leads to nobody else. */
+  private CompletionStage<List<MailAddress>> userAddresses(
+      AccountId account,
+      ReplyTemplate template,
+      MailAddress recipient,
+      boolean hasOtherRecipients) {
+    List<MailAddress> addresses = new ArrayList<>(List.of(address(account)));
+    template.addresses().stream()
+        .flatMap(text -> AddressListParser.inText(text).stream())
+        .forEach(addresses::add);
+    return hasOtherRecipients
+        ? CompletableFuture.completedStage(addresses)
+        : maySendAs
             .apply(recipient, account)
             .thenApply(
                 isOwn -> {
                   if (isOwn) {
-                    own.add(recipient);
+                    addresses.add(recipient);
                   }
-                  return own;
+                  return addresses;
                 });
   }
 
@@ -142,10 +153,13 @@ public final class VacationReplyComposer {
     return new MailAddress(account.localPart(), account.domain());
   }
 
-  /** A mail that the rules refuse or throw away gets no notice. */
-  private static Optional<ReplyTemplate> wanted(
-      VacationSettings notice, List<SieveAction> actions, SieveInputMessage mail) {
-    Optional<Vacation> said =
+  /**
+   * Chooses the reply. A message that the scripts reject or discard gets none from the vacation
+   * settings.
+   */
+  private static Optional<ReplyTemplate> chooseTemplate(
+      VacationSettings settings, List<SieveAction> actions, SieveInputMessage mail) {
+    Optional<Vacation> scripted =
         actions.stream()
             .flatMap(a -> a instanceof Vacation v ? Stream.of(v) : Stream.of())
             .findFirst();
@@ -155,31 +169,34 @@ public final class VacationReplyComposer {
                 action ->
                     !(action instanceof SieveAction.Reject
                         || action instanceof SieveAction.Notify));
-    return said.map(ReplyTemplate::of)
+    return scripted
+        .map(ReplyTemplate::of)
         .or(
             () ->
-                isKept && notice.isActiveAt(mail.arrival().toInstant())
-                    ? Optional.of(ReplyTemplate.of(notice))
+                isKept && settings.isActiveAt(mail.arrival().toInstant())
+                    ? Optional.of(ReplyTemplate.of(settings))
                     : Optional.empty());
   }
 
-  /** RFC 5230 4.3: from nobody as whom the account may not write. */
+  /**
+   * The reply's author. An address or name that the account may not use is replaced (RFC 5230 4.3).
+   */
   CompletionStage<Vacation.Author> author(AccountId account, Optional<Vacation.Author> from) {
-    MailAddress own = address(account);
+    MailAddress accountAddress = address(account);
     return from.isEmpty()
-        ? CompletableFuture.completedStage(new Vacation.Author("", own))
-        : mayWriteAs
+        ? CompletableFuture.completedStage(new Vacation.Author("", accountAddress))
+        : maySendAs
             .apply(from.get().address(), account)
             .thenCombine(
-                mayShow.apply(from.get().name(), account),
+                mayUseDisplayName.apply(from.get().name(), account),
                 (isOwnAddress, isOwnName) ->
                     new Vacation.Author(
                         isOwnName ? from.get().name() : "",
-                        isOwnAddress ? from.get().address() : own));
+                        isOwnAddress ? from.get().address() : accountAddress));
   }
 
-  private static AutomaticMessage written(
-      ReplyTemplate wanted, Vacation.Author author, SieveInputMessage mail, ContentId content) {
+  private static AutomaticMessage buildMessage(
+      ReplyTemplate template, Vacation.Author author, SieveInputMessage mail, ContentId content) {
     MailAddress to = mail.sender().orElseThrow();
     AutomaticReply reply =
         new AutomaticReply(
@@ -188,17 +205,17 @@ public final class VacationReplyComposer {
             author.name(),
             to,
             mail.arrival().toInstant(),
-            wanted.subject(),
-            wanted.words(),
+            template.subject(),
+            template.body(),
             new AutomaticReply.OriginalMessage(
                 mail.field("subject"), mail.field("message-id"), mail.field("references")));
     return new AutomaticMessage(
-        wanted.kind(),
-        wanted.interval(),
+        template.kind(),
+        template.interval(),
         author.address(),
         to,
         content,
         reply.compose(),
-        wanted.fileCopy());
+        template.fileCopy());
   }
 }
