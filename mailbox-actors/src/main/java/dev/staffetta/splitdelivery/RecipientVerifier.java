@@ -39,18 +39,21 @@ final class RecipientVerifier {
   private static final int MAX_CACHED = 50_000;
   private static final int MAX_PROBES = 500;
 
-  /** So that one slow server does not keep the addresses of other domains from being verified. */
+  /**
+   * Limits probes per server, so that one slow server does not block the verification of other
+   * domains' addresses.
+   */
   private static final int MAX_PROBES_PER_SERVER = 50;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration REJECTED_FOR = Duration.ofMinutes(1);
-  private static final Duration ACCEPTED_FOR = Duration.ofHours(1);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration REJECTION_TTL = Duration.ofMinutes(1);
+  private static final Duration ACCEPTANCE_TTL = Duration.ofHours(1);
 
-  /** How long an acceptance still counts while the server gives no answer. */
-  private static final Duration ACCEPTED_IN_OUTAGE_FOR = Duration.ofDays(7);
+  /** How long a cached acceptance is still used while the server does not answer. */
+  private static final Duration ACCEPTANCE_TTL_IN_OUTAGE = Duration.ofDays(7);
 
   /** The replies that mean an unknown user (RFC 5321 4.2.3). */
-  private static final Set<Integer> UNKNOWN_USER = Set.of(550, 551, 553);
+  private static final Set<Integer> UNKNOWN_USER_CODES = Set.of(550, 551, 553);
 
   private record Key(SettingType.Host server, String address) {}
 
@@ -58,14 +61,19 @@ final class RecipientVerifier {
   private final MailTransport transport;
   private final LongSupplier nanoTime;
 
-  // By the time of the answer. Kept apart, so that guessed addresses do not push out the real ones.
-  private final Cache<Key, Long> accepted =
+  // The time of each acceptance. Kept apart from the rejections, so that guessed addresses do not
+  // evict real ones.
+  private final Cache<Key, Long> acceptedAtNanos =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).build();
-  private final Cache<Key, Long> rejected =
+  private final Cache<Key, Long> rejectedAtNanos =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).build();
 
-  /** A probe that the old server passes back to us waits here for itself, and does not multiply. */
-  private final Map<Key, CompletableFuture<RecipientStatus>> running = new ConcurrentHashMap<>();
+  /**
+   * The probes in progress. A probe that the old server passes back to us waits here for itself,
+   * and does not multiply.
+   */
+  private final Map<Key, CompletableFuture<RecipientStatus>> probesInFlight =
+      new ConcurrentHashMap<>();
 
   RecipientVerifier(RouteResolver routes, MailTransport transport, LongSupplier nanoTime) {
     this.routes = routes;
@@ -73,20 +81,20 @@ final class RecipientVerifier {
     this.nanoTime = nanoTime;
   }
 
-  /** LOCAL, UNKNOWN or UNVERIFIED; never fails. */
+  /** Verifies a recipient. Returns LOCAL, UNKNOWN or UNVERIFIED, and never fails. */
   CompletionStage<RecipientStatus> verify(SettingType.Host server, MailAddress address) {
     Key key = new Key(server, address.toString().toLowerCase(Locale.ROOT));
-    if (isWithin(rejected, key, REJECTED_FOR)) {
+    if (isWithin(rejectedAtNanos, key, REJECTION_TTL)) {
       return CompletableFuture.completedStage(RecipientStatus.UNKNOWN);
     }
-    if (isWithin(accepted, key, ACCEPTED_FOR)) {
+    if (isWithin(acceptedAtNanos, key, ACCEPTANCE_TTL)) {
       return CompletableFuture.completedStage(RecipientStatus.LOCAL);
     }
     return probeOnce(key, address)
         .thenApply(
             status ->
                 status == RecipientStatus.UNVERIFIED
-                        && isWithin(accepted, key, ACCEPTED_IN_OUTAGE_FOR)
+                        && isWithin(acceptedAtNanos, key, ACCEPTANCE_TTL_IN_OUTAGE)
                     ? RecipientStatus.LOCAL
                     : status);
   }
@@ -97,11 +105,11 @@ final class RecipientVerifier {
   }
 
   private CompletionStage<RecipientStatus> probeOnce(Key key, MailAddress address) {
-    if (!running.containsKey(key) && !hasRoomForProbe(key.server())) {
+    if (!probesInFlight.containsKey(key) && !hasRoomForProbe(key.server())) {
       return CompletableFuture.completedStage(RecipientStatus.UNVERIFIED);
     }
-    CompletableFuture<RecipientStatus> own = new CompletableFuture<>();
-    CompletableFuture<RecipientStatus> earlier = running.putIfAbsent(key, own);
+    CompletableFuture<RecipientStatus> probe = new CompletableFuture<>();
+    CompletableFuture<RecipientStatus> earlier = probesInFlight.putIfAbsent(key, probe);
     if (earlier != null) {
       return earlier;
     }
@@ -111,28 +119,31 @@ final class RecipientVerifier {
             .thenCompose(this::connect)
             .thenCompose(
                 channel -> {
-                  var unusedClose = own.whenComplete((status, failure) -> channel.close());
+                  var unusedClose = probe.whenComplete((status, failure) -> channel.close());
                   return channel.send(OutboundMessage.probe(address));
                 })
             .thenApply(outcomes -> statusOf(key, outcomes.get(0)))
             .toCompletableFuture()
-            .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .orTimeout(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(failure -> unverified(key, Throwables.getRootCause(failure).toString()))
             .thenAccept(
                 status -> {
-                  running.remove(key);
-                  own.complete(status);
+                  probesInFlight.remove(key);
+                  probe.complete(status);
                 });
-    return own;
+    return probe;
   }
 
   private boolean hasRoomForProbe(SettingType.Host server) {
-    return running.size() < MAX_PROBES
-        && running.keySet().stream().filter(key -> key.server().equals(server)).count()
+    return probesInFlight.size() < MAX_PROBES
+        && probesInFlight.keySet().stream().filter(key -> key.server().equals(server)).count()
             < MAX_PROBES_PER_SERVER;
   }
 
-  /** As for a delivery, each address is tried, and opportunistic TLS may be left out. */
+  /**
+   * Connects as for a delivery: each address is tried, and opportunistic TLS falls back to plain
+   * text.
+   */
   private CompletionStage<MailTransport.Channel> connect(Route route) {
     if (route instanceof Route.None none) {
       return CompletableFuture.failedStage(new IOException(none.reply().toString()));
@@ -148,23 +159,26 @@ final class RecipientVerifier {
     return channel;
   }
 
-  /** A rejection by policy (5.7.x) is about this server or the probe, and must not lose mail. */
+  /**
+   * Interprets a probe's outcome. A policy rejection (5.7.x) is about this server or the probe, and
+   * must not cause mail to be rejected.
+   */
   private RecipientStatus statusOf(Key key, RecipientOutcome outcome) {
     if (outcome.result() == RecipientOutcome.Result.DELIVERED) {
-      accepted.put(key, nanoTime.getAsLong());
+      acceptedAtNanos.put(key, nanoTime.getAsLong());
       return RecipientStatus.LOCAL;
     }
     RemoteReply reply = outcome.reply();
     boolean isUnknown =
         outcome.scope() == RecipientOutcome.Scope.RECIPIENT
             && outcome.result() == RecipientOutcome.Result.PERMANENT
-            && (reply.code() == 0 || UNKNOWN_USER.contains(reply.code()))
+            && (reply.code() == 0 || UNKNOWN_USER_CODES.contains(reply.code()))
             && !reply.status().startsWith("5.7");
     if (!isUnknown) {
       return unverified(key, reply.toString());
     }
-    accepted.invalidate(key);
-    rejected.put(key, nanoTime.getAsLong());
+    acceptedAtNanos.invalidate(key);
+    rejectedAtNanos.put(key, nanoTime.getAsLong());
     return RecipientStatus.UNKNOWN;
   }
 

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 public final class SplitDelivery implements RouteResolver {
   private static final int SMTP_PORT = 25;
 
-  private final RecipientResolver recipients;
+  private final RecipientResolver recipientResolver;
   private final DomainSettingsStore settings;
   private final RouteResolver routes;
   private final RecipientVerifier verifier;
@@ -43,30 +43,30 @@ public final class SplitDelivery implements RouteResolver {
    * @param routes finds all other routes
    */
   public SplitDelivery(
-      RecipientResolver recipients,
+      RecipientResolver recipientResolver,
       DomainSettingsStore settings,
       RouteResolver routes,
       MailTransport transport) {
-    this.recipients = recipients;
+    this.recipientResolver = recipientResolver;
     this.settings = settings;
     this.routes = routes;
     this.verifier = new RecipientVerifier(this, transport, System::nanoTime);
   }
 
   /**
-   * What the old server says of an address; empty if the address is not left to one.
+   * The old server's verdict on an address; empty if the address does not belong to an old server.
    *
-   * @param found what the address's domain says of it
+   * @param found how the address resolves in its domain
    */
   public CompletionStage<Optional<RecipientStatus>> verify(
       MailAddress address, AddressResolution found) {
     return onOldServer(address, found)
         .thenCompose(
-            there ->
-                there.isEmpty()
+            oldAddress ->
+                oldAddress.isEmpty()
                     ? CompletableFuture.completedStage(Optional.empty())
                     : verifier
-                        .verify(there.get().server(), there.get().address())
+                        .verify(oldAddress.get().server(), oldAddress.get().address())
                         .thenApply(Optional::of));
   }
 
@@ -78,13 +78,13 @@ public final class SplitDelivery implements RouteResolver {
   public CompletionStage<ResolvedRecipients> destinations(
       Collection<MailAddress> addresses,
       Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
-    return recipients.destinations(
+    return recipientResolver.destinations(
         addresses,
         (address, found) ->
             onOldServer(address, found)
                 .thenApply(
-                    there ->
-                        there
+                    oldAddress ->
+                        oldAddress
                             .<AddressResolution>map(
                                 old ->
                                     old.address().equals(address)
@@ -94,7 +94,7 @@ public final class SplitDelivery implements RouteResolver {
                 .thenCompose(gate));
   }
 
-  /** Those of these remote addresses that go to an old server. */
+  /** The subset of these remote addresses that go to an old server. */
   public CompletionStage<Set<MailAddress>> among(Set<MailAddress> remote) {
     Map<String, CompletableFuture<Optional<SettingType.Host>>> servers = new HashMap<>();
     remote.forEach(
@@ -112,8 +112,9 @@ public final class SplitDelivery implements RouteResolver {
   private record OldAddress(SettingType.Host server, MailAddress address) {}
 
   /**
-   * A catch-all here would take the mail of every account that has not moved yet. The old server
-   * trusts this cluster, and would relay an address with a source route for anyone.
+   * The address at its domain's old server, if it belongs there. A catch-all is overridden, because
+   * it would take the mail of every account that has not moved yet. Source routes are excluded,
+   * because the old server trusts this cluster and would relay them for anyone.
    */
   private CompletionStage<Optional<OldAddress>> onOldServer(
       MailAddress address, AddressResolution found) {
@@ -127,8 +128,9 @@ public final class SplitDelivery implements RouteResolver {
     return settings
         .cached(address.domain())
         .thenApply(
-            own ->
-                own.get(DomainSettings.ALIAS_OF)
+            domainSettings ->
+                domainSettings
+                    .get(DomainSettings.ALIAS_OF)
                     .map(target -> new MailAddress(address.localPart(), target))
                     .orElse(address))
         .thenCompose(
@@ -144,13 +146,13 @@ public final class SplitDelivery implements RouteResolver {
   }
 
   @Override
-  public CompletionStage<Route> find(String domain, TlsRequirement demand) {
+  public CompletionStage<Route> find(String domain, TlsRequirement tlsRequirement) {
     return oldServer(domain)
         .thenCompose(
             server ->
                 server
-                    .map(host -> routes.findVia(route(host), domain, demand))
-                    .orElseGet(() -> routes.find(domain, demand)))
+                    .map(host -> routes.findVia(route(host), domain, tlsRequirement))
+                    .orElseGet(() -> routes.find(domain, tlsRequirement)))
         .exceptionally(
             failure ->
                 new Route.None(
@@ -159,8 +161,8 @@ public final class SplitDelivery implements RouteResolver {
 
   @Override
   public CompletionStage<Route> findVia(
-      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
-    return routes.findVia(relayHost, domain, demand);
+      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement tlsRequirement) {
+    return routes.findVia(relayHost, domain, tlsRequirement);
   }
 
   private static RelayRoutesSettings.ConfiguredRoute route(SettingType.Host host) {
