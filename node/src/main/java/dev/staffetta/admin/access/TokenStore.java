@@ -27,7 +27,7 @@ final class TokenStore {
     this.records = records;
   }
 
-  /** The indexes within which a token's name is unique. */
+  /** The scopes (index names) within which a token's name must be unique. */
   static List<String> scopesOf(StoredToken token) {
     return token.tenancies().isEmpty()
         ? List.of(CLUSTER)
@@ -40,7 +40,10 @@ final class TokenStore {
         .thenApply(found -> found.stream().findFirst());
   }
 
-  /** The first tokens of an index whose {@link StoredToken#position} has a prefix. */
+  /**
+   * Lists up to {@code limit} tokens of an index whose {@link StoredToken#position} starts with the
+   * prefix and follows {@code after}.
+   */
   CompletionStage<List<StoredToken>> list(String index, String prefix, String after, int limit) {
     byte[] start = indexKey(index, prefix);
     KeyRange matching = KeyRange.beginningWith(Arrays.copyOf(start, start.length - 1));
@@ -51,7 +54,7 @@ final class TokenStore {
         .thenCompose(keys -> records.get(keys, StoredToken.class));
   }
 
-  /** False if one of its scopes has a token of that name. */
+  /** Stores a token; false if one of its scopes already has a token of that name. */
   CompletionStage<Boolean> add(StoredToken token) {
     byte[] key = recordKey(token.id());
     WriteBatch.Builder batch = WriteBatch.builder().requireAbsent(key);

@@ -27,7 +27,7 @@ final class AuditLog {
   static final String ALL = "*";
 
   private static final int PRUNED_PER_BATCH = 200;
-  private static final byte[] COUNT = AdminRecords.key(KeyFamily.AUDIT, "n");
+  private static final byte[] COUNT_KEY = AdminRecords.key(KeyFamily.AUDIT, "n");
 
   private final AdminRecords records;
   private final AdminSettings.Audit limits;
@@ -37,12 +37,15 @@ final class AuditLog {
     this.limits = limits;
   }
 
-  /** Adds a record whose request is about to run. Never replaces the record with its result. */
+  /**
+   * Adds the record of a request that is about to run. Never overwrites a record that already has
+   * its result.
+   */
   CompletionStage<Boolean> begin(AuditRecord record) {
-    return records.write(put(record).requireAbsent(recordKey(record.position())).add(COUNT, 1));
+    return records.write(put(record).requireAbsent(recordKey(record.position())).add(COUNT_KEY, 1));
   }
 
-  /** Adds or replaces a record. Its domains must include those of the one that it replaces. */
+  /** Adds or replaces a record. Its domains must include those of the record that it replaces. */
   CompletionStage<Boolean> finish(AuditRecord record, boolean hasBegun) {
     if (hasBegun) {
       return records.write(put(record).requirePresent(recordKey(record.position())));
@@ -53,7 +56,7 @@ final class AuditLog {
   }
 
   /**
-   * The newest records of some indexes.
+   * The newest records of the given indexes.
    *
    * @param since the earliest time, inclusive, by index
    * @param before a {@link AuditRecord#position}, exclusive
@@ -73,18 +76,21 @@ final class AuditLog {
             });
   }
 
-  /** The position after all records before a time, and before all others. */
+  /** The position that separates the records before a time from those at or after it. */
   static String positionAt(Instant time) {
     return "%016x%016x".formatted(Math.max(0, time.toEpochMilli()), 0);
   }
 
-  /** Deletes the records that are too old or too many. Does nothing on all nodes but one. */
+  /**
+   * Deletes records beyond the retention period or the maximum count. Runs only on the node that
+   * does maintenance.
+   */
   CompletionStage<Void> prune(Instant now) {
     if (!records.isMaintainedHere()) {
       return CompletableFuture.completedStage(null);
     }
     return records
-        .get(List.of(COUNT))
+        .get(List.of(COUNT_KEY))
         .thenApply(values -> values.get(0).map(Longs::fromByteArray).orElse(0L))
         .thenCompose(count -> obsolete(count - limits.maxRecords(), now.minus(limits.retention())))
         .thenCompose(
@@ -102,7 +108,7 @@ final class AuditLog {
   }
 
   private CompletionStage<Boolean> delete(List<KeyValueScan.Pair> obsolete) {
-    WriteBatch.Builder batch = WriteBatch.builder().add(COUNT, -obsolete.size());
+    WriteBatch.Builder batch = WriteBatch.builder().add(COUNT_KEY, -obsolete.size());
     for (KeyValueScan.Pair pair : obsolete) {
       batch.requirePresent(pair.key()).delete(pair.key());
       indexKeys(AdminRecords.decode(pair.value(), AuditRecord.class)).forEach(batch::delete);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The admin API route that shows which accounts use most of this node. */
+/** The admin API route that lists the accounts that put the most load on this node. */
 public final class LoadRoutes {
   private static final int MAX_ACCOUNTS = 20;
 
@@ -40,7 +40,10 @@ public final class LoadRoutes {
     return Stages.map(admission.get().top(MAX_ACCOUNTS), this::withCurrentAddress);
   }
 
-  /** The list is needed most when the cluster is slow, so an earlier address will do. */
+  /**
+   * Falls back to the recorded address after a second, since this list is needed most when the
+   * cluster is slow.
+   */
   private CompletableFuture<AccountLoadBody> withCurrentAddress(AccountLoad load) {
     return directory
         .withCurrentAddress(load.account())
