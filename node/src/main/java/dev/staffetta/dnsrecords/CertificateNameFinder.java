@@ -27,7 +27,9 @@ public final class CertificateNameFinder {
   private final UncachedDnsResolver dns;
 
   /**
-   * @param clientHost that people's mail programs connect to
+   * Creates the finder.
+   *
+   * @param clientHost the host name that mail clients connect to
    */
   public CertificateNameFinder(
       String clientHost,
@@ -42,9 +44,11 @@ public final class CertificateNameFinder {
   }
 
   /**
-   * The names of the certificates that the shared entity keeps: the nodes' own first.
+   * Lists the host names of each certificate that the shared entity keeps, the nodes' certificate
+   * first.
    *
-   * @param withDomains whether each domain's follow, as nodes of the previous release expect
+   * @param withDomains whether to add a certificate for each domain, as nodes of the previous
+   *     release expect
    */
   public CompletionStage<List<List<String>>> findShared(boolean withDomains) {
     CompletionStage<List<String>> domains =
@@ -61,9 +65,13 @@ public final class CertificateNameFinder {
                       .sorted()
                       .toList());
               names.forEach(domain -> wanted.add(DomainHostNames.of(domain)));
-              Set<InetAddress> own = addresses(known.awake());
-              UncachedDnsResolver.LookupSession look = dns.newSession();
-              return Stages.all(wanted.stream().map(some -> served(some, own, look)).toList());
+              Set<InetAddress> nodeAddresses = addresses(known.awake());
+              UncachedDnsResolver.LookupSession lookups = dns.newSession();
+              return Stages.all(
+                  wanted.stream()
+                      .map(
+                          certificateNames -> servedNames(certificateNames, nodeAddresses, lookups))
+                      .toList());
             })
         .thenCompose(found -> found);
   }
@@ -74,7 +82,8 @@ public final class CertificateNameFinder {
         .current()
         .thenCompose(
             known ->
-                served(DomainHostNames.of(domain), addresses(known.awake()), dns.newSession()));
+                servedNames(
+                    DomainHostNames.of(domain), addresses(known.awake()), dns.newSession()));
   }
 
   private static Set<InetAddress> addresses(List<MailHost> nodes) {
@@ -84,14 +93,17 @@ public final class CertificateNameFinder {
         .collect(Collectors.toSet());
   }
 
-  private static CompletionStage<List<String>> served(
-      List<String> names, Set<InetAddress> own, UncachedDnsResolver.LookupSession look) {
-    return Stages.all(names.stream().map(name -> leadsHere(name, own, look)).toList())
+  private static CompletionStage<List<String>> servedNames(
+      List<String> names,
+      Set<InetAddress> nodeAddresses,
+      UncachedDnsResolver.LookupSession lookups) {
+    return Stages.all(
+            names.stream().map(name -> resolvesToCluster(name, nodeAddresses, lookups)).toList())
         .thenApply(
-            here -> {
+            resolves -> {
               List<String> served = new ArrayList<>();
               for (int i = 0; i < names.size(); i++) {
-                if (here.get(i)) {
+                if (resolves.get(i)) {
                   served.add(names.get(i));
                 }
               }
@@ -99,15 +111,20 @@ public final class CertificateNameFinder {
             });
   }
 
-  /** Where the own addresses are not known, any will do. */
-  private static CompletionStage<Boolean> leadsHere(
-      String name, Set<InetAddress> own, UncachedDnsResolver.LookupSession look) {
-    return look.names()
+  /**
+   * Whether a name resolves to one of the nodes' addresses. If those are unknown, any address is
+   * accepted.
+   */
+  private static CompletionStage<Boolean> resolvesToCluster(
+      String name, Set<InetAddress> nodeAddresses, UncachedDnsResolver.LookupSession lookups) {
+    return lookups
+        .names()
         .ipv4(name)
         .thenCombine(
-            look.names().ipv6(name),
+            lookups.names().ipv6(name),
             (ipv4, ipv6) ->
                 Stream.concat(ipv4.orNone().stream(), ipv6.orNone().stream())
-                    .anyMatch(address -> own.isEmpty() || own.contains(address)));
+                    .anyMatch(
+                        address -> nodeAddresses.isEmpty() || nodeAddresses.contains(address)));
   }
 }

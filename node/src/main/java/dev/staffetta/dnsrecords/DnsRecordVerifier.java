@@ -25,83 +25,85 @@ import java.util.stream.Stream;
  * stages never fail.
  */
 final class DnsRecordVerifier {
-  private final ZoneInputs facts;
-  private final UncachedDnsResolver.LookupSession look;
+  private final ZoneInputs inputs;
+  private final UncachedDnsResolver.LookupSession lookups;
   private final Instant now;
 
-  DnsRecordVerifier(ZoneInputs facts, UncachedDnsResolver.LookupSession look, Instant now) {
-    this.facts = facts;
-    this.look = look;
+  DnsRecordVerifier(ZoneInputs inputs, UncachedDnsResolver.LookupSession lookups, Instant now) {
+    this.inputs = inputs;
+    this.lookups = lookups;
     this.now = now;
   }
 
-  CompletionStage<DomainCheckFinding> verify(ExpectedRecordSet wanted) {
-    return switch (wanted.purpose()) {
-      case SENDERS -> senders(wanted);
-      case WEB_HOST -> webHost(wanted);
+  CompletionStage<DomainCheckFinding> verify(ExpectedRecordSet expected) {
+    return switch (expected.purpose()) {
+      case SENDERS -> senders(expected);
+      case WEB_HOST -> webHost(expected);
       default ->
-          look.records(wanted.name(), wanted.type())
-              .thenApply(answer -> finding(wanted, answer, compared(wanted, answer)));
+          lookups
+              .records(expected.name(), expected.type())
+              .thenApply(answer -> finding(expected, answer, compare(expected, answer)));
     };
   }
 
-  private DnsRecordVerdict compared(ExpectedRecordSet wanted, Answer<String> answer) {
+  private DnsRecordVerdict compare(ExpectedRecordSet expected, Answer<String> answer) {
     return answer instanceof Answer.Failed<String> failed
         ? DnsRecordVerdict.unknown(failed.why())
-        : DnsRecordComparison.compare(wanted, answer.orNone(), facts.hasAllNodes());
+        : DnsRecordComparison.compare(expected, answer.orNone(), inputs.hasAllNodes());
   }
 
   private DomainCheckFinding finding(
-      ExpectedRecordSet wanted, Answer<String> answer, DnsRecordVerdict verdict) {
+      ExpectedRecordSet expected, Answer<String> answer, DnsRecordVerdict verdict) {
     boolean isRight = verdict.state() == DomainCheckFinding.State.RIGHT;
-    ExpectedRecordSet better =
+    ExpectedRecordSet suggested =
         verdict.instead().isEmpty()
-            ? wanted
+            ? expected
             : new ExpectedRecordSet(
-                wanted.name(),
-                wanted.type(),
+                expected.name(),
+                expected.type(),
                 verdict.instead(),
-                wanted.purpose(),
-                wanted.needed(),
-                wanted.why());
+                expected.purpose(),
+                expected.needed(),
+                expected.why());
     String remark =
-        !isRight && wanted.data().isEmpty() && verdict.remark().isEmpty()
-            ? wanted.why()
+        !isRight && expected.data().isEmpty() && verdict.remark().isEmpty()
+            ? expected.why()
             : verdict.remark();
     return new DomainCheckFinding(
-        wanted.name(),
-        wanted.type(),
+        expected.name(),
+        expected.type(),
         verdict.state(),
-        wanted.needed()
-            || (verdict.state() == DomainCheckFinding.State.WRONG && harms(wanted.purpose())),
+        expected.needed()
+            || (verdict.state() == DomainCheckFinding.State.WRONG
+                && isHarmfulIfWrong(expected.purpose())),
         answer.orNone(),
-        isRight ? List.of() : better.lines(),
+        isRight ? List.of() : suggested.lines(),
         remark);
   }
 
-  /** Whether mail suffers from a wrong record, even where it would do without one. */
-  private boolean harms(DnsRecordPurpose purpose) {
+  /** Whether an incorrect record harms mail delivery even if the record is optional. */
+  private boolean isHarmfulIfWrong(DnsRecordPurpose purpose) {
     return switch (purpose) {
-      // Who checks it sends nothing (RFC 7672 2.2); who is told that a host may not send takes
-      // nothing from it; who may issue no certificate renews none.
+      // A wrong TLSA record stops DANE senders (RFC 7672 2.2), a wrong SPF record gets our mail
+      // rejected, and a wrong CAA record blocks certificate renewal.
       case CERTIFICATE_KEY, SENDERS, AUTHORITIES -> true;
-      // Senders go by the policy that they know, which may leave out a new node.
-      case TLS_POLICY -> facts.settings().mtaSts() == MtaSts.ENFORCE;
+      // Senders use their cached MTA-STS policy, which may omit a new node.
+      case TLS_POLICY -> inputs.settings().mtaSts() == MtaSts.ENFORCE;
       default -> false;
     };
   }
 
-  /** Whatever the record says, what counts is whether the nodes pass. */
-  private CompletionStage<DomainCheckFinding> senders(ExpectedRecordSet wanted) {
-    boolean isHost = !wanted.name().equals(facts.domain());
+  /** Evaluates SPF for the nodes' addresses; only the result matters, not the record's text. */
+  private CompletionStage<DomainCheckFinding> senders(ExpectedRecordSet expected) {
+    boolean isHost = !expected.name().equals(inputs.domain());
     List<MailHost> hosts =
-        facts.hosts().stream()
-            .filter(host -> !isHost || host.name().equals(wanted.name()))
+        inputs.hosts().stream()
+            .filter(host -> !isHost || host.name().equals(expected.name()))
             .toList();
     Optional<MailAddress> sender =
-        isHost ? Optional.empty() : Optional.of(new MailAddress("postmaster", facts.domain()));
-    CompletionStage<Answer<String>> texts = look.records(wanted.name(), "TXT");
-    return Stages.all(hosts.stream().map(host -> verdicts(host, sender)).toList())
+        isHost ? Optional.empty() : Optional.of(new MailAddress("postmaster", inputs.domain()));
+    CompletionStage<Answer<String>> texts = lookups.records(expected.name(), "TXT");
+    return Stages.all(hosts.stream().map(host -> evaluateSpf(host, sender)).toList())
         .thenCombine(
             texts,
             (verdicts, answer) -> {
@@ -110,13 +112,14 @@ final class DnsRecordVerifier {
               Answer<String> shown =
                   records.isEmpty() ? new Answer.NoRecords<>(false) : new Answer.Found<>(records);
               return finding(
-                  wanted,
+                  expected,
                   shown,
                   senders(verdicts.stream().flatMap(List::stream).toList(), answer, records));
             });
   }
 
-  private CompletionStage<List<SpfVerdict>> verdicts(MailHost host, Optional<MailAddress> sender) {
+  private CompletionStage<List<SpfVerdict>> evaluateSpf(
+      MailHost host, Optional<MailAddress> sender) {
     return addresses(host)
         .thenCompose(
             addresses ->
@@ -128,11 +131,11 @@ final class DnsRecordVerifier {
                                     new SpfRequest(address, host.name(), sender),
                                     host.name(),
                                     now,
-                                    look.names()))
+                                    lookups.names()))
                         .toList()));
   }
 
-  /** Those that it knows, or else those that DNS has. */
+  /** The host's configured addresses or, if it has none, those in DNS. */
   private CompletionStage<List<InetAddress>> addresses(MailHost host) {
     return host.addresses().isEmpty()
         ? published(host.name())
@@ -140,58 +143,65 @@ final class DnsRecordVerifier {
             host.addresses().stream().map(InetAddresses::forString).toList());
   }
 
-  /** What DNS has, of both families. */
+  /** Looks up a host's IPv4 and IPv6 addresses. */
   CompletionStage<List<InetAddress>> published(String host) {
-    return look.names()
+    return lookups
+        .names()
         .ipv4(host)
         .thenCombine(
-            look.names().ipv6(host),
+            lookups.names().ipv6(host),
             (ipv4, ipv6) -> Stream.concat(ipv4.orNone().stream(), ipv6.orNone().stream()).toList());
   }
 
   /**
-   * Whether the nodes may send.
+   * Decides whether SPF allows the nodes to send.
    *
-   * @param verdicts one for each address that is known of them
-   * @param records those of SPF among the texts that were answered
+   * @param verdicts one for each known node address
+   * @param records the SPF records among the TXT records of the answer
    */
   static DnsRecordVerdict senders(
       List<SpfVerdict> verdicts, Answer<String> answer, List<String> records) {
     if (answer instanceof Answer.Failed<String> failed) {
       return DnsRecordVerdict.unknown(failed.why());
     }
-    Optional<SpfVerdict> trouble =
+    Optional<SpfVerdict> firstFailure =
         verdicts.stream().filter(verdict -> verdict.result() != SpfResult.PASS).findFirst();
-    if (trouble.isEmpty()) {
+    if (firstFailure.isEmpty()) {
       return records.isEmpty() ? DnsRecordVerdict.missing() : DnsRecordVerdict.RIGHT;
     }
-    if (trouble.get().result() == SpfResult.TEMPERROR) {
-      return DnsRecordVerdict.unknown(trouble.get().reason());
+    if (firstFailure.get().result() == SpfResult.TEMPERROR) {
+      return DnsRecordVerdict.unknown(firstFailure.get().reason());
     }
     if (records.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
     DnsRecordVerdict wrong =
-        DnsRecordVerdict.wrong("not all nodes may send: " + trouble.get().reason());
+        DnsRecordVerdict.wrong("not all nodes may send: " + firstFailure.get().reason());
     return records.size() == 1 && !records.get(0).contains(" mx")
         ? wrong.withReplacement(DnsRecordComparison.allowingMailHosts(records.get(0)))
         : wrong;
   }
 
-  /** Whether by a CNAME record or by addresses, it has to lead to a node. */
-  private CompletionStage<DomainCheckFinding> webHost(ExpectedRecordSet wanted) {
-    return published(wanted.name())
+  /** Checks that a web host name resolves to a node, by CNAME or by address records. */
+  private CompletionStage<DomainCheckFinding> webHost(ExpectedRecordSet expected) {
+    return published(expected.name())
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? look.records(wanted.name(), "CNAME")
-                        .thenApply(answer -> finding(wanted, answer, alias(wanted, answer)))
-                    : published(facts.clientHost())
-                        .thenApply(clients -> webHost(wanted, found, clients)));
+                    ? lookups
+                        .records(expected.name(), "CNAME")
+                        .thenApply(
+                            answer -> finding(expected, answer, checkAlias(expected, answer)))
+                    : published(inputs.clientHost())
+                        .thenApply(
+                            clientHostAddresses -> webHost(expected, found, clientHostAddresses)));
   }
 
-  /** One that leads to a name without addresses is there: what is missing is that name's. */
-  private static DnsRecordVerdict alias(ExpectedRecordSet wanted, Answer<String> answer) {
+  /**
+   * Checks a CNAME whose target has no address. If the target is the expected one, the CNAME itself
+   * is correct.
+   */
+  private static DnsRecordVerdict checkAlias(ExpectedRecordSet expected, Answer<String> answer) {
     if (answer instanceof Answer.Failed<String> failed) {
       return DnsRecordVerdict.unknown(failed.why());
     }
@@ -200,24 +210,24 @@ final class DnsRecordVerifier {
       return DnsRecordVerdict.missing();
     }
     String remark = "points to " + String.join(", ", targets) + " which has no address";
-    return targets.stream().anyMatch(wanted.data().get(0)::equalsIgnoreCase)
+    return targets.stream().anyMatch(expected.data().get(0)::equalsIgnoreCase)
         ? DnsRecordVerdict.right(remark)
         : DnsRecordVerdict.wrong(remark);
   }
 
   private DomainCheckFinding webHost(
-      ExpectedRecordSet wanted, List<InetAddress> found, List<InetAddress> clients) {
-    List<InetAddress> own = new ArrayList<>(clients);
-    facts.hosts().stream()
+      ExpectedRecordSet expected, List<InetAddress> found, List<InetAddress> clientHostAddresses) {
+    List<InetAddress> clusterAddresses = new ArrayList<>(clientHostAddresses);
+    inputs.hosts().stream()
         .flatMap(host -> host.addresses().stream())
         .map(InetAddresses::forString)
-        .forEach(own::add);
-    List<String> there = found.stream().map(InetAddresses::toAddrString).toList();
+        .forEach(clusterAddresses::add);
+    List<String> publishedAddresses = found.stream().map(InetAddresses::toAddrString).toList();
     return finding(
-        wanted,
-        new Answer.Found<>(there),
-        found.stream().anyMatch(own::contains)
+        expected,
+        new Answer.Found<>(publishedAddresses),
+        found.stream().anyMatch(clusterAddresses::contains)
             ? DnsRecordVerdict.RIGHT
-            : DnsRecordVerdict.wrong("points to " + String.join(", ", there)));
+            : DnsRecordVerdict.wrong("points to " + String.join(", ", publishedAddresses)));
   }
 }

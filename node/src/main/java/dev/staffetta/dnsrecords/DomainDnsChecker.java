@@ -33,9 +33,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * published. Works on any node: the other nodes report what it does not know itself.
  */
 public final class DomainDnsChecker implements DomainDnsAdvisor {
-  /**
-   * Services whose ports mail programs look for in DNS (RFC 6186 3, RFC 8314 5.1, RFC 5804 1.8).
-   */
+  /** Services whose ports mail clients look up in DNS (RFC 6186 3, RFC 8314 5.1, RFC 5804 1.8). */
   private static final List<ListenerService> CLIENT_SERVICES =
       List.of(
           ListenerService.SUBMISSIONS,
@@ -45,11 +43,11 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
           ListenerService.POP3S,
           ListenerService.SIEVE);
 
-  /** For one question to DNS, however many it takes; who asked waits for 20 s. */
+  /** Timeout for one check, however many DNS queries it needs; the caller waits 20 s. */
   private static final Duration TIMEOUT = Duration.ofSeconds(14);
 
   private final DomainsSettings settings;
-  private final Map<String, Optional<Integer>> services;
+  private final Map<String, Optional<Integer>> servicePorts;
   private final String clientHost;
   private final Directory directory;
   private final PublicMailHosts hosts;
@@ -58,8 +56,9 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
   private final Clock clock;
 
   /**
-   * @param hostName of this node
-   * @param directory of the domains
+   * Creates the checker.
+   *
+   * @param hostName this node's host name
    */
   public DomainDnsChecker(
       ActorSystem<?> system,
@@ -69,7 +68,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
       ClusterNodeService nodes,
       MailHostRegistry registry) {
     this.settings = settings.domains();
-    this.services = services(settings);
+    this.servicePorts = servicePorts(settings);
     this.clientHost = settings.domains().clientHost().orElse(hostName.toLowerCase(Locale.ROOT));
     this.directory = directory;
     this.hosts = new PublicMailHosts(nodes, registry);
@@ -77,23 +76,24 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
     RelaySettings relay = settings.relay();
     this.dns = new UncachedDnsResolver(system, relay);
     this.reachability =
-        new SmtpReachabilityChecker(system, dns, relay.port(), lists(settings.incoming()), clock);
+        new SmtpReachabilityChecker(
+            system, dns, relay.port(), dnsLists(settings.incoming()), clock);
   }
 
-  private static Map<String, Optional<Integer>> services(Settings settings) {
+  private static Map<String, Optional<Integer>> servicePorts(Settings settings) {
     Map<String, Optional<Integer>> ports = new TreeMap<>();
     for (ListenerService service : CLIENT_SERVICES) {
       ListenerSettings listener = settings.listeners().services().get(service);
       ports.put(service.key(), Optional.of(listener.port()).filter(port -> listener.enabled()));
     }
     ListenerSettings web = settings.listeners().services().get(ListenerService.WEB);
-    for (String byHttps : List.of("https", "jmap")) {
-      ports.put(byHttps, Optional.of(web.port()).filter(port -> web.enabled()));
+    for (String httpsService : List.of("https", "jmap")) {
+      ports.put(httpsService, Optional.of(web.port()).filter(port -> web.enabled()));
     }
     return ports;
   }
 
-  private static List<DnsList> lists(IncomingSettings settings) {
+  private static List<DnsList> dnsLists(IncomingSettings settings) {
     return settings.lists().stream()
         .map(
             list ->
@@ -108,64 +108,71 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
 
   @Override
   public CompletionStage<DomainZone> records(String domain) {
-    return facts(domain, directory::dkimKeys)
+    return loadInputs(domain, directory::dkimKeys)
         .thenApply(
-            facts -> new DomainZone(domain, facts.silent(), ExpectedZoneBuilder.build(facts)));
+            inputs -> new DomainZone(domain, inputs.silent(), ExpectedZoneBuilder.build(inputs)));
   }
 
   @Override
   public CompletionStage<DomainCheckReport> check(String domain) {
-    return facts(domain, directory::dkimKeys).thenCompose(this::check);
+    return loadInputs(domain, directory::dkimKeys).thenCompose(this::check);
   }
 
   @Override
   public CompletionStage<DomainCheckReport> checkInBackground(String domain) {
-    return facts(domain, directory::existingDkimKeys).thenCompose(this::check);
+    return loadInputs(domain, directory::existingDkimKeys).thenCompose(this::check);
   }
 
-  private CompletionStage<DomainCheckReport> check(ZoneInputs facts) {
-    UncachedDnsResolver.LookupSession look = dns.newSession();
-    DnsRecordVerifier judge = new DnsRecordVerifier(facts, look, clock.instant());
-    List<CompletionStage<DomainCheckFinding>> asked =
+  private CompletionStage<DomainCheckReport> check(ZoneInputs inputs) {
+    UncachedDnsResolver.LookupSession lookups = dns.newSession();
+    DnsRecordVerifier verifier = new DnsRecordVerifier(inputs, lookups, clock.instant());
+    List<CompletionStage<DomainCheckFinding>> pending =
         new ArrayList<>(
-            ExpectedZoneBuilder.build(facts).stream()
-                .map(wanted -> inTime(wanted, judge))
+            ExpectedZoneBuilder.build(inputs).stream()
+                .map(expected -> withTimeout(expected, verifier))
                 .toList());
-    MtaStsPolicyChecker.check(facts, look)
-        .map(policy -> inTime(policy, "mta-sts." + facts.domain(), "policy", false))
-        .ifPresent(asked::add);
-    return Stages.all(asked)
+    MtaStsPolicyChecker.check(inputs, lookups)
+        .map(policy -> withTimeout(policy, "mta-sts." + inputs.domain(), "policy", false))
+        .ifPresent(pending::add);
+    return Stages.all(pending)
         .thenCombine(
-            reachability.check(facts.hosts(), judge, look),
-            (records, reached) -> {
+            reachability.check(inputs.hosts(), verifier, lookups),
+            (records, reachabilityFindings) -> {
               List<DomainCheckFinding> all = new ArrayList<>(records);
-              all.addAll(reached);
-              return DomainCheckReport.of(facts, all);
+              all.addAll(reachabilityFindings);
+              return DomainCheckReport.of(inputs, all);
             });
   }
 
-  private static CompletionStage<DomainCheckFinding> inTime(
-      ExpectedRecordSet wanted, DnsRecordVerifier judge) {
-    return inTime(judge.verify(wanted), wanted.name(), wanted.type(), wanted.needed());
+  private static CompletionStage<DomainCheckFinding> withTimeout(
+      ExpectedRecordSet expected, DnsRecordVerifier verifier) {
+    return withTimeout(
+        verifier.verify(expected), expected.name(), expected.type(), expected.needed());
   }
 
-  private static CompletionStage<DomainCheckFinding> inTime(
-      CompletionStage<DomainCheckFinding> asked, String name, String what, boolean isNeeded) {
-    DomainCheckFinding late =
+  private static CompletionStage<DomainCheckFinding> withTimeout(
+      CompletionStage<DomainCheckFinding> pending,
+      String name,
+      String checkType,
+      boolean isNeeded) {
+    DomainCheckFinding timedOut =
         new DomainCheckFinding(
             name,
-            what,
+            checkType,
             DomainCheckFinding.State.UNKNOWN,
             isNeeded,
             List.of(),
             List.of(),
             "no server answered in time");
-    return asked
+    return pending
         .toCompletableFuture()
-        .completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** RFC 8461 3.3: one that lacks a host would keep mail from it, so there is none then. */
+  /**
+   * Refuses while a node's host name is unknown: a policy that omits a host would keep mail from it
+   * (RFC 8461 3.3).
+   */
   @Override
   public CompletionStage<String> tlsPolicy() {
     return hosts
@@ -181,7 +188,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
             });
   }
 
-  private CompletionStage<ZoneInputs> facts(
+  private CompletionStage<ZoneInputs> loadInputs(
       String domain, Function<String, CompletionStage<List<DkimKeys.Key>>> dkimKeys) {
     return directory
         .listing()
@@ -198,6 +205,12 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
             hosts.current(),
             (keys, nodes) ->
                 new ZoneInputs(
-                    domain, nodes.hosts(), nodes.silent(), clientHost, services, keys, settings));
+                    domain,
+                    nodes.hosts(),
+                    nodes.silent(),
+                    clientHost,
+                    servicePorts,
+                    keys,
+                    settings));
   }
 }

@@ -33,41 +33,47 @@ import org.apache.pekko.util.ByteString;
 final class SmtpReachabilityChecker {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** RFC 5321 4.5.3.1.5. */
+  /** The maximum length of an SMTP reply line (RFC 5321 4.5.3.1.5). */
   private static final int MAX_REPLY_LENGTH = 512;
 
   private final ActorSystem<?> system;
   private final UncachedDnsResolver dns;
   private final int port;
-  private final List<DnsList> lists;
+  private final List<DnsList> blocklists;
   private final Clock clock;
 
   /**
-   * @param port that servers are found at
-   * @param lists of addresses; those that speak for one are not asked
+   * Creates the checker.
+   *
+   * @param port the SMTP port to connect to
+   * @param blocklists DNS lists; only address blocklists are queried, not allowlists
    */
   SmtpReachabilityChecker(
-      ActorSystem<?> system, UncachedDnsResolver dns, int port, List<DnsList> lists, Clock clock) {
+      ActorSystem<?> system,
+      UncachedDnsResolver dns,
+      int port,
+      List<DnsList> blocklists,
+      Clock clock) {
     this.system = system;
     this.dns = dns;
     this.port = port;
     this.clock = clock;
-    this.lists =
-        lists.stream()
+    this.blocklists =
+        blocklists.stream()
             .filter(list -> list.kind() == DnsList.Kind.ADDRESSES && list.weight() > 0)
             .toList();
   }
 
   CompletionStage<List<DomainCheckFinding>> check(
-      List<MailHost> hosts, DnsRecordVerifier judge, UncachedDnsResolver.LookupSession look) {
-    DnsListChecker asked = new DnsListChecker(lists, look.names(), clock);
-    return Stages.all(hosts.stream().map(host -> check(host, judge, asked)).toList())
+      List<MailHost> hosts, DnsRecordVerifier verifier, UncachedDnsResolver.LookupSession lookups) {
+    DnsListChecker blocklistChecker = new DnsListChecker(blocklists, lookups.names(), clock);
+    return Stages.all(hosts.stream().map(host -> check(host, verifier, blocklistChecker)).toList())
         .thenApply(all -> all.stream().flatMap(List::stream).toList());
   }
 
   private CompletionStage<List<DomainCheckFinding>> check(
-      MailHost host, DnsRecordVerifier judge, DnsListChecker asked) {
-    return judge
+      MailHost host, DnsRecordVerifier verifier, DnsListChecker blocklistChecker) {
+    return verifier
         .published(host.name())
         .thenCompose(
             addresses ->
@@ -75,8 +81,8 @@ final class SmtpReachabilityChecker {
                     Stream.concat(
                             addresses.stream().map(address -> reached(host, address)),
                             addresses.stream()
-                                .filter(address -> !lists.isEmpty())
-                                .map(address -> listed(address, asked)))
+                                .filter(address -> !blocklists.isEmpty())
+                                .map(address -> listed(address, blocklistChecker)))
                         .toList()));
   }
 
@@ -94,7 +100,7 @@ final class SmtpReachabilityChecker {
                     address,
                     State.WRONG,
                     "not reached from here: "
-                        + why(failure)
+                        + describe(failure)
                         + "; open the port in the firewall, or ask the provider to");
               }
               String[] words = line.split("[ -]", 3);
@@ -108,7 +114,7 @@ final class SmtpReachabilityChecker {
 
   private DomainCheckFinding reached(
       MailHost host, InetAddress address, State state, String remark) {
-    String where = InetAddresses.toAddrString(address);
+    String addressText = InetAddresses.toAddrString(address);
     return new DomainCheckFinding(
         host.name(),
         "port " + port,
@@ -116,10 +122,10 @@ final class SmtpReachabilityChecker {
         true,
         List.of(),
         List.of(),
-        remark.isEmpty() ? where : where + " " + remark);
+        remark.isEmpty() ? addressText : addressText + " " + remark);
   }
 
-  /** The first line that a server says. */
+  /** Connects to a server and reads the first line of its greeting. */
   private CompletionStage<String> greeting(InetAddress address) {
     return Source.<ByteString>maybe()
         .via(
@@ -139,20 +145,23 @@ final class SmtpReachabilityChecker {
         .thenApply(line -> line.utf8String().strip());
   }
 
-  private static String why(Throwable failure) {
+  private static String describe(Throwable failure) {
     Throwable cause = Stages.cause(failure);
     return Optional.ofNullable(cause.getMessage())
         .map(message -> message.replaceFirst("^Tcp command .* failed because of ", ""))
         .orElseGet(() -> cause.getClass().getSimpleName());
   }
 
-  private CompletionStage<DomainCheckFinding> listed(InetAddress address, DnsListChecker asked) {
+  private CompletionStage<DomainCheckFinding> listed(
+      InetAddress address, DnsListChecker blocklistChecker) {
     String name = InetAddresses.toAddrString(address);
-    return asked.lookUp(address, List.of()).thenApply(listings -> listed(name, listings));
+    return blocklistChecker
+        .lookUp(address, List.of())
+        .thenApply(listings -> listed(name, listings));
   }
 
   private static DomainCheckFinding listed(String address, DnsListResult listings) {
-    String on =
+    String listedOn =
         String.join(
             ", ",
             listings.entries().stream()
@@ -163,10 +172,10 @@ final class SmtpReachabilityChecker {
     return new DomainCheckFinding(
         address,
         "lists",
-        on.isEmpty() ? State.RIGHT : State.WRONG,
+        listedOn.isEmpty() ? State.RIGHT : State.WRONG,
         true,
         List.of(),
         List.of(),
-        on.isEmpty() ? "" : "is on " + on + "; ask the list's operator why");
+        listedOn.isEmpty() ? "" : "is on " + listedOn + "; ask the list's operator why");
   }
 }
