@@ -32,11 +32,11 @@ public final class VisibleFoldersReader {
   private final AccountDataStore accountData;
 
   /**
-   * The user, if no own folder lay in the namespace when they were last read. None can hide a
-   * shared one then, which saves a quorum read when that is opened. A client learns of a new own
-   * folder by LIST, which reads them again.
+   * Holds the user if none of their own folders was in the Other Users namespace at the last read.
+   * No own folder can then hide a shared one, which saves a quorum read when a shared folder is
+   * opened. A client learns of a new own folder by LIST, which refreshes this field.
    */
-  private volatile Optional<AccountId> withoutCollisions = Optional.empty();
+  private volatile Optional<AccountId> userWithoutNameCollisions = Optional.empty();
 
   public VisibleFoldersReader(Folders folders, Sharing sharing, AccountDataStore accountData) {
     this.folders = folders;
@@ -50,35 +50,38 @@ public final class VisibleFoldersReader {
       return ownOnly(user, ownTree(user));
     }
     CompletionStage<List<AccountFolders>> others = owners(user, names);
-    if (!withoutCollisions.equals(Optional.of(user))) {
+    if (!userWithoutNameCollisions.equals(Optional.of(user))) {
       return ownTree(user)
-          .thenCombine(others, (own, found) -> withoutSubscriptions(user, own, found));
+          .thenCombine(
+              others, (ownFolders, found) -> withoutSubscriptions(user, ownFolders, found));
     }
     return others.thenCompose(
         found -> {
           VisibleFolders shared = withoutSubscriptions(user, NO_FOLDERS, found);
           return names.stream().allMatch(name -> shared.find(name).isPresent())
               ? CompletableFuture.completedStage(shared)
-              : ownTree(user).thenApply(own -> withoutSubscriptions(user, own, found));
+              : ownTree(user)
+                  .thenApply(ownFolders -> withoutSubscriptions(user, ownFolders, found));
         });
   }
 
   /** All folders that the user can name, with the user's subscriptions. */
   public CompletionStage<VisibleFolders> all(AccountId user) {
-    CompletionStage<FolderTree> own = ownTree(user);
+    CompletionStage<FolderTree> ownFolders = ownTree(user);
     return sharing
         .sharedWith(user)
-        .thenCompose(all -> all.isEmpty() ? ownOnly(user, own) : withOthers(user, own, all));
+        .thenCompose(
+            all -> all.isEmpty() ? ownOnly(user, ownFolders) : withOthers(user, ownFolders, all));
   }
 
   private static CompletionStage<VisibleFolders> ownOnly(
-      AccountId user, CompletionStage<FolderTree> own) {
-    return own.thenApply(tree -> withoutSubscriptions(user, tree, List.of()));
+      AccountId user, CompletionStage<FolderTree> ownFolders) {
+    return ownFolders.thenApply(tree -> withoutSubscriptions(user, tree, List.of()));
   }
 
   private static VisibleFolders withoutSubscriptions(
-      AccountId user, FolderTree own, List<AccountFolders> others) {
-    return new VisibleFolders(user, own, others, SharedSubscriptions.DEFAULT);
+      AccountId user, FolderTree ownFolders, List<AccountFolders> others) {
+    return new VisibleFolders(user, ownFolders, others, SharedSubscriptions.DEFAULT);
   }
 
   private CompletionStage<FolderTree> ownTree(AccountId user) {
@@ -86,7 +89,7 @@ public final class VisibleFoldersReader {
         .tree(user)
         .thenApply(
             tree -> {
-              withoutCollisions =
+              userWithoutNameCollisions =
                   OtherUsersNamespace.overlaps(tree) ? Optional.empty() : Optional.of(user);
               return tree;
             });
@@ -109,15 +112,15 @@ public final class VisibleFoldersReader {
   }
 
   private CompletionStage<VisibleFolders> withOthers(
-      AccountId user, CompletionStage<FolderTree> own, List<Access> all) {
+      AccountId user, CompletionStage<FolderTree> ownFolders, List<Access> all) {
     CompletionStage<SharedSubscriptions> subscriptions =
         SharedSubscriptions.read(accountData, user);
     return trees(all.stream())
         .thenCompose(
             others ->
-                own.thenCombine(
+                ownFolders.thenCombine(
                     subscriptions,
-                    (tree, chosen) -> new VisibleFolders(user, tree, others, chosen)));
+                    (tree, subscribed) -> new VisibleFolders(user, tree, others, subscribed)));
   }
 
   private CompletionStage<List<AccountFolders>> trees(Stream<Access> accounts) {
@@ -126,8 +129,8 @@ public final class VisibleFoldersReader {
   }
 
   /**
-   * An owner that was just removed is left out. One that is unavailable fails the command, since a
-   * client deletes its copy of a folder that LIST omits.
+   * Reads an owner's folders. An owner that was just deleted is omitted. An unavailable owner fails
+   * the command, since a client deletes its copy of a folder that LIST omits.
    */
   private CompletionStage<Optional<AccountFolders>> tree(Access access) {
     return folders
