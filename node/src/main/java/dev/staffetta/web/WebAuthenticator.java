@@ -92,8 +92,15 @@ public final class WebAuthenticator {
     if (basic.isPresent()) {
       String user = basic.get().username();
       String password = basic.get().password();
+      // Cached per address: a hit bypasses the throttle, and would tell any client that its guess
+      // is right.
       return login(
-          false, end -> accounts.authenticate(user, password, client.get(), end), user, password);
+          false,
+          end -> accounts.authenticate(user, password, client.get(), end),
+          "Basic",
+          client.get().getHostAddress(),
+          user,
+          password);
     }
     Optional<String> bearer = bearerToken(request);
     // A proxy in front of webmail may add a bearer token of its own.
