@@ -190,10 +190,11 @@ public final class AdmissionControl {
             (value, failure) -> queue.adapt(account, cost, nanoTime.getAsLong() - slowAtNanos > 0));
   }
 
+  /** The size is not known yet, so only its own large messages count against an account. */
   private boolean hasWriteBacklog(AccountId account) {
     int partition = partitions.applyAsInt(account);
     return writes.of(new WriteQueueKey(partition, false)).isBacklogged(account)
-        || writes.of(new WriteQueueKey(partition, true)).isBacklogged(account);
+        || writes.of(new WriteQueueKey(partition, true)).hasOwnBacklog(account);
   }
 
   private static int readShare(AdmissionSettings settings) {

@@ -160,12 +160,20 @@ final class FairQueue {
    * its domain's accounts takes that long.
    */
   synchronized boolean isBacklogged(AccountId account) {
-    Member member = members.get(account);
     Set<Member> domain = ready.get(account.domain());
-    long limit = limits.maxWait().toNanos() / BACKLOG_DIVISOR;
     long now = nanoTime.getAsLong();
-    return (member != null && hasWaitedLongerThan(member, limit))
-        || (domain != null && now - domain.iterator().next().readySinceNanos > limit);
+    return hasOwnBacklog(account)
+        || (domain != null && now - domain.iterator().next().readySinceNanos > backlogNanos());
+  }
+
+  /** Whether work of the account itself has waited long. */
+  synchronized boolean hasOwnBacklog(AccountId account) {
+    Member member = members.get(account);
+    return member != null && hasWaitedLongerThan(member, backlogNanos());
+  }
+
+  private long backlogNanos() {
+    return limits.maxWait().toNanos() / BACKLOG_DIVISOR;
   }
 
   private boolean hasWaitedLongerThan(Member member, long nanos) {

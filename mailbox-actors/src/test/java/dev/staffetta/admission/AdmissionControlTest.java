@@ -242,8 +242,21 @@ class AdmissionControlTest {
   }
 
   @Test
-  void aDomainWhoseRoundTakesTooLongIsRefusedButNoOther() {
+  void largeMessagesOfOtherAccountsDoNotDeferMailForAnIdleOne() {
     fillWithManyAccounts();
+
+    nowNanos += Duration.ofSeconds(6).toNanos();
+
+    assertThatCode(() -> admission.requireNoBacklog(List.of(QUIET))).doesNotThrowAnyException();
+    assertThatThrownBy(() -> admission.requireNoBacklog(List.of(user(29))))
+        .hasMessage(DeliveryService.BUSY);
+  }
+
+  @Test
+  void aDomainWhoseRoundTakesTooLongIsRefusedButNoOther() {
+    IntStream.range(0, 200)
+        .mapToObj(this::user)
+        .forEach(one -> admission.write(one, 100, work(one)));
 
     nowNanos += Duration.ofSeconds(6).toNanos();
 
