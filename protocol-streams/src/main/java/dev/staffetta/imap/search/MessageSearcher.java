@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
@@ -36,6 +37,9 @@ import org.apache.pekko.util.ByteString;
 public final class MessageSearcher {
   /** How many table rows a simple search scans before it yields the thread. */
   private static final int ROWS_PER_BLOCK = 4096;
+
+  /** A scan of more blocks than this waits for a search turn. */
+  private static final int MAX_BLOCKS_WITHOUT_TURN = 32;
 
   /** With fewer undecided messages than this, reading them is faster than querying the index. */
   private static final int INDEX_THRESHOLD = 200;
@@ -62,6 +66,8 @@ public final class MessageSearcher {
 
   private final SharedKillSwitch killSwitch = KillSwitches.shared("search");
 
+  private volatile boolean isClosed;
+
   public MessageSearcher(ContentStore contents, Materializer materializer) {
     this.contents = contents;
     this.materializer = materializer;
@@ -85,16 +91,24 @@ public final class MessageSearcher {
     BitSet matching = new BitSet(request.table().size() + 1);
     BitSet undecided = new BitSet(request.table().size() + 1);
     undecided.set(1, request.table().size() + 1);
-    return scan(plan, request.table(), 1, matching, undecided)
+    return scanAll(plan, request, matching, undecided)
         .thenCompose(
             scanned ->
                 undecided.cardinality() < INDEX_THRESHOLD || !plan.canUseIndex()
                     ? CompletableFuture.completedStage(null)
                     : plan.queryIndex(contents.texts(), undecided.cardinality())
-                        .thenCompose(
-                            queried -> scan(plan, request.table(), 1, matching, undecided)))
+                        .thenCompose(queried -> scanAll(plan, request, matching, undecided)))
         .thenCompose(scanned -> readUndecided(plan, request, undecided, matching))
         .thenApply(done -> uids(request.table(), matching));
+  }
+
+  private CompletionStage<Void> scanAll(
+      SearchPlan plan, SearchRequest request, BitSet matching, BitSet undecided) {
+    Supplier<CompletionStage<Void>> scan =
+        () -> scan(plan, request.table(), 1, matching, undecided);
+    return (long) undecided.cardinality() * plan.weight() > MAX_BLOCKS_WITHOUT_TURN * ROWS_PER_BLOCK
+        ? contents.admitSearch(request.account(), scan)
+        : scan.get();
   }
 
   /**
@@ -102,6 +116,9 @@ public final class MessageSearcher {
    */
   private CompletionStage<Void> scan(
       SearchPlan plan, MessageTable table, int first, BitSet matching, BitSet undecided) {
+    if (isClosed) {
+      return CompletableFuture.failedStage(aborted());
+    }
     int end = Math.min(table.size() + 1, first + ROWS_PER_BLOCK / plan.weight());
     for (int number = undecided.nextSetBit(first);
         number >= 0 && number < end;
@@ -340,6 +357,11 @@ public final class MessageSearcher {
 
   /** Aborts running searches, whose stages fail. Called when the connection closes. */
   public void close() {
-    killSwitch.abort(new IllegalStateException("the connection ended during a search"));
+    isClosed = true;
+    killSwitch.abort(aborted());
+  }
+
+  private static IllegalStateException aborted() {
+    return new IllegalStateException("the connection ended during a search");
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.imap.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.search.SearchKey.AddressField;
@@ -31,10 +32,12 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -42,8 +45,11 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
@@ -351,6 +357,35 @@ class MessageSearcherTest {
     SearchKey key = new And(List.of(SearchKey.SEEN, new Larger(50_000)));
     assertThat(found(table, key)).hasSize(25_000).isSorted().allMatch(n -> n > 50_000);
     assertThat(mail.faults().calls(PortCall.SUMMARIES)).isZero();
+  }
+
+  @Test
+  void aLongScanWaitsForATurnAndDoesNotRunOnceItsConnectionHasClosed() {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    ContentStore queued =
+        Reflection.newProxy(
+            ContentStore.class,
+            (proxy, method, arguments) ->
+                method.getName().equals("admitSearch")
+                    ? turn.thenCompose(
+                        granted -> (CompletionStage<?>) ((Supplier<?>) arguments[1]).get())
+                    : method.invoke(mail.contents(), arguments));
+    MessageSearcher searcher = new MessageSearcher(queued, Materializer.matFromSystem(system));
+    MessageTable table =
+        MessageTable.of(
+            LongStream.rangeClosed(1, 2000)
+                .mapToObj(u -> new Message(u, 0, u, u, Instant.EPOCH, new ContentId(0, u)))
+                .toList());
+    SearchKey many = new And(Collections.nCopies(2000, SearchKey.UNSEEN));
+
+    assertThat(searcher.search(request(table, SearchKey.UNSEEN)))
+        .succeedsWithin(Duration.ofMinutes(1));
+    CompletionStage<UidSet> slow = searcher.search(request(table, many));
+    assertThat(turn.getNumberOfDependents()).isPositive();
+
+    searcher.close();
+    turn.complete(null);
+    assertThat(slow).isCompletedExceptionally();
   }
 
   @Test
