@@ -30,7 +30,7 @@ public final class AccountRetention {
             stored ->
                 PasswordHash.parse(stored).orElse(null) instanceof SaltedDigest weak
                     ? passwordVerifier
-                        .wrap(weak)
+                        .wrap(account, weak)
                         .thenCompose(strong -> replace(account, stored, strong))
                     : CompletableFuture.completedStage(Done.getInstance()));
   }

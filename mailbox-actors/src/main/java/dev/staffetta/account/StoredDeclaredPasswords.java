@@ -83,7 +83,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(
             parsed ->
                 parsed instanceof SaltedDigest weak
-                    ? passwordVerifier.wrap(weak)
+                    ? passwordVerifier.wrap(account, weak)
                     : CompletableFuture.completedStage(parsed))
         .thenCompose(
             strong ->
@@ -107,7 +107,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   public CompletionStage<Void> recordHash(AccountId account, String hash) {
     boolean isGuessable = parse(hash) instanceof SaltedDigest && !SALTED.matcher(hash).matches();
     return (isGuessable
-            ? passwordVerifier.hash(hash)
+            ? passwordVerifier.hash(account, hash)
             : CompletableFuture.completedStage(PasswordHash.weak(hash)))
         .thenCompose(
             fingerprint ->
@@ -122,7 +122,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
 
   private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {
     return passwordVerifier.verify(
-        account, PasswordHash.parse(hash), text, HashingQueue.Requester.OWN);
+        account, PasswordHash.parse(hash), text, HashingQueue.Requester.of(account));
   }
 
   private static PasswordHash parse(String hash) {

@@ -5,6 +5,7 @@ import dev.staffetta.account.AccountCommand.GetPasswordHash;
 import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.account.password.SaltedDigest;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
@@ -215,7 +216,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
         pause(BUSY_BACKOFF);
       }
       long began = System.nanoTime();
-      PasswordHash better = answer(passwords.wrap(quick.get()));
+      PasswordHash better = answer(passwords.wrap(AccountId.ofKey(address), quick.get()));
       Duration took = Duration.ofNanos(System.nanoTime() - began);
       answer(
           shards.<AccountCommand, Done>ask(

@@ -246,7 +246,7 @@ public final class ShardedDirectory implements Directory {
               AccountAddressValidator.requireValid(account);
               return requirePassword(password);
             })
-        .thenCompose(passwords::hash)
+        .thenCompose(valid -> passwords.hash(account, valid))
         .thenCompose(
             hash ->
                 addAccount(
@@ -384,7 +384,7 @@ public final class ShardedDirectory implements Directory {
               AccountAddressValidator.requireValid(account);
               return requirePassword(password);
             })
-        .thenCompose(passwords::hash)
+        .thenCompose(valid -> passwords.hash(account, valid))
         .thenCompose(
             hash ->
                 memories

@@ -1,7 +1,9 @@
 package dev.staffetta.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.net.InetAddresses;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
@@ -17,6 +19,7 @@ import dev.staffetta.smtp.sink.SinkCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -29,8 +32,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +50,7 @@ class LdapLoginTest {
   @TempDir private Path directory;
   private InMemoryDirectoryServer ldap;
   private String cacheFor = "0s";
+  private String throttle = "{}";
 
   @BeforeEach
   void start() throws Exception {
@@ -117,6 +124,7 @@ class LdapLoginTest {
         "accounts.ldap { servers = [\"" + server + "\"], ca = \"" + ca + "\"",
         "base = \"dc=example\", bind-dn = \"cn=staffetta\", bind-password = \"may look\"",
         "create-accounts = true, timeout = 50s, " + String.join(", ", more) + " }",
+        "accounts.throttle " + throttle,
         "accounts.passwords.cache-for = " + cacheFor);
   }
 
@@ -157,6 +165,58 @@ class LdapLoginTest {
       assertThat(logIn(running, "bob@example.com", "wrong")).isEqualTo("UNAVAILABLE");
       assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo("UNAVAILABLE");
     }
+  }
+
+  @Test
+  void guessesAtARememberedPasswordAreThrottledWhileTheDirectoryIsDown() throws Exception {
+    throttle = "{ failures = 1, delay = 1m, max-delayed-attempts = 1, decay-interval = 1h }";
+    try (RunningMailSystem running = running(ldaps())) {
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+      ldap.shutDown(true);
+      InetAddress client = InetAddresses.forString("192.0.2.1");
+      Supplier<CompletionStage<?>> guess =
+          () ->
+              running
+                  .mail()
+                  .accounts(MailProtocol.IMAP)
+                  .authenticate("bob@example.com", "wrong", client, () -> {});
+      for (int i = 0; i < 2; i++) {
+        assertThatThrownBy(() -> RunningMailSystem.await(guess.get()))
+            .hasMessageContaining("cannot be checked now");
+      }
+
+      CompletionStage<?> delayed = guess.get();
+      assertThatThrownBy(() -> RunningMailSystem.await(guess.get()))
+          .hasMessageContaining("too many failed logins");
+      assertThat(delayed).isNotDone();
+    }
+  }
+
+  @Test
+  void aUserWhoHasASessionReconnectsWithoutAHash() throws Exception {
+    cacheFor = "2s";
+    try (RunningMailSystem running = running(ldaps())) {
+      assertThat(session(running, "bob@example.com", "bob's own")).isNotDone();
+
+      // For longer than the directory's answer is cached.
+      Awaitility.await()
+          .during(Duration.ofSeconds(3))
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> {
+                long before = hashingCpuNanos();
+                return logIn(running, "bob@example.com", "bob's own").equals(IN)
+                    && hashingCpuNanos() == before;
+              });
+      assertThat(hashingCpuNanos()).isPositive();
+    }
+  }
+
+  private static long hashingCpuNanos() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith("password-"))
+        .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+        .sum();
   }
 
   @Test

@@ -54,6 +54,8 @@ public final class Authenticator {
 
   private static final AccountId DUMMY_ACCOUNT = new AccountId("nobody@invalid");
 
+  private static final Duration LDAP_SWEEP_INTERVAL = Duration.ofMinutes(1);
+
   private final CredentialStore credentialStore;
   private final AccountLocator locator;
   private final PasswordVerifier passwordVerifier;
@@ -115,6 +117,15 @@ public final class Authenticator {
     this.ldapProvisioner = Optional.of(ldapProvisioner).filter(creator -> ldap.createAccounts());
     this.ldapLoginLifetime = ldap.loginLasts();
     this.system = system;
+    ldapVerifier.ifPresent(
+        verifier ->
+            system
+                .scheduler()
+                .scheduleWithFixedDelay(
+                    LDAP_SWEEP_INTERVAL,
+                    LDAP_SWEEP_INTERVAL,
+                    verifier::removeExpired,
+                    system.executionContext()));
   }
 
   /**
@@ -339,15 +350,22 @@ public final class Authenticator {
     }
     Requester requester =
         bruteForceGuard.hashingPriority(loginAttempt.typed(), loginAttempt.client());
+    if (ldapVerifier
+        .filter(ldap -> ldap.isCached(account, credentials, enteredPassword))
+        .isPresent()) {
+      // Not the local password, so a reconnect after a failover needs no hash.
+      return verifyWithLdap(loginAttempt, credentials, enteredPassword, requester);
+    }
     return passwordVerifier
         .verify(account, hash, enteredPassword, requester)
         .whenComplete(
             (matches, overload) -> {
               // The cache would have accepted the right password, so this guess has been tested.
               if (overload != null
-                  && hash.filter(own -> passwordVerifier.cache().containsAny(account, own))
-                      .isPresent()
-                  && !passwordVerifier.cache().contains(account, enteredPassword, hash.get())) {
+                  && (differsFromCached(account, hash, enteredPassword)
+                      || ldapVerifier
+                          .filter(ldap -> ldap.isAnyCached(account, credentials))
+                          .isPresent())) {
                 bruteForceGuard.recordFailure(loginAttempt.typed(), loginAttempt.client());
               }
             })
@@ -366,6 +384,15 @@ public final class Authenticator {
             });
   }
 
+  private boolean differsFromCached(
+      AccountId account, Optional<PasswordHash> hash, String password) {
+    return hash.filter(
+            own ->
+                passwordVerifier.cache().containsAny(account, own)
+                    && !passwordVerifier.cache().contains(account, password, own))
+        .isPresent();
+  }
+
   private CompletionStage<PasswordMatch> verifyWithLdap(
       LoginAttempt loginAttempt,
       Optional<Credentials> credentials,
@@ -379,6 +406,10 @@ public final class Authenticator {
         .verify(loginAttempt.account().get(), credentials, enteredPassword, requester)
         .thenCompose(
             answer -> {
+              if (answer == LdapPasswordVerifier.LdapResult.UNCONFIRMED) {
+                bruteForceGuard.recordFailure(loginAttempt.typed(), loginAttempt.client());
+                throw LdapPasswordVerifier.unavailable();
+              }
               if (answer == LdapPasswordVerifier.LdapResult.WRONG_NOW) {
                 sessionRevoker.revoke(
                     loginAttempt.account().get(),

@@ -59,12 +59,35 @@ final class LdapPasswordStore {
    */
   CompletionStage<Boolean> has(
       AccountId account, Optional<LoginState> logins, String password, Requester requester) {
+    return matches(account, unexpired(logins), password, requester);
+  }
+
+  /** Whether {@link #has} has a password to compare with. */
+  boolean hasAny(Optional<LoginState> logins) {
+    return hashOf(unexpired(logins)).isPresent();
+  }
+
+  /** Whether the replicated cache shows, without hashing, that this is the stored password. */
+  boolean isCached(AccountId account, Optional<LoginState> logins, String password) {
+    return hashOf(unexpired(logins))
+        .filter(hash -> passwordVerifier.cache().contains(account, password, hash))
+        .isPresent();
+  }
+
+  /** Whether {@link #isCached} is true of some password. */
+  boolean isAnyCached(AccountId account, Optional<LoginState> logins) {
+    return hashOf(unexpired(logins))
+        .filter(hash -> passwordVerifier.cache().containsAny(account, hash))
+        .isPresent();
+  }
+
+  private Optional<LdapPassword> unexpired(Optional<LoginState> logins) {
     Instant since = clock.instant().minus(retention);
-    return matches(
-        account,
-        logins.flatMap(LoginState::elsewhere).filter(cached -> isAfter(cached, since)),
-        password,
-        requester);
+    return logins.flatMap(LoginState::elsewhere).filter(cached -> isAfter(cached, since));
+  }
+
+  private static Optional<PasswordHash> hashOf(Optional<LdapPassword> cached) {
+    return cached.flatMap(all -> PasswordHash.parse(all.passwordHash()));
   }
 
   /** A time in the future comes from a wrong clock and is ignored. */
@@ -75,11 +98,7 @@ final class LdapPasswordStore {
 
   private CompletionStage<Boolean> matches(
       AccountId account, Optional<LdapPassword> cached, String password, Requester requester) {
-    return passwordVerifier.verify(
-        account,
-        cached.flatMap(all -> PasswordHash.parse(all.passwordHash())),
-        password,
-        requester);
+    return passwordVerifier.verify(account, hashOf(cached), password, requester);
   }
 
   /** Whether the acceptance of the password should be recorded again. */
@@ -114,7 +133,7 @@ final class LdapPasswordStore {
             isSame ->
                 isSame
                     ? CompletableFuture.completedStage(before.orElseThrow().passwordHash())
-                    : passwordVerifier.hash(password).thenApply(PasswordHash::toString))
+                    : passwordVerifier.rehash(account, password).thenApply(PasswordHash::toString))
         .thenCompose(
             hash ->
                 credentialStore.change(

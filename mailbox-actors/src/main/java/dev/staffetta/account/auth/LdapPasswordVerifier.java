@@ -68,7 +68,9 @@ final class LdapPasswordVerifier {
     RIGHT,
     WRONG,
     /** Wrong, and it was right before. */
-    WRONG_NOW
+    WRONG_NOW,
+    /** Differs from the remembered password, and nothing more can be said now. */
+    UNCONFIRMED
   }
 
   /**
@@ -106,6 +108,26 @@ final class LdapPasswordVerifier {
     return own.filter(hash -> fresh.contains(account, password, hash)).isPresent();
   }
 
+  /** Whether a cache shows, without hashing, that the directory has accepted this password. */
+  boolean isCached(AccountId account, Optional<Credentials> known, String password) {
+    return own(known).filter(hash -> lasting.contains(account, password, hash)).isPresent()
+        || taken.isCached(account, known.map(Credentials::logins), password);
+  }
+
+  /** Whether {@link #isFresh} or {@link #isCached} is true of some password. */
+  boolean isAnyCached(AccountId account, Optional<Credentials> known) {
+    return own(known)
+            .filter(hash -> fresh.containsAny(account, hash) || lasting.containsAny(account, hash))
+            .isPresent()
+        || taken.isAnyCached(account, known.map(Credentials::logins));
+  }
+
+  /** Frees the digests that have expired. */
+  void removeExpired() {
+    fresh.removeExpired();
+    lasting.removeExpired();
+  }
+
   /**
    * Whether the directory takes it. Refused with UNAVAILABLE where nobody can say.
    *
@@ -115,6 +137,7 @@ final class LdapPasswordVerifier {
       AccountId account, Optional<Credentials> known, String password, Requester standing) {
     return isSilent()
         ? isRemembered(account, known, password, standing)
+            .exceptionally(overload -> false)
             .thenCompose(
                 isKnown ->
                     isKnown
@@ -144,11 +167,11 @@ final class LdapPasswordVerifier {
         .handle(
             (isRight, failure) -> {
               if (failure != null) {
-                return isRemembered(account, known, password, standing)
-                    .thenApply(LdapPasswordVerifier::rightOrRefused);
+                return verifyOffline(account, known, password, standing);
               }
               if (!isRight) {
-                return forget(account, known, password, standing);
+                return forget(account, known, password, standing)
+                    .exceptionally(notForgotten -> LdapResult.UNCONFIRMED);
               }
               return known
                   .map(all -> remember(account, all, password, standing))
@@ -158,12 +181,25 @@ final class LdapPasswordVerifier {
         .thenCompose(answer -> answer);
   }
 
-  private static LdapResult rightOrRefused(boolean isRemembered) {
-    if (!isRemembered) {
-      throw new Refusal(
-          Refusal.Code.UNAVAILABLE, "passwords cannot be checked now, try again later");
-    }
-    return LdapResult.RIGHT;
+  private CompletionStage<LdapResult> verifyOffline(
+      AccountId account, Optional<Credentials> known, String password, Requester requester) {
+    return isRemembered(account, known, password, requester)
+        .handle(
+            (matches, overload) -> {
+              if (overload == null && matches) {
+                return LdapResult.RIGHT;
+              }
+              if (isAnyCached(account, known)
+                  || (overload == null && taken.hasAny(known.map(Credentials::logins)))) {
+                return LdapResult.UNCONFIRMED;
+              }
+              throw unavailable();
+            });
+  }
+
+  static Refusal unavailable() {
+    return new Refusal(
+        Refusal.Code.UNAVAILABLE, "passwords cannot be checked now, try again later");
   }
 
   /** The directory has taken it. */
@@ -171,10 +207,19 @@ final class LdapPasswordVerifier {
       AccountId account, Credentials known, String password, Requester standing) {
     Optional<PasswordHash> own = own(Optional.of(known));
     boolean isNew = own.filter(hash -> lasting.contains(account, password, hash)).isEmpty();
-    CompletionStage<Void> stored =
+    // The comparison puts the password back into the replicated cache, if it has expired there.
+    CompletionStage<Boolean> isStored =
         isNew || taken.isOutdated(known.logins())
-            ? taken.save(account, known.logins(), password, standing)
-            : CompletableFuture.completedStage(null);
+            ? CompletableFuture.completedStage(false)
+            : taken
+                .has(account, Optional.of(known.logins()), password, standing)
+                .exceptionally(overload -> true);
+    CompletionStage<Void> stored =
+        isStored.thenCompose(
+            isCurrent ->
+                isCurrent
+                    ? CompletableFuture.completedStage(null)
+                    : taken.save(account, known.logins(), password, standing));
     return stored.thenRun(
         () ->
             own.ifPresent(

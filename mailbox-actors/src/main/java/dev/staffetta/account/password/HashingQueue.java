@@ -52,6 +52,11 @@ public final class HashingQueue {
       this(rank, client, Optional.empty());
     }
 
+    /** For work that a tenant can cause at will, such as setting a password. */
+    public static Requester of(AccountId account) {
+      return new Requester(1, account.key(), Optional.of(account));
+    }
+
     Requester forAccount(AccountId named) {
       return new Requester(rank, client, Optional.of(named));
     }

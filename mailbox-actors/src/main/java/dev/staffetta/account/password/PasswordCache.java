@@ -94,11 +94,16 @@ public final class PasswordCache {
    * earlier passwords are left out, so that they expire although the account stays logged in.
    */
   public List<Verification> entriesOf(Set<String> accountKeys) {
-    entries.values().removeIf(this::hasExpired);
-    latestDigestByAccount.values().removeIf(digest -> !entries.containsKey(digest));
+    removeExpired();
     return accountKeys.stream()
         .flatMap(key -> latestOf(key).map(digest -> new Verification(key, digest)).stream())
         .toList();
+  }
+
+  /** Frees the digests that have expired, which lookups only ignore. */
+  public void removeExpired() {
+    entries.values().removeIf(this::hasExpired);
+    latestDigestByAccount.values().removeIf(digest -> !entries.containsKey(digest));
   }
 
   private static <V> Map<String, V> lruMap(int size) {

@@ -72,9 +72,9 @@ public final class PasswordVerifier implements AutoCloseable {
     return cache;
   }
 
-  /** Hashes a new password. */
-  public CompletionStage<PasswordHash> hash(String password) {
-    return run(hashingQueue, Requester.OWN, () -> PasswordHash.of(password, settings));
+  /** Hashes a new password, taking turns with the logins of other accounts and domains. */
+  public CompletionStage<PasswordHash> hash(AccountId account, String password) {
+    return run(hashingQueue, Requester.of(account), () -> PasswordHash.of(password, settings));
   }
 
   /**
@@ -82,7 +82,7 @@ public final class PasswordVerifier implements AutoCloseable {
    * does not match the new one, so this adds another.
    */
   public CompletionStage<PasswordHash> rehash(AccountId account, String password) {
-    return hash(password)
+    return hash(account, password)
         .thenApply(
             hash -> {
               cache.add(account, password, hash);
@@ -91,8 +91,8 @@ public final class PasswordVerifier implements AutoCloseable {
   }
 
   /** Wraps a weak hash in Argon2id. */
-  public CompletionStage<PasswordHash> wrap(SaltedDigest hash) {
-    return run(hashingQueue, Requester.OWN, () -> hash.wrapped(settings));
+  public CompletionStage<PasswordHash> wrap(AccountId account, SaltedDigest hash) {
+    return run(hashingQueue, Requester.of(account), () -> hash.wrapped(settings));
   }
 
   /** Whether a hash is running or queued for a requester without recent failures. */

@@ -38,7 +38,7 @@ class PasswordVerifierTest {
   }
 
   private PasswordHash hash(String password) throws Exception {
-    return verifier.hash(password).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    return verifier.hash(ALICE, password).toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
   /** Time differs by what is computed: for both it is one hash. */
@@ -165,7 +165,7 @@ class PasswordVerifierTest {
   void moreThanMayWaitAreRefused() {
     List<CompletableFuture<PasswordHash>> all = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      all.add(verifier.hash("x").toCompletableFuture());
+      all.add(verifier.hash(ALICE, "x").toCompletableFuture());
     }
     List<CompletableFuture<PasswordHash>> refused =
         all.stream().filter(CompletableFuture::isCompletedExceptionally).toList();
@@ -173,6 +173,34 @@ class PasswordVerifierTest {
     assertThatThrownBy(() -> refused.get(0).get())
         .satisfies(
             failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+  }
+
+  @Test
+  void newPasswordsOfOneTenantDoNotCrowdOutALoginOfAnother() {
+    PasswordHash hash = PasswordHash.weak("right");
+    for (int round = 0; round < 20; round++) {
+      for (int i = 0; i < 100; i++) {
+        verifier.hash(new AccountId("user" + i + "@busy.example"), "x");
+      }
+      assertThat(
+              verifier.verify(
+                  ALICE, Optional.of(hash), "wrong", new HashingQueue.Requester(1, "client")))
+          .succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  @Test
+  void expiredDigestsAreRemovedAndNotOnlyIgnored() {
+    long[] now = {0};
+    PasswordCache cache = new PasswordCache(Duration.ofNanos(10), 10, () -> now[0]);
+    PasswordHash hash = PasswordHash.weak("x");
+    cache.add(ALICE, "x", hash);
+
+    now[0] = 10;
+    cache.removeExpired();
+
+    now[0] = 0;
+    assertThat(cache.contains(ALICE, "x", hash)).isFalse();
   }
 
   @Test
