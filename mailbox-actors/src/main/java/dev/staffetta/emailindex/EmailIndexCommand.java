@@ -13,7 +13,9 @@ import dev.staffetta.sharding.EntityRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A command for an account's Email index: the queries of {@link EmailIndex}. */
@@ -26,6 +28,17 @@ sealed interface EmailIndexCommand extends EntityMessage {
    */
   sealed interface IndexQuery<R> extends EmailIndexCommand, EntityRequest<R> {
     CompletionStage<R> answer(AccountEmailIndex index);
+
+    /**
+     * The same, for a query that stops early if it can.
+     *
+     * @param watchSender gives a stage that completes when nobody waits for the reply any more;
+     *     must be called before this method returns, if at all
+     */
+    default CompletionStage<R> answer(
+        AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
+      return answer(index);
+    }
 
     /** The reply in chunks, if it may be too large for one message between nodes. */
     default Optional<ChunkedReply<R>> chunked(R answer) {
@@ -114,7 +127,13 @@ sealed interface EmailIndexCommand extends EntityMessage {
       implements IndexQuery<EmailIndex.QueryResult> {
     @Override
     public CompletionStage<EmailIndex.QueryResult> answer(AccountEmailIndex index) {
-      return index.find(query, window);
+      return answer(index, CompletableFuture::new);
+    }
+
+    @Override
+    public CompletionStage<EmailIndex.QueryResult> answer(
+        AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
+      return index.find(query, window, watchSender.get());
     }
   }
 
@@ -128,7 +147,13 @@ sealed interface EmailIndexCommand extends EntityMessage {
       implements IndexQuery<EmailIndex.QueryDelta> {
     @Override
     public CompletionStage<EmailIndex.QueryDelta> answer(AccountEmailIndex index) {
-      return index.findChanges(query, since, upTo, most);
+      return answer(index, CompletableFuture::new);
+    }
+
+    @Override
+    public CompletionStage<EmailIndex.QueryDelta> answer(
+        AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
+      return index.findChanges(query, since, upTo, most, watchSender.get());
     }
   }
 
@@ -150,6 +175,12 @@ sealed interface EmailIndexCommand extends EntityMessage {
     @Override
     public CompletionStage<R> answer(AccountEmailIndex index) {
       return query.answer(index.restrictedTo(mailboxes));
+    }
+
+    @Override
+    public CompletionStage<R> answer(
+        AccountEmailIndex index, Supplier<CompletionStage<?>> watchSender) {
+      return query.answer(index.restrictedTo(mailboxes), watchSender);
     }
 
     @Override

@@ -10,12 +10,17 @@ import dev.staffetta.sharding.ChunkedReplySender;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -32,6 +37,9 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
 
   /** The queries in progress. */
   private final Set<IndexQuery<?>> pendingQueries = new LinkedHashSet<>();
+
+  /** The signals that abort pending searches, by their watched reply addresses. */
+  private final Map<ActorRef<?>, CompletableFuture<Void>> abortSignals = new HashMap<>();
 
   private final AccountStatePublisher statePublisher;
   private final WritePublisher writePublisher;
@@ -91,6 +99,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   public Receive<EmailIndexCommand> createReceive() {
     return newReceiveBuilder()
         .onMessage(EmailIndexCommand.class, this::onCommand)
+        .onSignal(Terminated.class, this::onSenderGone)
         .onSignal(PostStop.class, stopped -> refuseAll())
         .build();
   }
@@ -144,7 +153,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     pendingQueries.add(query);
     getContext()
         .pipeToSelf(
-            query.answer(index),
+            query.answer(index, () -> watch(query.replyTo())),
             (answer, failure) ->
                 new QueryFinished<>(
                     query,
@@ -154,9 +163,23 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     return this;
   }
 
+  private CompletionStage<?> watch(ActorRef<?> replyTo) {
+    getContext().watch(replyTo);
+    return abortSignals.computeIfAbsent(replyTo, key -> new CompletableFuture<>());
+  }
+
+  private Behavior<EmailIndexCommand> onSenderGone(Terminated terminated) {
+    Optional.ofNullable(abortSignals.remove(terminated.getRef()))
+        .ifPresent(signal -> signal.complete(null));
+    return this;
+  }
+
   private <R> Behavior<EmailIndexCommand> onQueryFinished(QueryFinished<R> finished) {
     IndexQuery<R> query = finished.question();
     pendingQueries.remove(query);
+    if (abortSignals.remove(query.replyTo()) != null) {
+      getContext().unwatch(query.replyTo());
+    }
     if (finished.answer() instanceof EntityReply.Done<R> done) {
       query
           .chunked(done.value())
@@ -179,6 +202,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
 
   private Behavior<EmailIndexCommand> refuseAll() {
     stopListening.run();
+    abortSignals.values().forEach(signal -> signal.complete(null));
     pendingQueries.forEach(query -> query.refuse(Refusal.Code.UNAVAILABLE, "the index moves"));
     return this;
   }

@@ -4,6 +4,7 @@ import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntityReply;
@@ -32,10 +33,15 @@ public final class ShardedEmailIndex implements EmailIndex {
   /** The mailboxes that queries are restricted to; empty for all. */
   private final Optional<Set<Long>> readableMailboxes;
 
-  private ShardedEmailIndex(EntitySharding shards, Optional<Set<Long>> readableMailboxes) {
-    this.readableMailboxes = readableMailboxes;
+  private final Optional<CompletionStage<?>> aborted;
 
+  private ShardedEmailIndex(
+      EntitySharding shards,
+      Optional<Set<Long>> readableMailboxes,
+      Optional<CompletionStage<?>> aborted) {
     this.shards = shards;
+    this.readableMailboxes = readableMailboxes;
+    this.aborted = aborted;
   }
 
   /**
@@ -68,7 +74,7 @@ public final class ShardedEmailIndex implements EmailIndex {
               () -> environment.contents().texts().warmUp(account));
         });
     VisibilityChangeSweeper.start(system, store, store.clock().earliest(clock));
-    return new ShardedEmailIndex(shards, Optional.empty());
+    return new ShardedEmailIndex(shards, Optional.empty(), Optional.empty());
   }
 
   private <R> CompletionStage<R> ask(
@@ -76,18 +82,30 @@ public final class ShardedEmailIndex implements EmailIndex {
       Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> indexQuery) {
     return shards.ask(
         shards.entity(TYPE, account.key()),
-        (ActorRef<EntityReply<R>> replyTo) ->
-            readableMailboxes.isEmpty()
-                ? indexQuery.apply(replyTo)
-                : new EmailIndexCommand.Restricted<>(
-                    readableMailboxes.get(), indexQuery.apply(replyTo), replyTo));
+        (ActorRef<EntityReply<R>> replyTo) -> {
+          aborted.ifPresent(signal -> signal.thenRun(() -> abort(replyTo)));
+          return readableMailboxes.isEmpty()
+              ? indexQuery.apply(replyTo)
+              : new EmailIndexCommand.Restricted<>(
+                  readableMailboxes.get(), indexQuery.apply(replyTo), replyTo);
+        });
+  }
+
+  /** The reply ends the ask. Its reply address then terminates, which stops the entity's search. */
+  private static <R> void abort(ActorRef<EntityReply<R>> replyTo) {
+    replyTo.tell(EntityReply.refused(new Refusal(Refusal.Code.LIMIT, "the request was aborted")));
   }
 
   @Override
   public EmailIndex restrictedTo(Set<Long> mailboxes) {
     Set<Long> kept = new HashSet<>(mailboxes);
     readableMailboxes.ifPresent(kept::retainAll);
-    return new ShardedEmailIndex(shards, Optional.of(Set.copyOf(kept)));
+    return new ShardedEmailIndex(shards, Optional.of(Set.copyOf(kept)), aborted);
+  }
+
+  @Override
+  public EmailIndex abortedBy(CompletionStage<?> signal) {
+    return new ShardedEmailIndex(shards, readableMailboxes, Optional.of(signal));
   }
 
   @Override

@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
+import dev.staffetta.admission.AccountLoad;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailQueryFilter;
+import dev.staffetta.model.EmailSearchQuery;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.MailAddress;
@@ -35,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -124,6 +128,47 @@ class MailSystemTest {
     }
     Awaitility.await().until(() -> !mail().admission().hasWaitingWrites());
     assertThat(await(rcpt.apply(busy))).isEqualTo(DeliveryService.RecipientStatus.LOCAL);
+  }
+
+  @Test
+  void anAbortedEmailQueryStopsItsSearch() {
+    AccountId account = newAccount();
+    running.append(MailboxId.inboxOf(account), "Subject: x\r\n\r\n" + "hay\r\n".repeat(50_000));
+    EmailSearchQuery.Window window = new EmailSearchQuery.Window(0, Optional.empty(), 0, 10);
+    Function<String, EmailSearchQuery> body =
+        text ->
+            new EmailSearchQuery(
+                new EmailQueryFilter(
+                    List.of(
+                        new EmailQueryFilter.HasText(EmailQueryFilter.TextLocation.BODY, text))),
+                List.of(),
+                false);
+    assertThat(await(mail().emailIndex().find(account, body.apply("hay"), window)).total()).isOne();
+    Callable<Integer> pending =
+        () ->
+            mail().admission().top(1000).stream()
+                .filter(load -> load.account().equals(account))
+                .mapToInt(AccountLoad::pending)
+                .sum();
+    CompletableFuture<Void> stuck = new CompletableFuture<>();
+    int stuckReads = 20;
+    try {
+      for (int i = 0; i < stuckReads; i++) {
+        mail().admission().read(account, () -> stuck);
+      }
+      CompletableFuture<Void> aborted = new CompletableFuture<>();
+      CompletionStage<?> found =
+          mail().emailIndex().abortedBy(aborted).find(account, body.apply("needle"), window);
+      // The search holds a turn, and waits for a read.
+      Awaitility.await().until(pending, count -> count == stuckReads + 2);
+
+      aborted.complete(null);
+
+      assertRefused(found, Refusal.Code.LIMIT);
+      Awaitility.await().until(pending, count -> count == stuckReads + 1);
+    } finally {
+      stuck.complete(null);
+    }
   }
 
   @Test

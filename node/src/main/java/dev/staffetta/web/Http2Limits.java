@@ -1,6 +1,8 @@
 package dev.staffetta.web;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.util.ByteString;
@@ -21,11 +23,13 @@ final class Http2Limits {
 
   private static final int PREFACE_LENGTH = 24; // RFC 9113 3.4
   private static final int HEADERS = 1;
+  private static final int RST_STREAM = 3;
   private static final int CONTINUATION = 9;
   private static final int END_HEADERS = 4;
 
   private final long timeout;
   private final LongSupplier nanoTime;
+  private final IntConsumer onReset;
 
   /** The frame header, which gives the frame's length and type (RFC 9113 4.1). */
   private final byte[] frameHeader = new byte[9];
@@ -45,11 +49,12 @@ final class Http2Limits {
    *
    * @param timeout how long a frame or a header block may take to arrive
    */
-  Http2Limits(Duration timeout) {
-    this(timeout, System::nanoTime);
+  Http2Limits(Duration timeout, IntConsumer onReset) {
+    this(timeout, System::nanoTime, onReset);
   }
 
-  Http2Limits(Duration timeout, LongSupplier nanoTime) {
+  Http2Limits(Duration timeout, LongSupplier nanoTime, IntConsumer onReset) {
+    this.onReset = onReset;
     this.timeout = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
@@ -97,6 +102,10 @@ final class Http2Limits {
       throw new StreamTcpException("a frame of " + bytesUntilNextFrame + " bytes");
     }
     int type = frameHeader[3];
+    if (type == RST_STREAM) {
+      // The library does not tell a request's handler that its stream was reset.
+      onReset.accept(ByteBuffer.wrap(frameHeader).getInt(5) & Integer.MAX_VALUE);
+    }
     if (type == HEADERS || type == CONTINUATION) {
       // Frame headers count too, or a client could send any number of empty frames.
       headerBlockBytes += frameHeader.length + bytesUntilNextFrame;

@@ -6,7 +6,9 @@ import dev.staffetta.config.WebSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.NoLogging;
@@ -144,15 +146,41 @@ final class HttpLayers {
   Flow<ByteString, ByteString, Runnable> http1(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     Http1Limits limits = new Http1Limits(headerTimeout);
-    return Flow.of(ByteString.class)
+    Map<Object, RequestAbort> pending = new ConcurrentHashMap<>();
+    Function<HttpRequest, CompletionStage<HttpResponse>> abortable = abortable(handler, pending);
+    return input(pending)
         .map(limits::check)
         .viaMat(
             Flow.of(HttpRequest.class)
                 .viaMat(KillSwitches.single(), Keep.right())
-                .mapAsync(1, request -> handle(request, handler, limits))
+                .mapAsync(1, request -> handle(request, abortable, limits))
                 .join(http1),
             Keep.right())
         .mapMaterializedValue(requests -> requests::shutdown);
+  }
+
+  /** The client's bytes, whose end aborts the pending requests. */
+  private static Flow<ByteString, ByteString, ?> input(Map<Object, RequestAbort> pending) {
+    return Flow.of(ByteString.class)
+        .watchTermination(
+            (value, end) ->
+                end.whenComplete((done, failure) -> pending.values().forEach(RequestAbort::fire)));
+  }
+
+  /**
+   * Keeps each request's signal in {@code pending} until its response, by stream id if it has one.
+   */
+  private static Function<HttpRequest, CompletionStage<HttpResponse>> abortable(
+      Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+      Map<Object, RequestAbort> pending) {
+    return request -> {
+      RequestAbort abort = new RequestAbort();
+      Object key = request.getAttribute(STREAM_ID).orElse(abort);
+      pending.put(key, abort);
+      return handler
+          .apply(abort.attachTo(request))
+          .whenComplete((response, failure) -> pending.remove(key));
+    };
   }
 
   private static CompletionStage<HttpResponse> handle(
@@ -178,13 +206,18 @@ final class HttpLayers {
   Flow<ByteString, ByteString, Runnable> http2(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     ExecutionContext dispatcher = system.dispatcher();
-    Http2Limits limits = new Http2Limits(headerTimeout);
+    Map<Object, RequestAbort> pending = new ConcurrentHashMap<>();
+    Function<HttpRequest, CompletionStage<HttpResponse>> abortable = abortable(handler, pending);
+    Http2Limits limits =
+        new Http2Limits(
+            headerTimeout,
+            stream -> Optional.ofNullable(pending.get(stream)).ifPresent(RequestAbort::fire));
     Flow<ByteString, ByteString, ServerTerminator> requests =
         Flow.of(HttpRequest.class)
             .mapAsyncUnordered(
                 MAX_CONCURRENT_STREAMS,
                 request ->
-                    handler
+                    abortable
                         .apply(request)
                         .thenApply(
                             response ->
@@ -193,7 +226,7 @@ final class HttpLayers {
                                     .map(stream -> response.addAttribute(STREAM_ID, stream))
                                     .orElse(response)))
             .joinMat(http2, Keep.right());
-    return Flow.of(ByteString.class)
+    return input(pending)
         .map(limits::check)
         .viaMat(requests, Keep.right())
         .mapMaterializedValue(

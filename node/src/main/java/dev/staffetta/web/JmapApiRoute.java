@@ -58,7 +58,12 @@ final class JmapApiRoute extends JmapRoute {
         .thenCompose(
             json ->
                 context()
-                    .process(processor, JmapRequest.read(json), login, CloseSignal.of(request)))
+                    .process(
+                        processor,
+                        JmapRequest.read(json),
+                        login,
+                        CloseSignal.of(request),
+                        RequestAbort.of(request)))
         .thenApply(
             response ->
                 JmapHttpResponses.json(response.json(), CloseSignal.of(request), releaseSlot));

@@ -193,7 +193,7 @@ final class JmapWebSocketRoute extends JmapRoute {
         account,
         onReleased ->
             context()
-                .process(processor, JmapRequest.read(json), login, connection)
+                .process(processor, JmapRequest.read(json), login, connection, new RequestAbort())
                 .thenApply(
                     response -> {
                       ObjectNode responseJson = response.json().put("@type", "Response");

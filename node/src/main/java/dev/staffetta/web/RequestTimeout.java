@@ -26,9 +26,11 @@ record RequestTimeout(Duration timeout, Materializer materializer) {
   Function<HttpRequest, CompletionStage<HttpResponse>> around(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return request -> {
-      Exchange exchange = new Exchange();
+      Exchange exchange = new Exchange(RequestAbort.of(request));
       exchange.startTimer();
-      handler.apply(exchange.watch(request)).whenComplete(exchange::complete);
+      handler
+          .apply(exchange.watch(exchange.abort.attachTo(request)))
+          .whenComplete(exchange::complete);
       return exchange.response;
     };
   }
@@ -37,6 +39,11 @@ record RequestTimeout(Duration timeout, Materializer materializer) {
   private final class Exchange {
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     private Cancellable timer = Cancellable.alreadyCancelled();
+    private final RequestAbort abort;
+
+    Exchange(RequestAbort abort) {
+      this.abort = abort;
+    }
 
     HttpRequest watch(HttpRequest request) {
       RequestEntity entity = request.entity();
@@ -85,6 +92,7 @@ record RequestTimeout(Duration timeout, Materializer materializer) {
       response.complete(
           WebRoute.text(
               StatusCodes.SERVICE_UNAVAILABLE, "the request timed out; it may still take effect"));
+      abort.fire();
     }
   }
 }

@@ -101,9 +101,23 @@ public record WebContext(
    * @throws dev.staffetta.jmap.JmapRequestException if the request as a whole is refused
    */
   CompletionStage<JmapResponse> process(
-      JmapProcessor processor, JmapRequest request, WebLogin login, CloseSignal connection) {
-    return processor
-        .process(request, login.account(), login.credential(), "", connection::hasConnectionEnded)
+      JmapProcessor processor,
+      JmapRequest request,
+      WebLogin login,
+      CloseSignal connection,
+      RequestAbort abort) {
+    CompletionStage<JmapResponse> processed =
+        processor.process(request, login.account(), login.credential(), "", abort.fired());
+    // The signal also fires when the server stops, and running requests are then answered in full.
+    Runnable stopListening =
+        connection.listen(
+            () -> {
+              if (connection.hasConnectionEnded()) {
+                abort.fire();
+              }
+            });
+    return processed
+        .whenComplete((response, failure) -> stopListening.run())
         .thenCompose(
             response ->
 

@@ -56,7 +56,7 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** Settings of a node with free ports. */
-  static Settings settings(Path data, String more) {
+  public static Settings settings(Path data, String more) {
     String ports =
         Arrays.stream(ListenerService.values())
             .map(s -> "staffetta.listeners." + s.key() + " { address = 127.0.0.1, port = 0 }\n")

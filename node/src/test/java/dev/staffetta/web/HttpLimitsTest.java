@@ -22,7 +22,7 @@ final class HttpLimitsTest {
 
   private final AtomicLong time = new AtomicLong(-5);
   private final Http1Limits http1 = new Http1Limits(LONGEST, time::get);
-  private final Http2Limits http2 = new Http2Limits(LONGEST, time::get);
+  private final Http2Limits http2 = new Http2Limits(LONGEST, time::get, stream -> {});
 
   private static ByteString frame(int type, int flags, int length) {
     byte[] frame = new byte[9 + length];
@@ -106,7 +106,7 @@ final class HttpLimitsTest {
     pass(LONGEST.multipliedBy(2));
     http1.check(letter);
 
-    Http2Limits later = new Http2Limits(LONGEST, time::get);
+    Http2Limits later = new Http2Limits(LONGEST, time::get, stream -> {});
     later.check(PREFACE.concat(frame(HEADERS, 4, 5)));
     for (int i = 0; i < 5; i++) {
       pass(LONGEST);

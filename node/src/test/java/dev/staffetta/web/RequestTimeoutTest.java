@@ -3,10 +3,14 @@ package dev.staffetta.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.staffetta.node.TestNode;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -14,11 +18,13 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RequestTimeoutTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
@@ -32,6 +38,9 @@ class RequestTimeoutTest {
 
   private final RequestTimeout timeout =
       new RequestTimeout(Duration.ofSeconds(1), Materializer.matFromSystem(system));
+
+  private final CompletableFuture<RequestAbort> received = new CompletableFuture<>();
+  @TempDir private Path data;
 
   @Test
   void aLateResponseIsReplacedAndReleased() throws Exception {
@@ -52,6 +61,60 @@ class RequestTimeoutTest {
         HttpResponse.create()
             .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, body)));
     assertThat(released).succeedsWithin(WAIT);
+  }
+
+  @Test
+  void aRequestThatTimesOutIsAborted() throws Exception {
+    timeout.around(this::neverAnswer).apply(HttpRequest.create());
+
+    assertThat(received.thenCompose(RequestAbort::fired)).succeedsWithin(WAIT);
+  }
+
+  @Test
+  void aRequestIsAbortedWhenItsClientClosesAnHttp1Connection() {
+    assertAbortedBy(
+        layers().http1(this::neverAnswer),
+        ByteString.fromString("GET / HTTP/1.1\r\nHost: a\r\n\r\n"),
+        Source.empty());
+  }
+
+  @Test
+  void aRequestIsAbortedWhenItsClientResetsItsHttp2Stream() {
+    ByteString settingsAndGet = hex("000000040000000000" + "000006010500000003" + "828684410161");
+    assertAbortedBy(
+        layers().http2(this::neverAnswer),
+        ByteString.fromString("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").concat(settingsAndGet),
+        Source.single(hex("000004030000000003" + "00000008")).concat(Source.never()));
+  }
+
+  private void assertAbortedBy(
+      Flow<ByteString, ByteString, ?> server,
+      ByteString request,
+      Source<ByteString, NotUsed> abort) {
+    CompletableFuture<Source<ByteString, NotUsed>> rest = new CompletableFuture<>();
+    Source.single(request)
+        .concat(Source.completionStageSource(rest))
+        .via(server)
+        .runWith(Sink.ignore(), system);
+    assertThat(received).succeedsWithin(WAIT);
+    assertThat(received.join().fired()).isNotDone();
+
+    rest.complete(abort);
+
+    assertThat(received.join().fired()).succeedsWithin(WAIT);
+  }
+
+  private CompletionStage<HttpResponse> neverAnswer(HttpRequest request) {
+    received.complete(RequestAbort.of(request));
+    return new CompletableFuture<>();
+  }
+
+  private HttpLayers layers() {
+    return new HttpLayers(system, TestNode.settings(data, "").web());
+  }
+
+  private static ByteString hex(String digits) {
+    return ByteString.fromArray(HexFormat.of().parseHex(digits));
   }
 
   @Test

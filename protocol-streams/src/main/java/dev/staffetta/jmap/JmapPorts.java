@@ -107,4 +107,25 @@ public record JmapPorts(
         materializer,
         recoveryEpoch);
   }
+
+  /** The same ports with other views of the folders and the emails. */
+  public JmapPorts withViews(Folders visibleFolders, EmailIndex visibleMails) {
+    return new JmapPorts(
+        accounts,
+        visibleFolders,
+        directory,
+        mailboxes,
+        visibleMails,
+        contents,
+        spool,
+        deliveries,
+        submission,
+        accountData,
+        scripts,
+        absence,
+        senderLists,
+        sharing,
+        materializer,
+        recoveryEpoch);
+  }
 }

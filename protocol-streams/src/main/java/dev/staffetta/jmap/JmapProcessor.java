@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,12 @@ public final class JmapProcessor {
   /** Processes a request from a client that logged in with the account's own password. */
   public CompletionStage<JmapResponse> process(
       JmapRequest request, AccountId account, String sessionState) {
-    return process(request, account, AuthenticatedSession.OWN_PASSWORD, sessionState, () -> false);
+    return process(
+        request,
+        account,
+        AuthenticatedSession.OWN_PASSWORD,
+        sessionState,
+        new CompletableFuture<>());
   }
 
   /**
@@ -70,8 +75,9 @@ public final class JmapProcessor {
    * @param account who asks
    * @param credential what they logged in by, see {@link AuthenticatedSession#credential}
    * @param sessionState of his session object
-   * @param isClientGone once true, the calls after the last one that changes data are skipped. A
-   *     user who sends a message and closes the page at once still expects it to leave
+   * @param aborted once complete, the calls after the last one that changes data are skipped, and a
+   *     search among them is stopped. A user who sends a message and closes the page at once still
+   *     expects it to leave
    * @throws JmapRequestException when the request as a whole is refused
    */
   public CompletionStage<JmapResponse> process(
@@ -79,7 +85,7 @@ public final class JmapProcessor {
       AccountId account,
       String credential,
       String sessionState,
-      BooleanSupplier isClientGone) {
+      CompletableFuture<?> aborted) {
     for (String capability : request.using()) {
       if (!JmapCapabilities.isKnown(capability)) {
         throw JmapRequestException.unknownCapability("unsupported capability " + capability);
@@ -90,25 +96,32 @@ public final class JmapProcessor {
           "maxCallsInRequest", "at most " + settings.maxCallsInRequest() + " method calls");
     }
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
-    JmapCallContext context =
-        new JmapCallContext(
-            Access.own(account),
-            ports,
-            settings,
-            uploads,
-            created,
-            request.using(),
-            credential,
-            BlobReadBudget.of(settings));
+    BlobReadBudget readBudget = BlobReadBudget.of(settings);
+    Function<JmapPorts, JmapCallContext> contextOf =
+        callPorts ->
+            new JmapCallContext(
+                Access.own(account),
+                callPorts,
+                settings,
+                uploads,
+                created,
+                request.using(),
+                credential,
+                readBudget);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     List<JmapInvocation> calls = request.methodCalls();
     for (int i = 0; i < calls.size(); i++) {
       JmapInvocation call = calls.get(i);
       boolean isNeeded = calls.stream().skip(i).anyMatch(JmapProcessor::isMutating);
+      JmapCallContext context =
+          contextOf.apply(
+              !isNeeded && call.name().startsWith("Email/query")
+                  ? ports.withViews(ports.folders(), ports.mails().abortedBy(aborted))
+                  : ports);
       responses =
           responses.thenCompose(
               before ->
-                  isNeeded || !isClientGone.getAsBoolean()
+                  isNeeded || !aborted.isDone()
                       ? call(call, request.using(), before, context)
                       : CompletableFuture.completedStage(before));
     }

@@ -195,6 +195,11 @@ public interface EmailIndex {
    */
   EmailIndex restrictedTo(Set<Long> mailboxes);
 
+  /** The same index, whose queries may stop and fail once {@code aborted} has completed. */
+  default EmailIndex abortedBy(CompletionStage<?> aborted) {
+    return this;
+  }
+
   /** Returns the emails with these ids that exist, in request order. */
   CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids);
 

@@ -10,8 +10,8 @@ import dev.staffetta.config.JmapSettings;
 import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,10 +47,10 @@ final class JmapProcessorTest {
   }
 
   private static JsonNode answer(String calls, JmapMethod... more) {
-    return answer(calls, () -> false, more);
+    return answer(calls, new CompletableFuture<>(), more);
   }
 
-  private static JsonNode answer(String calls, BooleanSupplier isClientGone, JmapMethod... more) {
+  private static JsonNode answer(String calls, CompletableFuture<?> aborted, JmapMethod... more) {
 
     JmapProcessor processor =
         new JmapProcessor(
@@ -66,7 +66,7 @@ final class JmapProcessorTest {
             new AccountId("alice@example.com"),
             "password",
             "state",
-            isClientGone)
+            aborted)
         .toCompletableFuture()
         .join()
         .json()
@@ -90,7 +90,7 @@ final class JmapProcessorTest {
     JsonNode responses =
         answer(
             "[['Core/echo',{},'a'],['Foo/set',{},'b'],['Core/echo',{},'c']]",
-            () -> true,
+            CompletableFuture.completedFuture(null),
             new Fixed("Foo/set", arguments -> arguments));
 
     assertThat(responses).isEqualTo(json("[['Core/echo',{},'a'],['Foo/set',{},'b']]"));

@@ -128,13 +128,13 @@ final class MemoryEmailIndex implements EmailIndex {
   @Override
   public CompletionStage<QueryResult> find(
       AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
-    return index(account).find(query, window);
+    return index(account).find(query, window, new CompletableFuture<>());
   }
 
   @Override
   public CompletionStage<QueryDelta> findChanges(
       AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
-    return index(account).findChanges(query, since, upTo, most);
+    return index(account).findChanges(query, since, upTo, most, new CompletableFuture<>());
   }
 
   @Override

@@ -377,20 +377,24 @@ public final class AccountEmailIndex {
         : visibilityChanges;
   }
 
-  /** As {@link dev.staffetta.ports.EmailIndex#find}. */
-  public CompletionStage<QueryResult> find(EmailSearchQuery query, Window window) {
+  /**
+   * As {@link dev.staffetta.ports.EmailIndex#find}; stops reading contents once {@code aborted}
+   * completes.
+   */
+  public CompletionStage<QueryResult> find(
+      EmailSearchQuery query, Window window, CompletionStage<?> aborted) {
     return currentSnapshot()
-        .thenCompose(now -> sortedResult(now, query))
+        .thenCompose(now -> sortedResult(now, query, aborted))
         .thenApply(all -> all.slice(window));
   }
 
   private CompletionStage<CachedQueryResult> sortedResult(
-      AccountEmailSnapshot now, EmailSearchQuery query) {
+      AccountEmailSnapshot now, EmailSearchQuery query, CompletionStage<?> aborted) {
     CachedQueryResult before = cachedResult.get();
     return before.isValidFor(now, query)
         ? CompletableFuture.completedStage(before)
         : queryExecutor
-            .find(now, query)
+            .find(now, query, aborted)
             .thenApply(
                 found -> {
                   CachedQueryResult all = CachedQueryResult.of(now, query, found);
@@ -401,7 +405,11 @@ public final class AccountEmailIndex {
 
   /** As {@link dev.staffetta.ports.EmailIndex#findChanges}. */
   public CompletionStage<QueryDelta> findChanges(
-      EmailSearchQuery query, String since, Optional<ContentId> upTo, int maxChanges) {
+      EmailSearchQuery query,
+      String since,
+      Optional<ContentId> upTo,
+      int maxChanges,
+      CompletionStage<?> aborted) {
     return since(since)
         .thenCompose(
             changes ->
@@ -411,7 +419,8 @@ public final class AccountEmailIndex {
                             queryExecutor
                                 .find(
                                     changes.now(),
-                                    new EmailSearchQuery(query.filter(), query.orders(), false))
+                                    new EmailSearchQuery(query.filter(), query.orders(), false),
+                                    aborted)
                                 .thenApplyAsync(
                                     all ->
                                         new QueryResultChanges(changes, gone, query, all)

@@ -56,8 +56,9 @@ final class EmailQueryExecutor {
     this.executor = executor;
   }
 
-  /** Returns all matching emails, sorted. */
-  CompletionStage<List<VisibleEmail>> find(AccountEmailSnapshot mails, EmailSearchQuery query) {
+  /** Returns all matching emails, sorted. Stops reading contents once {@code aborted} completes. */
+  CompletionStage<List<VisibleEmail>> find(
+      AccountEmailSnapshot mails, EmailSearchQuery query, CompletionStage<?> aborted) {
     ThreadKeywordCache threads = new ThreadKeywordCache(mails);
     EmailFilterMatcher matcher = new EmailFilterMatcher(query.filter(), threads);
     TextIndex index = mails.rows().size() < INDEX_THRESHOLD ? TextIndex.EMPTY : contents.texts();
@@ -70,7 +71,7 @@ final class EmailQueryExecutor {
             },
             executor)
         .thenCompose(candidates -> filterBySearchText(candidates, matcher))
-        .thenCompose(candidates -> filterByContent(candidates, matcher))
+        .thenCompose(candidates -> filterByContent(candidates, matcher, aborted))
         .thenCompose(
             found ->
                 EmailSorter.needsHeadings(query.orders())
@@ -181,7 +182,7 @@ final class EmailQueryExecutor {
   }
 
   private CompletionStage<List<EmailCandidate>> filterByContent(
-      List<EmailCandidate> candidates, EmailFilterMatcher matcher) {
+      List<EmailCandidate> candidates, EmailFilterMatcher matcher, CompletionStage<?> aborted) {
     List<EmailCandidate> undecided =
         candidates.stream().filter(candidate -> !candidate.isCertain()).toList();
     if (undecided.isEmpty()) {
@@ -189,6 +190,7 @@ final class EmailQueryExecutor {
     }
     MessageTable table = table(undecided);
     MessageSearcher search = new MessageSearcher(contents, materializer);
+    aborted.thenRun(search::close);
     CompletionStage<Void> searched = CompletableFuture.completedStage(null);
     for (Map.Entry<Integer, SearchKey> wanted : matcher.contentSearches().entrySet()) {
       searched =
