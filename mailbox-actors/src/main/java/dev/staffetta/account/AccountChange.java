@@ -45,7 +45,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     @Override
     public List<KeyChange> keys(String persistenceId) {
       return PasswordHash.isWeak(passwordHash)
-          ? List.of(KeyChange.put(StoreKeys.quickPassword(persistenceId), new byte[0]))
+          ? List.of(KeyChange.put(StoreKeys.weakPassword(persistenceId), new byte[0]))
           : List.of();
     }
   }
@@ -108,7 +108,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       for (long number = first; number <= last; number++) {
         keys.add(KeyChange.delete(StoreKeys.event(persistenceId, number)));
       }
-      keys.add(KeyChange.delete(StoreKeys.quickPassword(persistenceId)));
+      keys.add(KeyChange.delete(StoreKeys.weakPassword(persistenceId)));
       return keys;
     }
 

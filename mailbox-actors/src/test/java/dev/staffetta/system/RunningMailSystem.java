@@ -26,7 +26,7 @@ import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.StoredContentStore;
-import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyPartitioner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
@@ -231,7 +231,7 @@ public final class RunningMailSystem implements AutoCloseable {
     }
   }
 
-  /** Whatever a test has stored: a split would lose a key whose owner {@link KeyOwner} misreads. */
+  /** Whatever a test has stored: a split would lose a key whose owner its family misdeclares. */
   private void assertKeysAreWhereASplitExpectsThem() {
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (!store.hasReplica(partition)) {
@@ -241,7 +241,7 @@ public final class RunningMailSystem implements AutoCloseable {
           store.reader(partition).scan(new KeyRange(new byte[] {0x10}, new byte[] {(byte) 0xFF}))) {
         while (scan.hasNext()) {
           byte[] key = scan.next().key();
-          if (KeyOwner.partitionOf(key, store.layout()).orElse(partition) != partition) {
+          if (KeyPartitioner.partitionOf(key, store.layout()).orElse(partition) != partition) {
             throw new AssertionError(
                 "partition " + partition + " has the key " + HexFormat.of().formatHex(key));
           }

@@ -2,7 +2,6 @@ package dev.staffetta.store.keys;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Whose the keys of a {@link KeyFamily} are, and where a key has the owner's name. The name ends at
@@ -31,11 +30,6 @@ public record KeyOwner(Kind kind, int offset, boolean followsText) {
   static final KeyOwner ADDRESS = new KeyOwner(Kind.ADDRESS, 1, false);
   static final KeyOwner DOMAIN = new KeyOwner(Kind.DOMAIN, 1, false);
   static final KeyOwner LISTED_DOMAIN = new KeyOwner(Kind.LISTED_DOMAIN, 2, false);
-
-  /** See {@link KeyPartitioner#partitionOf(byte[], PartitionLayout)}. */
-  public static OptionalInt partitionOf(byte[] key, PartitionLayout layout) {
-    return KeyPartitioner.partitionOf(key, layout);
-  }
 
   /** The name of a key's owner; empty if the key has none. */
   public Optional<String> nameIn(byte[] key) {

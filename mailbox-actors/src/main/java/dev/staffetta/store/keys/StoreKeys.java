@@ -175,7 +175,7 @@ public final class StoreKeys {
     return new KeyRange(sweepsDueBefore(due).to(), sweepsDueBefore(due.plusMillis(1)).to());
   }
 
-  public static byte[] quickPassword(String persistenceId) {
+  public static byte[] weakPassword(String persistenceId) {
     return KeyFamily.WEAK_PASSWORD.key().text(persistenceId).build();
   }
 

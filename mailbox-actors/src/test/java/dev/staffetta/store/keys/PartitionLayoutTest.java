@@ -60,7 +60,7 @@ class PartitionLayoutTest {
     assertThat(
             List.of(
                 StoreKeys.accountsWithNote("name"),
-                KeyFamily.WEAK_PASSWORD.range().after(StoreKeys.quickPassword(mailbox)),
+                KeyFamily.WEAK_PASSWORD.range().after(StoreKeys.weakPassword(mailbox)),
                 StoreKeys.holders(CONTENT),
                 StoreKeys.all()))
         .allSatisfy(range -> assertThat(KeyPartitioner.partitionOf(range, layout)).isEmpty());

@@ -9,6 +9,7 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
@@ -166,7 +167,7 @@ final class Administrators {
   private CompletionStage<List<AccountId>> indexedAccounts(Tenancy tenancy) {
     return records
         .scan(
-            KeyRange.beginningWith(AdminRecords.key(AdminRecords.ADMINISTRATORS, tenancy.id())),
+            KeyRange.beginningWith(AdminRecords.key(KeyFamily.ADMINISTRATOR, tenancy.id())),
             10 * MAX_PER_DOMAIN)
         .thenApply(
             pairs ->
@@ -196,6 +197,6 @@ final class Administrators {
   }
 
   private static byte[] indexKey(Tenancy tenancy, AccountId account) {
-    return AdminRecords.key(AdminRecords.ADMINISTRATORS, tenancy.id(), account.key());
+    return AdminRecords.key(KeyFamily.ADMINISTRATOR, tenancy.id(), account.key());
   }
 }

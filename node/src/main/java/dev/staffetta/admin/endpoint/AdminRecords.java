@@ -20,8 +20,6 @@ import java.util.concurrent.CompletionStage;
  */
 public final class AdminRecords {
 
-  public static final KeyFamily ADMINISTRATORS = KeyFamily.ADMINISTRATOR;
-
   private static final int PARTITION = 0;
 
   private final Store store;
