@@ -262,7 +262,8 @@ final class IndexingScheduler implements AutoCloseable {
   }
 
   private boolean hasRoom() {
-    return store.diskState() == DiskState.ROOMY && store.availableBytes() >= MIN_FREE_BYTES;
+    return store.diskState() == DiskState.ROOMY
+        && store.replicas().availableBytes() >= MIN_FREE_BYTES;
   }
 
   private static Set<AccountId> accounts(ReplicaReader replica) {

@@ -82,11 +82,12 @@ public final class LeadershipHandover {
             .min(
                 Comparator.comparing(
                         (PartitionStatus.Follower follower) ->
-                            !store.hasHeardFrom(follower.node(), MAX_SILENCE))
+                            !store.replicas().hasHeardFrom(follower.node(), MAX_SILENCE))
                     .thenComparingLong(PartitionStatus.Follower::lag))
             .orElseThrow()
             .node();
     return store
+        .replicas()
         .transferLeadership(partition.partition(), successor)
         .handle(
             (done, failure) -> {

@@ -56,7 +56,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         DesiredNodeState.JOINED,
         0,
         isStopping,
-        store.diskState() == DiskState.ROOMY && !store.isDiskSlow(),
+        store.diskState() == DiskState.ROOMY && !store.monitor().isDiskSlow(),
         space(),
         disk(store.diskState()),
         version == null ? "development" : version,
@@ -69,14 +69,14 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         host.get(),
         Optional.empty(),
         Optional.of(store.clock().reading()),
-        OptionalLong.of(store.diskLatency().toMillis()));
+        OptionalLong.of(store.monitor().diskLatency().toMillis()));
   }
 
   private NodeStatusReport.DiskSpace space() {
     try {
       FileStore disk = Files.getFileStore(directory);
       return new NodeStatusReport.DiskSpace(
-          disk.getUsableSpace(), disk.getTotalSpace(), store.availableBytes());
+          disk.getUsableSpace(), disk.getTotalSpace(), store.replicas().availableBytes());
     } catch (IOException | UncheckedIOException e) {
       return new NodeStatusReport.DiskSpace(0, 0, 0);
     }
@@ -84,7 +84,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
 
   private String disk(DiskState state) {
     return switch (state) {
-      case ROOMY -> store.isDiskSlow() ? "slow" : "roomy";
+      case ROOMY -> store.monitor().isDiskSlow() ? "slow" : "roomy";
       case NEARLY_FULL -> "nearly full";
       case FULL -> "full";
     };

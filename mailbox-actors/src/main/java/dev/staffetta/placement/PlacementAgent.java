@@ -225,7 +225,7 @@ final class PlacementAgent {
     }
     if (!known.equals(orders.peers())) {
       known = orders.peers();
-      store.updateNodeAddresses(known);
+      store.replicas().updateNodeAddresses(known);
     }
     Map<String, StorePeer> peers =
         orders.peers().stream().collect(Collectors.toMap(StorePeer::node, peer -> peer));
@@ -288,19 +288,19 @@ final class PlacementAgent {
   private CompletionStage<Void> work(PlacementStep step, Map<String, StorePeer> peers) {
     try {
       if (step instanceof PlacementStep.AddReplica) {
-        return store.addReplica(step.partition());
+        return store.replicas().addReplica(step.partition());
       }
       if (step instanceof PlacementStep.SetPeers set) {
         List<StorePeer> all = set.peers().stream().map(peers::get).toList();
-        return store.setPeers(step.partition(), all);
+        return store.replicas().setPeers(step.partition(), all);
       }
       if (step instanceof PlacementStep.TransferLeadership transfer) {
-        return store.transferLeadership(step.partition(), transfer.to());
+        return store.replicas().transferLeadership(step.partition(), transfer.to());
       }
       if (step instanceof PlacementStep.Split split) {
-        return store.split(split.count(), split.directories());
+        return store.replicas().split(split.count(), split.directories());
       }
-      return store.removeReplica(step.partition(), true);
+      return store.replicas().removeReplica(step.partition(), true);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }

@@ -68,7 +68,7 @@ final class SlowDiskMonitor {
   /** Not at the first sign: after a pause of the process, an fsync looks stalled for a moment. */
   private synchronized boolean isComparisonDue() {
     long now = System.nanoTime();
-    boolean isSuspect = policy.isSuspect(store.diskLatency());
+    boolean isSuspect = policy.isSuspect(store.monitor().diskLatency());
     boolean isDue = isSuspect && wasSuspect && now - comparedNanos >= COMPARISON_INTERVAL.toNanos();
     wasSuspect = isSuspect;
     if (isDue) {
@@ -79,7 +79,7 @@ final class SlowDiskMonitor {
 
   private synchronized void compare(List<NodeStatusReport> reports) {
     policy.compare(
-        store.diskLatency(),
+        store.monitor().diskLatency(),
         reports.stream()
             .flatMapToLong(report -> report.diskLatencyMillis().stream())
             .mapToObj(Duration::ofMillis)
@@ -89,13 +89,13 @@ final class SlowDiskMonitor {
 
   private synchronized boolean update() {
     boolean isSlow = policy.isSlow(System.nanoTime());
-    if (isSlow != store.isDiskSlow()) {
-      store.setDiskSlow(isSlow);
+    if (isSlow != store.monitor().isDiskSlow()) {
+      store.monitor().setDiskSlow(isSlow);
       if (isSlow) {
         log.warn(
             "The data disk takes {} ms for an fsync, far longer than on other nodes. This node"
                 + " hands over its leadership and is not ready until the disk recovers",
-            store.diskLatency().toMillis());
+            store.monitor().diskLatency().toMillis());
       } else {
         log.info("The data disk is no longer slower than on other nodes");
       }

@@ -8,7 +8,7 @@ import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.StaleLayoutException;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.Partition;
+import dev.staffetta.store.replica.PartitionClient;
 import dev.staffetta.store.replica.PartitionTable;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class PartitionRouter {
   private interface Request<T> {
     /** Sends it with the number of partitions that it was routed by; 0: none has split. */
-    CompletionStage<T> send(Partition partition, int partitions);
+    CompletionStage<T> send(PartitionClient partition, int partitions);
   }
 
   /** The partition of each key of a request, as far as the key names one. */
@@ -114,7 +114,7 @@ final class PartitionRouter {
     CompletableFuture<T> result = new CompletableFuture<>();
     request
         .send(
-            table.all().get(targets.isEmpty() ? chosen : targets.get(0)),
+            table.all().get(targets.isEmpty() ? chosen : targets.get(0)).client(),
             layout.isSplit() ? layout.count() : 0)
         .whenComplete(
             (value, failure) -> {

@@ -2,7 +2,12 @@ package dev.staffetta.store;
 
 import com.google.common.base.Suppliers;
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.clock.ClockGuard;
+import dev.staffetta.store.disk.DiskSpaceMonitor;
+import dev.staffetta.store.identity.SingleNodeRecovery;
+import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.link.TransportSecurity;
 import dev.staffetta.store.replica.ReplicaManager;
 import java.io.IOException;
@@ -13,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -54,7 +60,7 @@ public final class StoreBuilder {
   /**
    * Whether this node founds the cluster: then a new directory gets every partition, with this node
    * as its only peer. Otherwise, and in a directory that was founded once, what is missing stays
-   * missing until {@link Store#addReplica}.
+   * missing until {@link ReplicaManager#addReplica}.
    */
   public StoreBuilder bootstrap(boolean isFirst) {
     this.founds = isFirst;
@@ -89,47 +95,49 @@ public final class StoreBuilder {
    * Opens the store: returns when the replicas on this disk run, and when this node leads those
    * that it is alone with, which is a second or two. With other peers, who leads is seen later.
    *
-   * @throws dev.staffetta.store.api.StoreException when it cannot be, with one line that says why
+   * @throws StoreException when it cannot be, with one line that says why
    */
   public Store open() {
-    return Store.open(this);
+    try {
+      Files.createDirectories(directory);
+      requireFreeSpace();
+      SingleNodeRecovery.finish(directory);
+      StoreIdentity identity = StoreIdentity.of(directory, cluster, node, settings.partitions());
+      AtomicBoolean usesVolumes = new AtomicBoolean(identity.usesVolumes());
+      ClockGuard clock = ClockGuard.open(directory, wallClock, System::nanoTime);
+      ReplicaManager.Setup setup =
+          new ReplicaManager.Setup(
+              directory,
+              settings,
+              founds,
+              transport,
+              freeBytes,
+              readers,
+              listener,
+              clock.earliest());
+      ReplicaManager replicas = ReplicaManager.open(setup, identity, usesVolumes::get);
+      try {
+        return new Store(setup, identity, usesVolumes, clock, replicas);
+      } catch (RuntimeException | Error e) {
+        replicas.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw new StoreException("cannot open the store in " + directory + ": " + e.getMessage(), e);
+    }
   }
 
-  Path directory() {
-    return directory;
-  }
-
-  StoreSettings settings() {
-    return settings;
-  }
-
-  String node() {
-    return node;
-  }
-
-  String cluster() {
-    return cluster;
-  }
-
-  Clock wallClock() {
-    return wallClock;
-  }
-
-  ReplicaManager.Setup replicas(Clock clock) {
-    return new ReplicaManager.Setup(
-        directory, settings, founds, transport, freeBytes, readers, listener, clock);
-  }
-
-  StoreListener listener() {
-    return listener;
-  }
-
-  LongSupplier freeBytes() {
-    return freeBytes;
-  }
-
-  Executor readers() {
-    return readers;
+  private void requireFreeSpace() {
+    long free = freeBytes.getAsLong();
+    long minimum = settings.disk().stopBelowBytes();
+    if (free < minimum) {
+      throw new StoreException(
+          "%s has only %s free, less than store.disk.stop-below-bytes (%s)"
+              .formatted(
+                  directory,
+                  DiskSpaceMonitor.mebibytes(free),
+                  DiskSpaceMonitor.mebibytes(minimum)));
+    }
   }
 
   private static FileStore fileStore(Path directory) {

@@ -307,7 +307,7 @@ class ShardedQueueAdminTest {
     Store store = relay.system().store();
     int silent = store.partitionOf("one.example");
     assertThat(store.partitionOf("two.example")).isNotEqualTo(silent);
-    RunningMailSystem.await(store.removeReplica(silent, true));
+    RunningMailSystem.await(store.replicas().removeReplica(silent, true));
 
     // Each waits for the silent one, so they are asked at once.
     CompletableFuture<?>[] asked = {

@@ -50,7 +50,8 @@ class IncrementalTransferTest {
 
     Store back = cluster.open(away);
     awaitHas(back, 200, 500);
-    assertThat(back.transferredBytes()).isBetween(100L * TestChunks.BYTES, 103L * TestChunks.BYTES);
+    assertThat(back.replicas().transferredBytes())
+        .isBetween(100L * TestChunks.BYTES, 103L * TestChunks.BYTES);
     soon().ignoreExceptions().until(() -> volumeBytes(away) < 320L * TestChunks.BYTES);
 
     // With its LevelDB damaged, it is rebuilt around its volumes.
@@ -58,7 +59,7 @@ class IncrementalTransferTest {
     TestChunks.flipBit(currentManifest(away), 20);
     Store rebuilt = reopen(away);
     awaitHas(rebuilt, 200, 500);
-    assertThat(rebuilt.transferredBytes()).isBetween(1L, 3L * TestChunks.BYTES);
+    assertThat(rebuilt.replicas().transferredBytes()).isBetween(1L, 3L * TestChunks.BYTES);
   }
 
   @Test
@@ -69,9 +70,9 @@ class IncrementalTransferTest {
     truncateLogs();
 
     Store slow = cluster.open(away, "transfers.bytes-per-second = 4M");
-    soon().until(() -> slow.transferredBytes() > 200L * TestChunks.BYTES);
+    soon().until(() -> slow.replicas().transferredBytes() > 200L * TestChunks.BYTES);
     cluster.stop(away);
-    long fetched = slow.transferredBytes();
+    long fetched = slow.replicas().transferredBytes();
     assertThat(fetched).isLessThan(500L * TestChunks.BYTES);
     int source = cluster.number(cluster.leader(0));
     cluster.stop(source);
@@ -79,7 +80,7 @@ class IncrementalTransferTest {
 
     Store back = cluster.open(away);
     awaitHas(back, 0, 600);
-    assertThat(fetched + back.transferredBytes()).isLessThan(660L * TestChunks.BYTES);
+    assertThat(fetched + back.replicas().transferredBytes()).isLessThan(660L * TestChunks.BYTES);
   }
 
   @Test
@@ -125,7 +126,7 @@ class IncrementalTransferTest {
                 ReplicaTestAccess.stateMachine(cluster.node(1), 0).store().levelDbBytes()
                     < 10L * TestChunks.BYTES);
     assertThat(directory.resolve("node1/identity")).content().contains("format=2");
-    long round = await(cluster.node(3).requestVerification(0));
+    long round = await(cluster.node(3).replicas().requestVerification(0));
     for (Store store : cluster.all()) {
       PartitionStatus.Verification found = TestStores.awaitVerified(store, round);
       assertThat(found.isCompared() && !found.differs())
@@ -153,7 +154,7 @@ class IncrementalTransferTest {
 
   private Store reopen(int node) {
     Store store = cluster.open(node);
-    cluster.all().forEach(each -> each.updateNodeAddresses(cluster.peers(1, 2, 3)));
+    cluster.all().forEach(each -> each.replicas().updateNodeAddresses(cluster.peers(1, 2, 3)));
     return store;
   }
 

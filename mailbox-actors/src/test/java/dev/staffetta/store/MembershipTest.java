@@ -52,18 +52,18 @@ class MembershipTest {
       writers.awaitMore();
 
       cluster.open(4);
-      await(cluster.node(4).addReplica(0));
-      await(cluster.node(1).setPeers(0, cluster.peers(1, 2, 4)));
-      await(cluster.node(3).removeReplica(0, true));
+      await(cluster.node(4).replicas().addReplica(0));
+      await(cluster.node(1).replicas().setPeers(0, cluster.peers(1, 2, 4)));
+      await(cluster.node(3).replicas().removeReplica(0, true));
       assertThat(cluster.node(3).hasReplica(0)).isFalse();
       writers.awaitMore();
 
       TestStores.handOver(cluster.node(1), 0, "node4");
       StoreCluster.soon().until(() -> cluster.node(4).leads(0));
-      await(cluster.node(4).setPeers(0, cluster.peers(2, 4)));
-      await(cluster.node(1).removeReplica(0, true));
-      await(cluster.node(4).setPeers(0, cluster.peers(4)));
-      await(cluster.node(2).removeReplica(0, true));
+      await(cluster.node(4).replicas().setPeers(0, cluster.peers(2, 4)));
+      await(cluster.node(1).replicas().removeReplica(0, true));
+      await(cluster.node(4).replicas().setPeers(0, cluster.peers(4)));
+      await(cluster.node(2).replicas().removeReplica(0, true));
       writers.awaitMore();
 
       writers.stop();
@@ -89,7 +89,7 @@ class MembershipTest {
     cluster.stop(1);
     cluster.open(1);
     Store second = cluster.open(2);
-    second.updateNodeAddresses(cluster.peers(1, 2));
+    second.replicas().updateNodeAddresses(cluster.peers(1, 2));
     cluster.grow(0, 2);
     await(second.barrier(0));
     TestStores.handOver(cluster.node(1), 0, "node2");
@@ -117,7 +117,7 @@ class MembershipTest {
     for (int attempt = 0; attempt < 6; attempt++) {
       StoreCluster.soon().until(() -> cluster.node(1).leads(0) || cluster.node(2).leads(0));
       Store leader = cluster.node(1).leads(0) ? cluster.node(1) : cluster.node(2);
-      assertUnavailable(() -> await(leader.transferLeadership(0, "node3")));
+      assertUnavailable(() -> await(leader.replicas().transferLeadership(0, "node3")));
     }
     await(cluster.node(1).writeAtLeader(0, put("b", "2")));
   }
@@ -135,7 +135,8 @@ class MembershipTest {
     StoreCluster.soon()
         .untilAsserted(
             () ->
-                assertThatThrownBy(() -> await(cluster.node(1).transferLeadership(0, "node3")))
+                assertThatThrownBy(
+                        () -> await(cluster.node(1).replicas().transferLeadership(0, "node3")))
                     .hasMessageContaining("node3 has not answered for"));
     // It leads on, and has not been elected anew.
     await(cluster.node(1).write(0, put("a", "1")));
@@ -159,27 +160,27 @@ class MembershipTest {
     assertUnavailable(() -> await(second.write(0, put("a", "1"))));
     assertUnavailable(() -> await(second.barrier(0)));
     assertUnavailable(() -> second.reader(0).get(bytes("a")));
-    assertUnavailable(() -> await(second.transferLeadership(0, "node2")));
-    assertUnavailable(() -> await(second.setPeers(0, cluster.peers(1, 2))));
-    await(second.removeReplica(0));
+    assertUnavailable(() -> await(second.replicas().transferLeadership(0, "node2")));
+    assertUnavailable(() -> await(second.replicas().setPeers(0, cluster.peers(1, 2))));
+    await(second.replicas().removeReplica(0, false));
   }
 
   @Test
   void whatWasAddedIsThereAfterARestartAndWhatWasRemovedIsNot() {
     cluster.open(1);
     cluster.open(2);
-    await(cluster.node(2).addReplica(0));
-    await(cluster.node(2).addReplica(0));
+    await(cluster.node(2).replicas().addReplica(0));
+    await(cluster.node(2).replicas().addReplica(0));
     cluster.stop(2);
     cluster.open(2);
     assertThat(cluster.node(2).hasReplica(0)).isTrue();
 
     List<StorePeer> both = cluster.peers(1, 2);
-    await(cluster.node(1).setPeers(0, both));
-    await(cluster.node(1).setPeers(0, both));
+    await(cluster.node(1).replicas().setPeers(0, both));
+    await(cluster.node(1).replicas().setPeers(0, both));
     await(cluster.node(1).writeAtLeader(0, put("a", "1")));
     await(cluster.node(2).barrier(0));
-    assertThatThrownBy(() -> await(cluster.node(2).removeReplica(0)))
+    assertThatThrownBy(() -> await(cluster.node(2).replicas().removeReplica(0, false)))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("node2");
 
@@ -191,9 +192,9 @@ class MembershipTest {
 
     Store leader = cluster.leader(0);
     int other = leader == cluster.node(1) ? 2 : 1;
-    await(leader.setPeers(0, List.of(leader.peerAddress())));
-    await(cluster.node(other).removeReplica(0, true));
-    await(cluster.node(other).removeReplica(0, true));
+    await(leader.replicas().setPeers(0, List.of(leader.peerAddress())));
+    await(cluster.node(other).replicas().removeReplica(0, true));
+    await(cluster.node(other).replicas().removeReplica(0, true));
     cluster.stop(other);
     cluster.open(other);
     assertThat(cluster.node(other).hasReplica(0)).isFalse();
@@ -205,23 +206,23 @@ class MembershipTest {
     cluster.open(2);
     cluster.open(3);
     Store first = cluster.node(1);
-    assertThatThrownBy(() -> await(first.setPeers(0, cluster.peers(1, 2, 3))))
+    assertThatThrownBy(() -> await(first.replicas().setPeers(0, cluster.peers(1, 2, 3))))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("majority");
-    assertThatThrownBy(() -> await(first.setPeers(0, cluster.peers(2))))
+    assertThatThrownBy(() -> await(first.replicas().setPeers(0, cluster.peers(2))))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("transfer");
-    assertThatThrownBy(() -> await(first.transferLeadership(0, "node2")))
+    assertThatThrownBy(() -> await(first.replicas().transferLeadership(0, "node2")))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("node2");
-    await(first.transferLeadership(0, "node1"));
+    await(first.replicas().transferLeadership(0, "node1"));
   }
 
   @Test
   void aRemovalThatACrashInterruptedGoesOn() throws Exception {
     cluster.open(1);
     cluster.open(2);
-    await(cluster.node(2).addReplica(0));
+    await(cluster.node(2).replicas().addReplica(0));
     RaftGroupDirectory group = ReplicaTestAccess.directory(cluster.node(2), 0);
     cluster.stop(2);
     group.beginRemoval();
@@ -247,12 +248,13 @@ class MembershipTest {
     assertThat(third.hasReplica(1)).isTrue();
     await(third.barrier(1));
 
-    assertThatThrownBy(() -> await(third.addReplica(0))).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> await(third.replicas().addReplica(0)))
+        .isInstanceOf(StoreException.class);
     List<StorePeer> all = cluster.peers(1, 2, 3);
-    await(cluster.leader(0).setPeers(0, cluster.peers(1, 2)));
-    await(third.removeReplica(0, true));
-    await(third.addReplica(0));
-    await(cluster.leader(0).setPeers(0, all));
+    await(cluster.leader(0).replicas().setPeers(0, cluster.peers(1, 2)));
+    await(third.replicas().removeReplica(0, true));
+    await(third.replicas().addReplica(0));
+    await(cluster.leader(0).replicas().setPeers(0, all));
     await(third.barrier(0));
     assertThat(third.status().get(0).ailment()).isEqualTo(Optional.empty());
     assertThat(pairs(third.reader(0), ALL)).containsExactly("a=1");

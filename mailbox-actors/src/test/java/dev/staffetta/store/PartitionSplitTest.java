@@ -106,9 +106,9 @@ class PartitionSplitTest {
       fill(cluster.leader(0));
       Store writer = cluster.open(2);
       Store reader = cluster.open(3);
-      writer.updateNodeAddresses(cluster.peers(1));
-      reader.updateNodeAddresses(cluster.peers(1));
-      await(cluster.node(1).split(2, directories(cluster)));
+      writer.replicas().updateNodeAddresses(cluster.peers(1));
+      reader.replicas().updateNodeAddresses(cluster.peers(1));
+      await(cluster.node(1).replicas().split(2, directories(cluster)));
       assertThat(writer.partitions()).isEqualTo(1);
 
       await(writer.writeAtLeader(0, WriteBatch.builder().put(note(MOVING), bytes("new")).build()));
@@ -162,7 +162,7 @@ class PartitionSplitTest {
       fill(cluster.leader(0));
       Map<String, String> directories = directories(cluster);
       cluster.stop(3);
-      await(cluster.leader(0).split(2, directories));
+      await(cluster.leader(0).replicas().split(2, directories));
       await(
           cluster
               .leader(1)
@@ -175,7 +175,7 @@ class PartitionSplitTest {
       soon().until(() -> returned.partitions() == 2 && returned.hasReplica(1));
       assertHasAllAccounts(returned);
       assertThat(returned.reader(1).get(StoreKeys.note(MOVING, "later"))).isPresent();
-      assertThat(returned.transferredBytes()).isZero();
+      assertThat(returned.replicas().transferredBytes()).isZero();
     }
   }
 
@@ -189,7 +189,7 @@ class PartitionSplitTest {
       ReplicaDirectory.delete(directory.resolve("node3"));
 
       Store wiped = cluster.open(3);
-      wiped.updateNodeAddresses(cluster.peers(1, 2, 3));
+      wiped.replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
 
       soon()
           .until(
@@ -198,7 +198,9 @@ class PartitionSplitTest {
                       && wiped.hasReplica(1)
                       && wiped.status().get(1).appliedIndex() > 0);
       assertHasAllAccounts(wiped);
-      assertThat(wiped.transferredBytes()).as("bytes fetched for the new partition").isPositive();
+      assertThat(wiped.replicas().transferredBytes())
+          .as("bytes fetched for the new partition")
+          .isPositive();
     }
   }
 
@@ -271,7 +273,7 @@ class PartitionSplitTest {
 
   private static void split(StoreCluster cluster, int count) {
     Store leader = cluster.leader(cluster.node(1).layout().nextToSplit());
-    await(leader.split(count, directories(cluster)));
+    await(leader.replicas().split(count, directories(cluster)));
     soon()
         .until(
             () ->
@@ -302,7 +304,7 @@ class PartitionSplitTest {
   }
 
   private static void assertReplicasAgree(StoreCluster cluster, int partition) {
-    long round = await(cluster.node(1).requestVerification(partition));
+    long round = await(cluster.node(1).replicas().requestVerification(partition));
     for (Store store : cluster.all()) {
       PartitionStatus.Verification found =
           soon()

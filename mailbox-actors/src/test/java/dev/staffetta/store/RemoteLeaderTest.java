@@ -31,7 +31,7 @@ class RemoteLeaderTest {
   void anyNodeWritesAndReadsWithAReplicaOrWithout() {
     try (StoreCluster cluster = StoreCluster.of(2, directory, SETTINGS)) {
       cluster.open(3);
-      cluster.node(3).updateNodeAddresses(cluster.peers(1, 2, 3));
+      cluster.node(3).replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
       int n = 0;
       for (Store store : cluster.all()) {
         String key = "k" + n++;
@@ -62,7 +62,7 @@ class RemoteLeaderTest {
   void writesFromElsewhereGoTogetherAndKeepTheirOrder() {
     try (StoreCluster cluster = StoreCluster.of(1, directory, SETTINGS)) {
       Store other = cluster.open(2);
-      other.updateNodeAddresses(cluster.peers(1));
+      other.replicas().updateNodeAddresses(cluster.peers(1));
       await(other.writeAtLeader(0, put("n", "0")));
       long before = cluster.node(1).status().get(0).appliedIndex();
       List<CompletionStage<Void>> written = new ArrayList<>();
@@ -85,7 +85,7 @@ class RemoteLeaderTest {
   void aRequestFollowsTheLeadershipThatMovesAndEachWriteIsAppliedOnce() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, SETTINGS)) {
       Store outside = cluster.open(4);
-      outside.updateNodeAddresses(cluster.peers(1, 2, 3));
+      outside.replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
       for (int round = 0; round < 4; round++) {
         Store leader = cluster.leader(0);
         List<CompletionStage<Void>> written = new ArrayList<>();
@@ -114,7 +114,7 @@ class RemoteLeaderTest {
   void aLeaderThatHasDiedIsNotAskedForEver() {
     try (StoreCluster cluster = StoreCluster.of(3, directory, SETTINGS)) {
       Store outside = cluster.open(4);
-      outside.updateNodeAddresses(cluster.peers(1, 2, 3));
+      outside.replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
       int leader = cluster.number(cluster.leader(0));
       Store follower = cluster.node(leader % 3 + 1);
       await(outside.writeAtLeader(0, put("a", "1")));
@@ -134,7 +134,7 @@ class RemoteLeaderTest {
           .with(b -> b.freeBytes(free::get))
           .open(1, "disk { refuse-below-bytes = 5000, check-interval = 20ms }");
       Store other = cluster.with(b -> b).open(2);
-      other.updateNodeAddresses(cluster.peers(1));
+      other.replicas().updateNodeAddresses(cluster.peers(1));
       await(other.writeAtLeader(0, put("a", "1")));
       free.set(4_000);
       StoreCluster.soon().until(() -> cluster.node(1).diskState() == DiskState.NEARLY_FULL);
@@ -152,7 +152,7 @@ class RemoteLeaderTest {
       Store alone = cluster.open(2);
       assertUnavailable(alone.writeAtLeader(0, put("a", "1")));
       assertUnavailable(alone.getAtLeader(0, List.of(bytes("a"))));
-      alone.updateNodeAddresses(List.of(new StorePeer("node1", "127.0.0.1", 1)));
+      alone.replicas().updateNodeAddresses(List.of(new StorePeer("node1", "127.0.0.1", 1)));
       assertUnavailable(alone.writeAtLeader(0, put("a", "1")));
     }
   }

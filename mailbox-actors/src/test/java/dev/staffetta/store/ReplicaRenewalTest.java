@@ -183,7 +183,7 @@ class ReplicaRenewalTest {
   private Store reopen(int node) {
     Store store = cluster.open(node);
     int[] all = cluster.all().stream().mapToInt(cluster::number).toArray();
-    cluster.all().forEach(each -> each.updateNodeAddresses(cluster.peers(all)));
+    cluster.all().forEach(each -> each.replicas().updateNodeAddresses(cluster.peers(all)));
     return store;
   }
 

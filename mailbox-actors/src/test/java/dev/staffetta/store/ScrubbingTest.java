@@ -38,7 +38,7 @@ class ScrubbingTest {
             "raft.election-timeout = 2s",
             "volumes.size-bytes = 1M",
             "volumes.compact-above = 1");
-    cluster.all().forEach(store -> store.updateNodeAddresses(cluster.peers(1, 2, 3)));
+    cluster.all().forEach(store -> store.replicas().updateNodeAddresses(cluster.peers(1, 2, 3)));
     TestChunks.write(cluster.node(1), 0, CHUNKS);
     cluster.all().forEach(store -> await(store.barrier(0)));
   }
@@ -80,7 +80,7 @@ class ScrubbingTest {
     Store store = cluster.node(3);
     await(store.barrier(0));
     TestStores.loseHere(store, key);
-    await(store.requestVerification(0));
+    await(store.replicas().requestVerification(0));
     soon().ignoreExceptions().until(() -> store.reader(0).get(key).isPresent());
     soon()
         .until(
@@ -143,14 +143,14 @@ class ScrubbingTest {
     TestChunks.flipBit(TestChunks.files(alone, ".sst").get(0), 300_000);
     try (Store store = TestStores.at(alone, "partitions = 1").open()) {
       assertThat(
-              TestStores.awaitVerified(store, await(store.requestVerification(0)))
+              TestStores.awaitVerified(store, await(store.replicas().requestVerification(0)))
                   .isMetadataDamaged())
           .isTrue();
     }
   }
 
   private static List<Verification> verifyAll() {
-    long round = await(cluster.node(2).requestVerification(0));
+    long round = await(cluster.node(2).replicas().requestVerification(0));
     return cluster.all().stream().map(store -> TestStores.awaitVerified(store, round)).toList();
   }
 

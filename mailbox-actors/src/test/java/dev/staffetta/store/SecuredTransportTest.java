@@ -58,7 +58,7 @@ class SecuredTransportTest {
       Store plain = cluster.with(b -> b).open(2);
       Store strange = cluster.with(b -> b.transport(() -> mixed)).open(3);
       for (Store turnedAway : List.of(plain, strange)) {
-        turnedAway.updateNodeAddresses(List.of(first.peerAddress()));
+        turnedAway.replicas().updateNodeAddresses(List.of(first.peerAddress()));
         assertThatThrownBy(() -> await(turnedAway.writeAtLeader(0, put("a", "2"))))
             .isInstanceOf(Refusal.class);
         assertThatThrownBy(() -> await(turnedAway.getAtLeader(0, List.of(bytes("a")))))
@@ -78,7 +78,7 @@ class SecuredTransportTest {
     try (StoreCluster cluster = new StoreCluster(directory, SETTINGS)) {
       Store asked = cluster.with(b -> b.transport(() -> first)).open(1);
       Store asking = cluster.with(b -> b.transport(second::get)).open(2);
-      asking.updateNodeAddresses(List.of(asked.peerAddress()));
+      asking.replicas().updateNodeAddresses(List.of(asked.peerAddress()));
       assertThatThrownBy(() -> await(asking.writeAtLeader(0, put("a", "1"))))
           .isInstanceOf(Refusal.class);
       assertThat(whyUnreachable(asked, second.get())).contains("PKIX");

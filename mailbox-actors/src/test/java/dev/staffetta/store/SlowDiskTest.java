@@ -53,7 +53,7 @@ class SlowDiskTest {
       int absent = slow % 3 + 1;
       cluster.stop(slow);
       hang(StoreCluster.name(slow));
-      cluster.open(slow).updateNodeAddresses(cluster.peers(1, 2, 3));
+      cluster.open(slow).replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
       StoreCluster.soon().until(() -> heartbeats.get() > 1);
       cluster.stop(absent);
 

@@ -69,7 +69,7 @@ class SlowFollowerBatchingTest {
         cluster.stop(gone);
         write(cluster.leader(0), 50, 1);
         assertThat(hasAll(cluster.leader(0))).isTrue();
-        cluster.open(gone).updateNodeAddresses(cluster.peers(1, 2, 3));
+        cluster.open(gone).replicas().updateNodeAddresses(cluster.peers(1, 2, 3));
         StoreCluster.soon().until(() -> cluster.all().stream().allMatch(this::hasAll));
       }
     }
@@ -104,7 +104,7 @@ class SlowFollowerBatchingTest {
             "raft.segment-bytes = 2M",
             "raft.truncate-after-bytes = 2M")) {
       // The founder keeps its log for a while, since the others have fetched from it.
-      await(cluster.leader(0).transferLeadership(0, StoreCluster.name(2)));
+      await(cluster.leader(0).replicas().transferLeadership(0, StoreCluster.name(2)));
       AtomicInteger fetches = new AtomicInteger();
       CodeInjectionForTesting.put(
           FETCH, (local, remote, arguments) -> fetches.incrementAndGet() > 0);

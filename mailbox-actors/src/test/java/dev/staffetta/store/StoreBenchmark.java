@@ -83,7 +83,10 @@ final class StoreBenchmark {
     for (int partition = 0; partition < cluster.node(1).partitions(); partition++) {
       int to = 1 + partition % nodes;
       TestStores.await(
-          cluster.leader(partition).transferLeadership(partition, StoreCluster.name(to)));
+          cluster
+              .leader(partition)
+              .replicas()
+              .transferLeadership(partition, StoreCluster.name(to)));
       int number = partition;
       Awaitility.await().until(() -> cluster.node(to).leads(number));
     }

@@ -77,12 +77,12 @@ public final class StoreCluster implements AutoCloseable {
 
   /** Gives a node a replica of a partition. */
   public void grow(int partition, int node) {
-    await(node(node).addReplica(partition));
+    await(node(node).replicas().addReplica(partition));
     Store leader = leader(partition);
     List<StorePeer> peers =
         new ArrayList<>(leader.status().get(partition).peers().stream().toList());
     peers.add(node(node).peerAddress());
-    await(leader.setPeers(partition, peers));
+    await(leader.replicas().setPeers(partition, peers));
   }
 
   /** The store of an open node. */

@@ -70,7 +70,7 @@ public final class TestStores {
         .until(
             () -> {
               try {
-                await(leader.transferLeadership(partition, to));
+                await(leader.replicas().transferLeadership(partition, to));
                 return true;
               } catch (Refusal notDone) {
                 return !leader.leads(partition);

@@ -55,7 +55,7 @@ final class TransferBenchmark {
           percentiles(measure(leader, perSecond, () -> System.nanoTime() >= without)));
       long begin = System.nanoTime();
       Store wiped = cluster.open(node);
-      cluster.all().forEach(store -> store.updateNodeAddresses(cluster.peers(1, 2, 3)));
+      cluster.all().forEach(store -> store.replicas().updateNodeAddresses(cluster.peers(1, 2, 3)));
       List<Long> during = measure(leader, perSecond, () -> isWhole(leader, wiped, node));
       print(
           "rejoining:      %s, whole again after %d s",

@@ -112,11 +112,12 @@ public final class StoreMeters implements MeterBinder {
         .description("Bytes of queued writes")
         .baseUnit("bytes")
         .register(registry);
-    Gauge.builder("staffetta.store.disk.latency", () -> store.diskLatency().toNanos() / 1e9)
+    Gauge.builder(
+            "staffetta.store.disk.latency", () -> store.monitor().diskLatency().toNanos() / 1e9)
         .description("The fastest test fsync of the last 5 seconds, or the age of one that hangs")
         .baseUnit("seconds")
         .register(registry);
-    Gauge.builder("staffetta.store.disk.slow", () -> store.isDiskSlow() ? 1 : 0)
+    Gauge.builder("staffetta.store.disk.slow", () -> store.monitor().isDiskSlow() ? 1 : 0)
         .description("1 while the node leads nothing because its disk is slow")
         .register(registry);
     Gauge.builder("staffetta.clock.offset", () -> store.clock().reading().offsetMillis() / 1000.0)
@@ -136,7 +137,8 @@ public final class StoreMeters implements MeterBinder {
   }
 
   private void bindScrubbing(MeterRegistry registry) {
-    FunctionCounter.builder("staffetta.store.transferred", store, Store::transferredBytes)
+    FunctionCounter.builder(
+            "staffetta.store.transferred", store, open -> open.replicas().transferredBytes())
         .description("Bytes fetched for replicas that could not catch up from the Raft log")
         .baseUnit("bytes")
         .register(registry);

@@ -102,7 +102,7 @@ final class NodeMembership {
         .watch(
             this::leaderOfFirstPartition,
             attempt.lost()::complete,
-            store.orElseThrow()::hasHeardFrom);
+            store.orElseThrow().replicas()::hasHeardFrom);
   }
 
   /** Completes with the reason when the current membership ends. */

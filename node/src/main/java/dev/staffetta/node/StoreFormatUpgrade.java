@@ -45,7 +45,7 @@ final class StoreFormatUpgrade {
     store.setAcceptsCompressedChunks(
         isUpgraded
             && store.usesVolumes()
-            && (store.acceptsCompressedChunks() || gate.areMembers(store.knownNodes())));
+            && (store.acceptsCompressedChunks() || gate.areMembers(store.replicas().knownNodes())));
   }
 
   private static void upgrade(Store store) {

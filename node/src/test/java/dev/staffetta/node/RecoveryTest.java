@@ -84,7 +84,7 @@ class RecoveryTest {
     try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
       awaitReplicasEverywhere(cluster);
       Store store = cluster.node(1).node().store();
-      await().atMost(TIMEOUT).until(() -> store.lastHeard().size() == 2);
+      await().atMost(TIMEOUT).until(() -> store.monitor().lastHeard().size() == 2);
       cluster.close();
       Node left = Node.begin(cluster.settings(1, data, FEW_PARTITIONS));
       try {

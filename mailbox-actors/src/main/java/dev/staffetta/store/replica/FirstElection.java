@@ -55,7 +55,8 @@ final class FirstElection {
           deadline,
           () -> {
             // A lone replica may have elected itself by now.
-            if (missing.decrementAndGet() == 0 && child.status().term() == last.getTerm()) {
+            if (missing.decrementAndGet() == 0
+                && PartitionInspector.status(child).term() == last.getTerm()) {
               stand(child, last);
             }
           });

@@ -125,6 +125,7 @@ record LocalRaftGroups(
                 membership,
                 routes,
                 clients,
+                transfers,
                 changing,
                 setup.clock(),
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
@@ -133,17 +134,16 @@ record LocalRaftGroups(
             changing,
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
             timer);
-    GroupCommitScheduler gathering = GroupCommitScheduler.on(groups.writing);
-    table.connect(
-        p ->
-            p.connect(
-                server,
-                groups.routes,
-                groups.transfers,
-                gathering,
-                timer,
-                groups.truncating,
-                splitter));
+    Partition.Services services =
+        new Partition.Services(
+            server,
+            routes,
+            transfers,
+            GroupCommitScheduler.on(groups.writing),
+            timer,
+            groups.truncating,
+            splitter);
+    table.connect(partition -> partition.connect(services));
     try {
       // Peers are heard only then: what they would say to a group half open is an error.
       groups.openThoseOnDisk(alone);
@@ -194,12 +194,10 @@ record LocalRaftGroups(
               identity.group(i),
               new RaftGroupDirectory(
                   directory.resolve(identity.group(i).getUuid().toString()), "partition " + i),
-              settings,
+              setup,
               new ReplicaStore.Options(
                   shape, settings.volumes().sizeBytes(), usesVolumes, setup.clock()),
-              levels,
-              setup.readers(),
-              setup.listener());
+              levels);
         });
   }
 

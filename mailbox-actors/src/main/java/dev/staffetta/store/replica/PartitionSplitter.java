@@ -48,6 +48,9 @@ final class PartitionSplitter {
   private final FirstElection firstElection;
   private final Executor changing;
 
+  /** Keeps a split and the thread that changes groups from both creating a directory. */
+  private final Object creationLock = new Object();
+
   /**
    * For a store's directory.
    *
@@ -72,7 +75,7 @@ final class PartitionSplitter {
     return table.layout();
   }
 
-  /** See {@code Store.split}. */
+  /** See {@link ReplicaManager#split}. */
   CompletionStage<Void> propose(int count, Map<String, String> directories) {
     PartitionLayout layout = table.layout();
     if (count <= layout.count()) {
@@ -97,8 +100,9 @@ final class PartitionSplitter {
     // Followers learn from the next entry that this one is committed, sooner than from a heartbeat.
     WriteBatch next = WriteBatch.builder().delete(StoreKeys.unused()).build().routedAmong(count);
     return parent
+        .client()
         .writeEntry(new SplitEntry(layout.withCount(count), founders, identity.cluster()).toBytes())
-        .thenCompose(applied -> parent.write(next));
+        .thenCompose(applied -> parent.client().write(next));
   }
 
   /** Learns of partitions that this node has or may get replicas of. Blocks. */
@@ -139,11 +143,32 @@ final class PartitionSplitter {
       split.applyTo(copy, split.child(), position);
     }
     staging.initialize(peers(parent, split), position);
-    if (child.adopt(staging)) {
+    if (adopt(child, staging)) {
       boolean stands = parent.leads();
       changing.execute(() -> open(child, position, stands));
     } else {
       ReplicaDirectory.delete(staging.root());
+    }
+  }
+
+  /** Moves the staged directory into place, unless this node has had a replica of the child. */
+  private boolean adopt(Partition child, RaftGroupDirectory staging) throws IOException {
+    synchronized (creationLock) {
+      if (child.directory().wasUsed()) {
+        return false;
+      }
+      staging.moveTo(child.directory());
+      return true;
+    }
+  }
+
+  /** Ensures that no split creates a replica here later. Call it before one is added or removed. */
+  void exclude(Partition partition) throws IOException {
+    if (partition.number() >= layout().initial()) {
+      recordPartitions(partition.number() + 1);
+      synchronized (creationLock) {
+        partition.directory().markUsed();
+      }
     }
   }
 

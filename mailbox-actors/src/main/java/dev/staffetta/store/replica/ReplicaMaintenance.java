@@ -105,8 +105,11 @@ final class ReplicaMaintenance {
     VerificationRequest last = replica.scrubber().lastRequest();
     if (partition.leads() && partition.hasRoom() && isDue(partition, last) && !isVerifying()) {
       partition
+          .client()
           .write(
-              last.next(clock.instant(), false).replacing(last).routedAmong(Partition.ANY_LAYOUT))
+              last.next(clock.instant(), false)
+                  .replacing(last)
+                  .routedAmong(PartitionClient.ANY_LAYOUT))
           .toCompletableFuture()
           .join();
       requestedNanos.put(partition, System.nanoTime());

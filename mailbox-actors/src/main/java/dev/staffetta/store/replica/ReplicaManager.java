@@ -11,6 +11,8 @@ import dev.staffetta.store.throttle.AdaptiveRateLimiter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * This node's view of all partitions, whether or not it holds a replica: adds and removes replicas,
- * and tracks and transfers leadership. {@code Store} delegates to it and documents the guarantees.
+ * and tracks and transfers leadership.
  */
 public final class ReplicaManager implements AutoCloseable {
   private static final long OPEN_TIMEOUT_SECONDS = 60;
@@ -89,7 +91,14 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.table();
   }
 
-  /** Splits the partition that is next, which this node leads. */
+  /**
+   * Splits the partition that is next, on the node that leads it. All nodes must run this release.
+   * Nothing happens if there are that many partitions already.
+   *
+   * @param count one more than there are
+   * @param directories the {@code Store.directoryId} of each node that has a replica, by its name
+   * @return fails with {@code UNAVAILABLE}; the split may still happen
+   */
   public CompletionStage<Void> split(int count, Map<String, String> directories) {
     return ask(() -> groups.splitter().propose(count, directories));
   }
@@ -104,7 +113,7 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.routes();
   }
 
-  /** How much room there is for replicas that are to come. */
+  /** The disk space that is available for new replicas. */
   public long availableBytes() {
     return groups.transfers().room().availableBytes();
   }
@@ -114,7 +123,7 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.transfers().backgroundRate();
   }
 
-  /** The bytes that transfers to this node have brought. */
+  /** The bytes that this node has fetched for replicas that could not catch up from the log. */
   public long transferredBytes() {
     return groups.transfers().receivedBytes();
   }
@@ -124,14 +133,70 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.timer();
   }
 
-  /** Makes an empty replica that waits to be taken in. */
-  public CompletionStage<Void> add(int partition) {
+  /**
+   * Gives this node an empty replica, unless it has one. The replica waits until the leader adds it
+   * with {@link #setPeers}.
+   *
+   * @return fails with {@link StoreException} if what is on the disk must be removed first
+   */
+  public CompletionStage<Void> addReplica(int partition) {
     return change(() -> groups.membership().addReplica(partition(partition)));
   }
 
-  /** Takes a replica away, with its files. */
-  public CompletionStage<Void> remove(int partition, boolean isOut) {
+  /**
+   * Removes this node's replica with its files, if it has one.
+   *
+   * @param isOut whether the leader has said that this node is no longer a peer; the replica may
+   *     not have learned of it
+   * @return fails with {@link StoreException} if the replica takes itself for a peer and {@code
+   *     isOut} is false
+   */
+  public CompletionStage<Void> removeReplica(int partition, boolean isOut) {
     return change(() -> groups.membership().removeReplica(partition(partition), isOut));
+  }
+
+  /**
+   * Deletes some of the keys that a split gave to another partition, on the leader. Blocks to read.
+   *
+   * @param due from when the contents that they referred to may be swept
+   * @return the write; empty if no keys are left
+   */
+  public Optional<CompletionStage<Void>> cleanUpSome(int number, Instant due) {
+    Partition partition = partition(number);
+    return partition
+        .opened()
+        .flatMap(open -> SplitCleaner.nextStep(open.store(), due))
+        .map(partition.client()::write);
+  }
+
+  /**
+   * Has every replica of a partition verify its data, from any node.
+   *
+   * @return the round; a replica has finished when its status reports at least that round
+   */
+  public CompletionStage<Long> requestVerification(int partition) {
+    return partition(partition).client().requestVerification();
+  }
+
+  /** The nodes that this one shares partitions with or was told of, whether they are up or not. */
+  public List<String> knownNodes() {
+    return routes().nodes().stream().map(peer -> peer.getId().toString()).toList();
+  }
+
+  /**
+   * Whether another node's store has sent anything to this one within a time. Nodes that share a
+   * partition do so several times a second, on dedicated threads.
+   */
+  public boolean hasHeardFrom(String node, Duration within) {
+    return routes().hasHeardFrom(node, within);
+  }
+
+  /**
+   * Sets the nodes to ask for partitions that have no replica here. Call it before this node gets
+   * its first replica, and whenever they change.
+   */
+  public void updateNodeAddresses(List<StorePeer> nodes) {
+    routes().updateNodeAddresses(nodes);
   }
 
   private interface Change {
@@ -152,12 +217,26 @@ public final class ReplicaManager implements AutoCloseable {
         .orTimeout(CHANGE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Makes these nodes the ones that have replicas of a partition that this node leads. */
+  /**
+   * Sets the nodes that have replicas, on the partition's leader. New ones need an empty replica
+   * ({@link #addReplica}); it completes when they have caught up.
+   *
+   * @param peers includes this node; the new ones must not be a quorum, except that one peer may
+   *     become two
+   * @return fails with {@link StoreException} if the change is impossible; with {@code UNAVAILABLE}
+   *     if another node leads, or after a timeout, when the change may still be in progress
+   */
   public CompletionStage<Void> setPeers(int partition, List<StorePeer> peers) {
     return ask(() -> groups.membership().setPeers(partition(partition), peers));
   }
 
-  /** Has another node lead a partition, once what comes before is done. */
+  /**
+   * Transfers a partition's leadership from this node to another, and completes when that one
+   * leads.
+   *
+   * @return fails with {@link StoreException} if that node has no replica; with {@code UNAVAILABLE}
+   *     if this node does not lead, or after a timeout
+   */
   public CompletionStage<Void> transferLeadership(int partition, String node) {
     return beforeTransfer
         .apply(partition)
@@ -165,7 +244,7 @@ public final class ReplicaManager implements AutoCloseable {
             ready -> ask(() -> groups.membership().transferLeadership(partition(partition), node)));
   }
 
-  /** What is to be waited for before a lead leaves this node by a transfer. */
+  /** Sets what a transfer of leadership waits for. It must take seconds at most, and never fail. */
   public void beforeTransfer(IntFunction<CompletionStage<Void>> preparation) {
     beforeTransfer = preparation;
   }

@@ -71,14 +71,14 @@ final class ReplicaMonitor {
 
   private void ails(Partition partition, Replica replica, String ailment, Consumer<String> fatal) {
     if (replica.isAlone()) {
-      partition.abortWrites(ailment);
+      partition.client().localWriter().abort(ailment);
       fatal.accept(ailment);
       return;
     }
     if (partition.unhealthyReason().isEmpty()) {
       log.warn("{}, other nodes have replicas: continuing without it", ailment);
       partition.setUnhealthyReason(Optional.of(ailment));
-      partition.failPendingWrites(ailment);
+      partition.client().localWriter().failPending(ailment);
     }
     revive(partition, Optional.of(replica));
   }

@@ -4,7 +4,12 @@ import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.snapshot.BlockingRaftClient;
+import dev.staffetta.store.snapshot.SnapshotReceiver;
+import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +66,7 @@ final class ReplicaRebuilder implements AutoCloseable {
   private final RaftMembershipManager membership;
   private final RaftRequestRouter routes;
   private final BlockingRaftClient clients;
+  private final SnapshotTransferManager transfers;
   private final ExecutorService changing;
   private final ScheduledExecutorService thread;
 
@@ -92,6 +99,7 @@ final class ReplicaRebuilder implements AutoCloseable {
       RaftMembershipManager membership,
       RaftRequestRouter routes,
       BlockingRaftClient clients,
+      SnapshotTransferManager transfers,
       ExecutorService changing,
       Clock clock,
       ScheduledExecutorService thread) {
@@ -101,6 +109,7 @@ final class ReplicaRebuilder implements AutoCloseable {
     this.membership = membership;
     this.routes = routes;
     this.clients = clients;
+    this.transfers = transfers;
     this.changing = changing;
     this.thread = thread;
   }
@@ -230,7 +239,7 @@ final class ReplicaRebuilder implements AutoCloseable {
     }
     for (RaftPeer other : others.values()) {
       if (info(partition, other).isPresent() && isWorthRefilling(partition)) {
-        partition.refill(other);
+        fetch(partition, other);
         refilledNanos.put(partition, System.nanoTime());
         inTurn(() -> membership.reopen(partition));
         looksWithoutLeader.remove(partition);
@@ -240,6 +249,32 @@ final class ReplicaRebuilder implements AutoCloseable {
       }
     }
     tell(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
+  }
+
+  /** Fetches the data that precedes the log of a closed replica. Blocks. */
+  private void fetch(Partition partition, RaftPeer from) throws IOException {
+    ReplicaDirectory files = new ReplicaDirectory(partition.directory().root());
+    ReplicaStore.Options options = partition.options();
+    long needed = files.firstLogIndex().orElse(0) - 1;
+    ReplicaDirectory.delete(files.scratch());
+    try (ReplicaStore scratch =
+            ReplicaStore.open(
+                files.scratch(), files.volumes(), options, ChunkSource.NONE, damage -> {});
+        SnapshotReceiver receiver =
+            new SnapshotReceiver(
+                partition.toString(),
+                partition.id(),
+                transfers,
+                options.levelDb(),
+                () -> scratch)) {
+      receiver.receive(files, from, needed).get();
+      partition.directory().clearDamaged();
+    } catch (ExecutionException e) {
+      throw new IOException("it could not be fetched: " + e, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the node is stopping");
+    }
   }
 
   private boolean isWorthRefilling(Partition partition) {

@@ -50,7 +50,7 @@ class RemoteContentsTest {
   static void open() {
     cluster = StoreCluster.of(2, directory, "partitions = 1", "raft.election-timeout = 1s");
     cluster.open(3);
-    cluster.all().forEach(store -> store.updateNodeAddresses(cluster.peers(1, 2, 3)));
+    cluster.all().forEach(store -> store.replicas().updateNodeAddresses(cluster.peers(1, 2, 3)));
     system = ActorSystem.create("contents");
   }
 

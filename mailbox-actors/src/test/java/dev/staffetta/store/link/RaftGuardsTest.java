@@ -116,11 +116,14 @@ class RaftGuardsTest {
     logger.addAppender(recorder);
     try {
       // No socket address can be made of this, which the appender finds out as it sends.
-      cluster.node(1).updateNodeAddresses(List.of(new StorePeer("node3", "127.0.0.1", 70_000)));
+      cluster
+          .node(1)
+          .replicas()
+          .updateNodeAddresses(List.of(new StorePeer("node3", "127.0.0.1", 70_000)));
       write(1, "second");
       soon().until(() -> lines.stream().anyMatch(l -> l.getFormattedMessage().contains("node3")));
 
-      cluster.node(1).updateNodeAddresses(cluster.peers(3));
+      cluster.node(1).replicas().updateNodeAddresses(cluster.peers(3));
       write(1, "third");
       awaitLogOf(1, 3);
     } finally {
@@ -169,6 +172,7 @@ class RaftGuardsTest {
     StorePeer second = cluster.node(2).peerAddress();
     cluster
         .node(1)
+        .replicas()
         .updateNodeAddresses(List.of(new StorePeer("node3", second.host(), second.port())));
 
     assertThatThrownBy(() -> rpc(1).requestVote(vote(1, 3, last(1))))

@@ -1,0 +1,146 @@
+package dev.staffetta.store;
+
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.api.StoreTraffic;
+import dev.staffetta.store.clock.ClockGuard;
+import dev.staffetta.store.disk.DiskLatencyProbe;
+import dev.staffetta.store.disk.DiskSpaceMonitor;
+import dev.staffetta.store.leader.LastContactTracker;
+import dev.staffetta.store.replica.Partition;
+import dev.staffetta.store.replica.PartitionInspector;
+import dev.staffetta.store.replica.ReplicaManager;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a store's periodic checks of its disk, replicas, peers and clock, and stops all writes after
+ * a fatal error. Thread-safe.
+ */
+public final class StoreMonitor {
+  private static final Logger log = LoggerFactory.getLogger(StoreMonitor.class);
+
+  private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LOG_RELEASE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration ADAPTIVE_RATE_INTERVAL = Duration.ofMillis(250);
+  private static final Duration DISK_USAGE_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(5);
+
+  private final ReplicaManager replicas;
+  private final List<Partition> partitions;
+  private final StoreListener listener;
+  private final DiskSpaceMonitor disk;
+  private final LastContactTracker lastHeard;
+  private final DiskLatencyProbe diskProbe;
+  private final AtomicBoolean hasFailed = new AtomicBoolean();
+  private volatile boolean isDiskSlow;
+
+  StoreMonitor(ReplicaManager.Setup setup, ReplicaManager replicas, ClockGuard clock) {
+    this.replicas = replicas;
+    this.partitions = replicas.table().all();
+    this.listener = setup.listener();
+    this.disk = new DiskSpaceMonitor(setup.settings().disk(), setup.freeBytes(), this::onDisk);
+    this.lastHeard = LastContactTracker.in(setup.directory());
+    guarded("disk space", disk::check).run();
+    replicas.table().onSplit(parent -> setHasRoom(disk.state()));
+    repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::check));
+    repeat(
+        LIVENESS_CHECK_INTERVAL, guarded("partitions", () -> replicas.checkLiveness(this::fail)));
+    repeat(LOG_RELEASE_INTERVAL, guarded("logs", replicas::releaseLogs));
+    repeat(
+        ADAPTIVE_RATE_INTERVAL,
+        guarded("write latency", () -> replicas.backgroundRate().sample(traffic())));
+    Executor readers = setup.readers();
+    Runnable measure = guarded("sizes", replicas::measureDiskUsage);
+    Runnable recordContacts =
+        guarded("other nodes", () -> lastHeard.update(replicas.routes(), Instant.now()));
+    readers.execute(measure);
+    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(measure));
+    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(recordContacts));
+    repeat(CLOCK_INTERVAL, () -> readers.execute(guarded("the clock", clock::update)));
+    this.diskProbe = DiskLatencyProbe.start(setup.directory());
+  }
+
+  /** When each of the other nodes was last heard from, by its name. */
+  public Map<String, Instant> lastHeard() {
+    return lastHeard.times();
+  }
+
+  /** See {@link DiskLatencyProbe#latency}. */
+  public Duration diskLatency() {
+    return diskProbe.latency();
+  }
+
+  /** Whether the disk is so much slower than other nodes' that this node should lead nothing. */
+  public boolean isDiskSlow() {
+    return isDiskSlow;
+  }
+
+  public void setDiskSlow(boolean isSlow) {
+    isDiskSlow = isSlow;
+  }
+
+  DiskState diskState() {
+    return disk.state();
+  }
+
+  StoreTraffic traffic() {
+    return StoreTraffic.sum(partitions.stream().map(PartitionInspector::traffic).toList());
+  }
+
+  /** Ends the checks, and refuses all writes from now on. */
+  void stop() {
+    replicas.timer().shutdownNow();
+    diskProbe.close();
+    refuseWrites("the node is stopping");
+  }
+
+  private void onDisk(DiskState state) {
+    listener.onDiskState(state);
+    setHasRoom(state);
+    switch (state) {
+      case ROOMY -> {}
+      case NEARLY_FULL -> replicas.freeDiskSpace();
+      case FULL -> fail("the disk is full");
+    }
+  }
+
+  private void setHasRoom(DiskState state) {
+    partitions.forEach(partition -> partition.setHasRoom(state == DiskState.ROOMY));
+  }
+
+  private void fail(String reason) {
+    if (!hasFailed.getAndSet(true)) {
+      log.error("Fatal store error: {}", reason);
+    }
+    refuseWrites(reason);
+    listener.failed(reason);
+  }
+
+  private void refuseWrites(String reason) {
+    partitions.forEach(partition -> partition.client().refuseWrites(reason));
+  }
+
+  private void repeat(Duration interval, Runnable check) {
+    long millis = interval.toMillis();
+    var unused =
+        replicas.timer().scheduleWithFixedDelay(check, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private static Runnable guarded(String what, Runnable check) {
+    return () -> {
+      try {
+        check.run();
+      } catch (RuntimeException e) {
+        log.error("Cannot check {}", what, e);
+      }
+    };
+  }
+}

@@ -1,0 +1,138 @@
+package dev.staffetta.store.replica;
+
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.leader.RaftRequestSubmitter;
+import dev.staffetta.store.log.LeaderReadProtocol;
+import dev.staffetta.store.log.PartitionWriter;
+import dev.staffetta.store.scrub.VerificationRequest;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.ratis.protocol.Message;
+
+/**
+ * Sends one partition's writes, reads and barriers to its Raft group: to this node's replica, or to
+ * the leader wherever it is. {@code Store} documents the guarantees. Thread-safe.
+ */
+public final class PartitionClient {
+  /** Passes every epoch check; for the partition's own records, which no split moves. */
+  static final int ANY_LAYOUT = PartitionLayout.MAX_PARTITIONS;
+
+  private final Partition partition;
+  private final RaftRequestSubmitter local;
+  private final RaftRequestSubmitter leader;
+  private final PartitionWriter localWriter;
+  private final PartitionWriter leaderWriter;
+  private final LongAdder quorumReads = new LongAdder();
+
+  private volatile BarrierCache barriers;
+
+  PartitionClient(Partition partition, StoreSettings settings, Partition.Services node) {
+    this.partition = partition;
+    Duration timeout = settings.writeTimeout();
+    local = RaftRequestSubmitter.toOwnServer(partition, node.server(), timeout, node.timer());
+    leader = RaftRequestSubmitter.toLeader(partition, node.routes(), timeout, node.timer());
+    String name = partition.toString();
+    localWriter = new PartitionWriter(name, settings.queueBytes(), local::write, node.commits());
+    leaderWriter = new PartitionWriter(name, settings.queueBytes(), leader::write, node.commits());
+    resetBarriers(false);
+  }
+
+  public CompletionStage<Void> write(WriteBatch batch) {
+    return partition.replica().isEmpty()
+        ? CompletableFuture.failedFuture(partition.unavailable("another node leads it"))
+        : localWriter.write(batch);
+  }
+
+  /** Routed even if this node is the leader: it may lose leadership before the entry is sent. */
+  public CompletionStage<Void> writeAtLeader(WriteBatch batch) {
+    return leaderWriter.write(batch);
+  }
+
+  public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys, int partitions) {
+    return ask(leader, LeaderReadProtocol.question(keys, partitions))
+        .thenApply(LeaderReadProtocol::values);
+  }
+
+  public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
+      List<byte[]> prefixes, int partitions) {
+    return ask(leader, LeaderReadProtocol.firstKeys(prefixes, partitions))
+        .thenApply(LeaderReadProtocol::values);
+  }
+
+  public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(
+      KeyRange range, int limit, int partitions) {
+    return ask(leader, LeaderReadProtocol.scan(range, limit, partitions))
+        .thenApply(LeaderReadProtocol::pairs);
+  }
+
+  public CompletionStage<Void> barrier() {
+    return partition.replica().isEmpty()
+        ? CompletableFuture.failedFuture(partition.unavailable("it has no replica here"))
+        : ask(local, Message.EMPTY).thenAccept(nothing -> {});
+  }
+
+  public CompletionStage<Void> barrierOncePerTerm() {
+    return barriers.oncePerTerm();
+  }
+
+  /** See {@link BarrierCache#recent}. */
+  public OptionalLong recentBarrier() {
+    return partition.hasRunningReplica() ? barriers.recent() : OptionalLong.empty();
+  }
+
+  public long quorumReads() {
+    return quorumReads.sum();
+  }
+
+  /** Refuses all writes from now on. */
+  public void refuseWrites(String reason) {
+    localWriter.close(reason);
+    leaderWriter.close(reason);
+  }
+
+  /** Submits a whole log entry, ahead of the queued writes. */
+  CompletionStage<ByteBuffer> writeEntry(byte[] entry) {
+    return local.write(entry);
+  }
+
+  /** Has every replica verify its data; completes with the round that they will report. */
+  CompletionStage<Long> requestVerification() {
+    return getAtLeader(List.of(StoreKeys.verificationRequest()), ANY_LAYOUT)
+        .thenCompose(
+            stored -> {
+              VerificationRequest last = VerificationRequest.of(stored.get(0));
+              VerificationRequest next = last.next(partition.options().clock().instant(), true);
+              // If another request came in between, it is at least as new and serves as well.
+              return CompareAndSet.isApplied(
+                      writeAtLeader(next.replacing(last).routedAmong(ANY_LAYOUT)))
+                  .thenApply(isApplied -> isApplied ? next.round() : last.round() + 1);
+            });
+  }
+
+  /** The queue of writes to this node's replica. */
+  PartitionWriter localWriter() {
+    return localWriter;
+  }
+
+  /** Call it whenever the replica or its leader changes. */
+  void resetBarriers(boolean isLeader) {
+    barriers = new BarrierCache(this::barrier, isLeader, System::nanoTime);
+  }
+
+  private CompletionStage<Message> ask(RaftRequestSubmitter server, Message question) {
+    quorumReads.increment();
+    return server.ask(question);
+  }
+}
