@@ -15,10 +15,12 @@ import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,12 @@ class PartitionSplitTest {
                   .put(StoreKeys.chunk(UPLOAD, 0), body(-2))
                   .put(QUEUED, bytes("outbound"))
                   .build()));
+      // More than one step of the clean-up deletes, in the middle of the families that it visits.
+      WriteBatch.Builder holders = WriteBatch.builder();
+      for (int i = 0; i < 2_500; i++) {
+        holders.put(StoreKeys.holder(new ContentId(4, i), MOVING), new byte[0]);
+      }
+      await(leader.write(0, holders.build()));
       cluster.all().forEach(store -> await(store.barrier(0)));
       Set<Object> volumes = volumeFiles();
 
@@ -91,6 +99,12 @@ class PartitionSplitTest {
           soon().until(() -> keys(store, half, KeyFamily.CHUNK.range()).size() == own + 2);
           assertThat(store.reader(half).get(StoreKeys.chunk(SHARED, 0))).isPresent();
           assertThat(store.reader(half).get(StoreKeys.chunk(UPLOAD, 0))).isPresent();
+          try (KeyValueScan onDisk =
+              ReplicaTestAccess.stateMachine(store, half).store().scan(StoreKeys.all())) {
+            assertThat(onDisk)
+                .toIterable()
+                .noneMatch(pair -> new KeyShare(half, HALVES).isForeign(pair.key()));
+          }
         }
       }
       for (int partition = 0; partition < 2; partition++) {
