@@ -86,7 +86,7 @@ public final class ShardedRelayQueues implements RelayQueues {
       EntityHostFactory entityHosts,
       Metering metering) {
     LocalQueueRegistry localQueues = new LocalQueueRegistry();
-    store.replicas().beforeTransfer(partition -> localQueues.drain("#" + partition));
+    store.beforeTransfer(partition -> localQueues.drain("#" + partition));
     OutboundConnectionLimiter limits =
         new OutboundConnectionLimiter(settings.limits(), System::nanoTime);
     RelayMeters meters = new RelayMeters(metering.registry(), metering.destinations());

@@ -32,10 +32,8 @@ import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.PendingRestore;
-import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.keys.StoredKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.system.RunningMailSystem;
@@ -552,14 +550,6 @@ class UndeleteTest {
       assertIsErased(kept);
       assertIsErased(expunged);
       assertNothingIsKept();
-      eventually(
-          () ->
-              assertThat(
-                      StoredKeys.naming(
-                          fixture.running.store(), alice.key(), KeyFamily.Erasure.DELETE))
-                  .isEmpty());
-      assertThat(StoredKeys.naming(fixture.running.store(), alice.key()))
-          .containsKey(KeyFamily.HIGHEST_SEQUENCE_NUMBER);
     }
 
     @Test

@@ -196,7 +196,6 @@ final class NodeAdminOperations implements AdminOperations {
             .mapToObj(
                 number ->
                     opened
-                        .replicas()
                         .requestVerification(number)
                         .thenApply(round -> new VerificationRounds.Started(number, round))
                         .toCompletableFuture())
@@ -253,8 +252,7 @@ final class NodeAdminOperations implements AdminOperations {
         .members()
         .thenCombine(
             records,
-            (members, wanted) ->
-                new ClusterOverview(members, wanted, there.store().monitor().lastHeard()))
+            (members, wanted) -> new ClusterOverview(members, wanted, there.store().lastHeard()))
         .thenCompose(
             overview ->
                 queued.thenCombine(
@@ -315,7 +313,7 @@ final class NodeAdminOperations implements AdminOperations {
           ClusterOverview overview =
               ClusterOverview.ofWaitingNode(
                   ClusterNodeService.report(open, settings.node().dataDirectory(), isStopping),
-                  open.monitor().lastHeard());
+                  open.lastHeard());
           return new ClusterStatus(
               overview.nodes(),
               List.of(),
@@ -417,7 +415,7 @@ final class NodeAdminOperations implements AdminOperations {
     return !isStopping
         && parts
             .filter(there -> there.store().diskState() == DiskState.ROOMY)
-            .filter(there -> !there.store().monitor().isDiskSlow())
+            .filter(there -> !there.store().isDiskSlow())
             .filter(there -> there.nodes().isMember())
             .filter(there -> there.nodes().state() == DesiredNodeState.JOINED)
             .isPresent();
