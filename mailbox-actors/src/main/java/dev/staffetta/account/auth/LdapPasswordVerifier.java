@@ -31,150 +31,163 @@ import org.slf4j.LoggerFactory;
 final class LdapPasswordVerifier {
   private static final Logger log = LoggerFactory.getLogger(LdapPasswordVerifier.class);
 
-  /** Few, since each keeps one of the threads that all blocking work of the node shares. */
+  /** Kept low, because each query occupies a thread of the node's shared blocking dispatcher. */
   private static final int MAX_CONCURRENT_QUERIES = 4;
 
-  /** So long who is known does not wait for a directory that gave no answer. */
+  /**
+   * For this long after a failed query, users with a cached password do not wait for the directory.
+   */
   private static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(30);
 
   private final LdapClient directory;
   private final Duration timeout;
-  private final LdapPasswordStore taken;
-  private final HashingQueue turns;
+  private final LdapPasswordStore passwordStore;
+  private final HashingQueue queryQueue;
   private final LongSupplier nanoTime;
 
-  /** Were right just now: the directory is not asked. */
-  private final PasswordCache fresh;
+  /** Passwords accepted moments ago, for which the directory is not asked again. */
+  private final PasswordCache recentlyAccepted;
 
-  /** Were right some time ago: they count when the directory gives no answer. */
-  private final PasswordCache lasting;
+  /** Passwords accepted earlier, which are used when the directory does not answer. */
+  private final PasswordCache outageCache;
 
-  /** Users who were in the directory just now. This says nothing of any password. */
-  private final Cache<AccountId, Boolean> present;
+  /** Users recently found in the directory. This says nothing about their passwords. */
+  private final Cache<AccountId, Boolean> presentUsers;
 
-  /** Users who were not when it was last asked: an outage does not let them back in. */
-  private final Cache<AccountId, Boolean> absent;
+  /** Users missing from the directory at the last query. An outage does not let them back in. */
+  private final Cache<AccountId, Boolean> absentUsers;
 
-  /** Until when the directory counts as silent, by {@link #nanoTime}. */
-  private final AtomicLong silentUntil;
+  /** Until when the directory counts as unavailable, by {@link #nanoTime}. */
+  private final AtomicLong unavailableUntilNanos;
 
-  /** What is asked of the directory. */
+  /** A blocking query to the directory. */
   private interface LdapQuery {
     boolean ask() throws LDAPException;
   }
 
-  /** What it says of a password. */
+  /** The directory's verdict on a password. */
   enum LdapResult {
     RIGHT,
     WRONG,
-    /** Wrong, and it was right before. */
+    /** Rejected now, although it was accepted before. */
     WRONG_NOW,
     /** Differs from the remembered password, and nothing more can be said now. */
     UNCONFIRMED
   }
 
   /**
-   * @param taken what all nodes remember
-   * @param blocking where the directory is waited for
+   * Creates a verifier.
+   *
+   * @param passwordStore the replicated store of accepted passwords
+   * @param blockingExecutor runs the blocking directory queries
    */
   LdapPasswordVerifier(
       LdapSettings settings,
       AccountSettings.Passwords passwords,
-      LdapPasswordStore taken,
-      Executor blocking,
+      LdapPasswordStore passwordStore,
+      Executor blockingExecutor,
       LongSupplier nanoTime) {
     this.directory = new LdapClient(settings);
     this.timeout = settings.timeout().multipliedBy(settings.servers().size());
-    this.present =
+    this.presentUsers =
         CacheBuilder.newBuilder()
             .expireAfterWrite(passwords.cacheFor())
             .maximumSize(passwords.cacheSize())
             .build();
-    this.absent = CacheBuilder.newBuilder().maximumSize(passwords.cacheSize()).build();
-    this.taken = taken;
-    this.turns = new HashingQueue(MAX_CONCURRENT_QUERIES, passwords.queue(), blocking);
+    this.absentUsers = CacheBuilder.newBuilder().maximumSize(passwords.cacheSize()).build();
+    this.passwordStore = passwordStore;
+    this.queryQueue = new HashingQueue(MAX_CONCURRENT_QUERIES, passwords.queue(), blockingExecutor);
     this.nanoTime = nanoTime;
-    this.fresh = new PasswordCache(passwords.cacheFor(), passwords.cacheSize(), nanoTime);
-    this.lasting = new PasswordCache(settings.remember(), passwords.cacheSize(), nanoTime);
-    this.silentUntil = new AtomicLong(nanoTime.getAsLong());
+    this.recentlyAccepted =
+        new PasswordCache(passwords.cacheFor(), passwords.cacheSize(), nanoTime);
+    this.outageCache = new PasswordCache(settings.remember(), passwords.cacheSize(), nanoTime);
+    this.unavailableUntilNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
   /**
-   * Whether it was right of late.
+   * Whether the directory accepted this password moments ago.
    *
-   * @param own the account's own hash: another one ends what is remembered
+   * @param localHash the account's local hash; changing it invalidates the cache entry
    */
-  boolean isFresh(AccountId account, Optional<PasswordHash> own, String password) {
-    return own.filter(hash -> fresh.contains(account, password, hash)).isPresent();
+  boolean isFresh(AccountId account, Optional<PasswordHash> localHash, String password) {
+    return localHash.filter(hash -> recentlyAccepted.contains(account, password, hash)).isPresent();
   }
 
   /** Whether a cache shows, without hashing, that the directory has accepted this password. */
-  boolean isCached(AccountId account, Optional<Credentials> known, String password) {
-    return own(known).filter(hash -> lasting.contains(account, password, hash)).isPresent()
-        || taken.isCached(account, known.map(Credentials::logins), password);
+  boolean isCached(AccountId account, Optional<Credentials> credentials, String password) {
+    return localHashOf(credentials)
+            .filter(hash -> outageCache.contains(account, password, hash))
+            .isPresent()
+        || passwordStore.isCached(account, credentials.map(Credentials::logins), password);
   }
 
   /** Whether {@link #isFresh} or {@link #isCached} is true of some password. */
-  boolean isAnyCached(AccountId account, Optional<Credentials> known) {
-    return own(known)
-            .filter(hash -> fresh.containsAny(account, hash) || lasting.containsAny(account, hash))
+  boolean isAnyCached(AccountId account, Optional<Credentials> credentials) {
+    return localHashOf(credentials)
+            .filter(
+                hash ->
+                    recentlyAccepted.containsAny(account, hash)
+                        || outageCache.containsAny(account, hash))
             .isPresent()
-        || taken.isAnyCached(account, known.map(Credentials::logins));
+        || passwordStore.isAnyCached(account, credentials.map(Credentials::logins));
   }
 
   /** Frees the digests that have expired. */
   void removeExpired() {
-    fresh.removeExpired();
-    lasting.removeExpired();
+    recentlyAccepted.removeExpired();
+    outageCache.removeExpired();
   }
 
   /**
-   * Whether the directory takes it. Refused with UNAVAILABLE where nobody can say.
+   * Asks whether the directory accepts a password. Fails with UNAVAILABLE if neither the directory
+   * nor a cache can tell.
    *
-   * @param known what opens the account; empty: there is none yet
+   * @param credentials the account's credentials; empty if the account does not exist yet
    */
   CompletionStage<LdapResult> verify(
-      AccountId account, Optional<Credentials> known, String password, Requester standing) {
-    return isSilent()
-        ? isRemembered(account, known, password, standing)
+      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+    return isUnavailable()
+        ? isRemembered(account, credentials, password, requester)
             .exceptionally(overload -> false)
             .thenCompose(
                 isKnown ->
                     isKnown
                         ? CompletableFuture.completedStage(LdapResult.RIGHT)
-                        : verifyThere(account, known, password, standing))
-        : verifyThere(account, known, password, standing);
+                        : verifyAtDirectory(account, credentials, password, requester))
+        : verifyAtDirectory(account, credentials, password, requester);
   }
 
-  private boolean isSilent() {
-    return silentUntil.get() - nanoTime.getAsLong() > 0;
+  private boolean isUnavailable() {
+    return unavailableUntilNanos.get() - nanoTime.getAsLong() > 0;
   }
 
   private CompletionStage<Boolean> isRemembered(
-      AccountId account, Optional<Credentials> known, String password, Requester standing) {
-    return own(known).filter(hash -> lasting.contains(account, password, hash)).isPresent()
+      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+    return localHashOf(credentials)
+            .filter(hash -> outageCache.contains(account, password, hash))
+            .isPresent()
         ? CompletableFuture.completedStage(true)
-        : taken.has(account, known.map(Credentials::logins), password, standing);
+        : passwordStore.has(account, credentials.map(Credentials::logins), password, requester);
   }
 
-  private static Optional<PasswordHash> own(Optional<Credentials> known) {
-    return known.flatMap(all -> PasswordHash.parse(all.passwordHash()));
+  private static Optional<PasswordHash> localHashOf(Optional<Credentials> credentials) {
+    return credentials.flatMap(all -> PasswordHash.parse(all.passwordHash()));
   }
 
-  private CompletionStage<LdapResult> verifyThere(
-      AccountId account, Optional<Credentials> known, String password, Requester standing) {
-    return ask(() -> directory.verifyPassword(account, password), standing)
+  private CompletionStage<LdapResult> verifyAtDirectory(
+      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+    return ask(() -> directory.verifyPassword(account, password), requester)
         .handle(
             (isRight, failure) -> {
               if (failure != null) {
-                return verifyOffline(account, known, password, standing);
+                return verifyOffline(account, credentials, password, requester);
               }
               if (!isRight) {
-                return forget(account, known, password, standing)
+                return forget(account, credentials, password, requester)
                     .exceptionally(notForgotten -> LdapResult.UNCONFIRMED);
               }
-              return known
-                  .map(all -> remember(account, all, password, standing))
+              return credentials
+                  .map(all -> remember(account, all, password, requester))
                   .orElseGet(() -> CompletableFuture.completedStage(null))
                   .thenApply(done -> LdapResult.RIGHT);
             })
@@ -182,15 +195,16 @@ final class LdapPasswordVerifier {
   }
 
   private CompletionStage<LdapResult> verifyOffline(
-      AccountId account, Optional<Credentials> known, String password, Requester requester) {
-    return isRemembered(account, known, password, requester)
+      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+    return isRemembered(account, credentials, password, requester)
         .handle(
             (matches, overload) -> {
               if (overload == null && matches) {
                 return LdapResult.RIGHT;
               }
-              if (isAnyCached(account, known)
-                  || (overload == null && taken.hasAny(known.map(Credentials::logins)))) {
+              if (isAnyCached(account, credentials)
+                  || (overload == null
+                      && passwordStore.hasAny(credentials.map(Credentials::logins)))) {
                 return LdapResult.UNCONFIRMED;
               }
               throw unavailable();
@@ -202,71 +216,72 @@ final class LdapPasswordVerifier {
         Refusal.Code.UNAVAILABLE, "passwords cannot be checked now, try again later");
   }
 
-  /** The directory has taken it. */
+  /** Caches a password that the directory has accepted. */
   CompletionStage<Void> remember(
-      AccountId account, Credentials known, String password, Requester standing) {
-    Optional<PasswordHash> own = own(Optional.of(known));
-    boolean isNew = own.filter(hash -> lasting.contains(account, password, hash)).isEmpty();
+      AccountId account, Credentials credentials, String password, Requester requester) {
+    Optional<PasswordHash> localHash = localHashOf(Optional.of(credentials));
+    boolean isNew =
+        localHash.filter(hash -> outageCache.contains(account, password, hash)).isEmpty();
     // The comparison puts the password back into the replicated cache, if it has expired there.
     CompletionStage<Boolean> isStored =
-        isNew || taken.isOutdated(known.logins())
+        isNew || passwordStore.isOutdated(credentials.logins())
             ? CompletableFuture.completedStage(false)
-            : taken
-                .has(account, Optional.of(known.logins()), password, standing)
+            : passwordStore
+                .has(account, Optional.of(credentials.logins()), password, requester)
                 .exceptionally(overload -> true);
     CompletionStage<Void> stored =
         isStored.thenCompose(
             isCurrent ->
                 isCurrent
                     ? CompletableFuture.completedStage(null)
-                    : taken.save(account, known.logins(), password, standing));
+                    : passwordStore.save(account, credentials.logins(), password, requester));
     return stored.thenRun(
         () ->
-            own.ifPresent(
+            localHash.ifPresent(
                 hash -> {
-                  absent.invalidate(account);
-                  fresh.add(account, password, hash);
-                  lasting.add(account, password, hash);
+                  absentUsers.invalidate(account);
+                  recentlyAccepted.add(account, password, hash);
+                  outageCache.add(account, password, hash);
                 }));
   }
 
   private CompletionStage<LdapResult> forget(
-      AccountId account, Optional<Credentials> known, String password, Requester standing) {
-    own(known).ifPresent(hash -> lasting.forget(account, password, hash));
-    return taken
-        .drop(account, known.map(Credentials::logins), password, standing)
-        .thenApply(wasTaken -> wasTaken ? LdapResult.WRONG_NOW : LdapResult.WRONG);
+      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+    localHashOf(credentials).ifPresent(hash -> outageCache.forget(account, password, hash));
+    return passwordStore
+        .drop(account, credentials.map(Credentials::logins), password, requester)
+        .thenApply(wasStored -> wasStored ? LdapResult.WRONG_NOW : LdapResult.WRONG);
   }
 
   /**
-   * Whether the directory still has a user who comes with an app password. While it is silent, its
-   * last answer to this node counts, or else yes.
+   * Whether the user of an app password still exists in the directory. During an outage, its last
+   * answer to this node applies, or else true.
    */
-  CompletionStage<Boolean> hasUser(AccountId account, Requester standing) {
-    if (present.getIfPresent(account) != null || isSilent()) {
-      return CompletableFuture.completedStage(absent.getIfPresent(account) == null);
+  CompletionStage<Boolean> hasUser(AccountId account, Requester requester) {
+    if (presentUsers.getIfPresent(account) != null || isUnavailable()) {
+      return CompletableFuture.completedStage(absentUsers.getIfPresent(account) == null);
     }
-    return ask(() -> directory.hasUser(account), standing)
+    return ask(() -> directory.hasUser(account), requester)
         .handle(
-            (isThere, failure) -> {
-              if (failure == null && isThere) {
-                present.put(account, true);
-                absent.invalidate(account);
+            (exists, failure) -> {
+              if (failure == null && exists) {
+                presentUsers.put(account, true);
+                absentUsers.invalidate(account);
               } else if (failure == null) {
-                absent.put(account, true);
+                absentUsers.put(account, true);
               }
-              return absent.getIfPresent(account) == null;
+              return absentUsers.getIfPresent(account) == null;
             });
   }
 
-  private CompletionStage<Boolean> ask(LdapQuery question, Requester standing) {
+  private CompletionStage<Boolean> ask(LdapQuery query, Requester requester) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    turns.submit(
-        standing,
+    queryQueue.submit(
+        requester,
         () -> {
           if (!answer.isDone()) {
             try {
-              answer.complete(question.ask());
+              answer.complete(query.ask());
             } catch (LDAPException | RuntimeException | Error e) {
               answer.completeExceptionally(e);
             }
@@ -280,14 +295,14 @@ final class LdapPasswordVerifier {
         .whenComplete(
             (isRight, failure) -> {
               if (failure != null && !(failure instanceof Refusal)) {
-                silent(failure);
+                markUnavailable(failure);
               }
             });
   }
 
-  private void silent(Throwable failure) {
+  private void markUnavailable(Throwable failure) {
     long now = nanoTime.getAsLong();
-    if (silentUntil.getAndSet(now + OUTAGE_BACKOFF.toNanos()) - now <= 0) {
+    if (unavailableUntilNanos.getAndSet(now + OUTAGE_BACKOFF.toNanos()) - now <= 0) {
       Throwable cause = Stages.cause(failure);
       log.warn(
           "LDAP directory unavailable, only users with a cached recent login can log in: {}",
