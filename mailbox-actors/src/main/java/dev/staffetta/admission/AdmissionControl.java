@@ -33,9 +33,12 @@ import java.util.function.ToIntFunction;
  * deadlock. No admitted work waits for a client.
  */
 public final class AdmissionControl {
-  private static final String BUSY = "the server is busy, try again later";
+  private static final String BUSY_MESSAGE = "the server is busy, try again later";
 
-  /** What a write costs at least, and at most: a large message is stored a part at a time. */
+  /**
+   * The bounds on the cost of a write. There is an upper one because a large message is stored one
+   * part at a time.
+   */
   private static final long MIN_WRITE_BYTES = 32 << 10;
 
   private static final long MAX_WRITE_BYTES = 1 << 20;
@@ -43,7 +46,7 @@ public final class AdmissionControl {
   private static final long MAX_SMALL_WRITE_BYTES = 128 << 10;
 
   /** A small write that takes longer has waited behind too many others. */
-  private static final Duration SLOW_WRITE = Duration.ofMillis(200);
+  private static final Duration SLOW_WRITE_THRESHOLD = Duration.ofMillis(200);
 
   /** The capacity of a partition's write queue, in shares. */
   private static final int WRITE_SHARES = 4;
@@ -55,45 +58,47 @@ public final class AdmissionControl {
 
   private record WriteQueueKey(int partition, boolean isLarge) {}
 
-  private final ToIntFunction<AccountId> partitions;
+  private final ToIntFunction<AccountId> partitionOfAccount;
   private final Executor executor;
   private final LongSupplier nanoTime;
   private final ActivityTracker activity;
-  private final SessionCounter sessions;
-  private final Queues<Integer> reads;
-  private final Queues<WriteQueueKey> writes;
-  private final Queues<String> searches;
+  private final SessionCounter sessionCounter;
+  private final Queues<Integer> readQueues;
+  private final Queues<WriteQueueKey> writeQueues;
+  private final Queues<String> searchQueues;
   private final Counter refusedRecipients;
   private final Counter refusedSessions;
 
   /**
-   * @param partitions gives the partition of an account
+   * Creates the node's admission control.
+   *
+   * @param partitionOfAccount gives the partition of an account
    * @param executor continues work that had to wait
    */
   public AdmissionControl(
       AdmissionSettings settings,
-      ToIntFunction<AccountId> partitions,
+      ToIntFunction<AccountId> partitionOfAccount,
       Executor executor,
       LongSupplier nanoTime,
       MeterRegistry meters) {
-    this.partitions = partitions;
+    this.partitionOfAccount = partitionOfAccount;
     this.executor = executor;
     this.nanoTime = nanoTime;
     this.activity = new ActivityTracker(nanoTime);
-    this.sessions = new SessionCounter(settings);
+    this.sessionCounter = new SessionCounter(settings);
     long readShare = readShare(settings);
     long writeShare = settings.writeBytesPerAccount();
-    this.reads =
+    this.readQueues =
         new Queues<>(
             "read",
             new FairQueue.Limits(readShare, STORE_READERS + readShare, settings.maxWait()),
             meters);
-    this.writes =
+    this.writeQueues =
         new Queues<>(
             "write",
             new FairQueue.Limits(writeShare, WRITE_SHARES * writeShare, settings.maxWait()),
             meters);
-    this.searches =
+    this.searchQueues =
         new Queues<>(
             "search",
             new FairQueue.Limits(
@@ -105,51 +110,51 @@ public final class AdmissionControl {
 
   /** Runs one bounded read of an account's contents in its turn. It must not start another. */
   public <T> CompletionStage<T> read(AccountId account, Supplier<CompletionStage<T>> work) {
-    return reads.run(partitions.applyAsInt(account), account, 1, work);
+    return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work);
   }
 
   /** Stores one message of an account in its turn. */
   public <T> CompletionStage<T> write(
       AccountId account, long sizeInBytes, Supplier<CompletionStage<T>> work) {
-    return write(account, partitions.applyAsInt(account), sizeInBytes, work);
+    return write(account, partitionOfAccount.applyAsInt(account), sizeInBytes, work);
   }
 
-  /** The same for a message that goes to another partition, as that of a relay queue. */
+  /** Stores one message in its turn in the given partition, such as that of a relay queue. */
   public <T> CompletionStage<T> write(
       AccountId account, int partition, long sizeInBytes, Supplier<CompletionStage<T>> work) {
     long cost = Math.max(MIN_WRITE_BYTES, Math.min(sizeInBytes, MAX_WRITE_BYTES));
     WriteQueueKey key = new WriteQueueKey(partition, sizeInBytes > MAX_SMALL_WRITE_BYTES);
-    return writes.run(
+    return writeQueues.run(
         key,
         account,
         cost,
-        key.isLarge() ? work : () -> timed(writes.of(key), account, cost, work));
+        key.isLarge() ? work : () -> timed(writeQueues.of(key), account, cost, work));
   }
 
   /** Runs a search through an account's contents in its turn. */
   public <T> CompletionStage<T> search(AccountId account, Supplier<CompletionStage<T>> work) {
-    return searches.run(account.domain(), account, 1, work);
+    return searchQueues.run(account.domain(), account, 1, work);
   }
 
   /** Refuses the work that has waited too long. To be called about once a second. */
   public void refuseOverdue() {
-    List.of(reads, writes, searches).forEach(Queues::refuseOverdue);
+    List.of(readQueues, writeQueues, searchQueues).forEach(Queues::refuseOverdue);
   }
 
   /** Whether large messages are queuing for a partition while several accounts use this node. */
   public boolean isContended(int partition) {
     return activity.hasSeveralActiveAccounts()
-        && writes.of(new WriteQueueKey(partition, true)).hasWaiters();
+        && writeQueues.of(new WriteQueueKey(partition, true)).hasWaiters();
   }
 
   /** While this is false, {@link #requireNoBacklog} refuses nobody. */
   public boolean hasWaitingWrites() {
-    return writes.waiting.get() > 0;
+    return writeQueues.waitingCount.get() > 0;
   }
 
   /**
-   * Refuses a recipient before its message is transferred, if the writes of all accounts that it
-   * stands for have a backlog.
+   * Refuses a recipient before its message is transferred, if all accounts that it resolves to have
+   * a write backlog.
    *
    * @throws Refusal with {@link DeliveryService#BUSY}
    */
@@ -163,18 +168,18 @@ public final class AdmissionControl {
 
   /** The accounts that use most of this node, the heaviest first. */
   public List<AccountLoad> top(int limit) {
-    return activity.top(sessions.byAccount(), limit);
+    return activity.top(sessionCounter.byAccount(), limit);
   }
 
   /**
    * Counts one more session.
    *
-   * @return ends it; may be run twice
+   * @return closes the session; idempotent
    * @throws Refusal with {@link Refusal.Code#UNAVAILABLE} beyond a limit
    */
   public Runnable openSession(AccountId account) {
     try {
-      return sessions.open(account);
+      return sessionCounter.open(account);
     } catch (Refusal tooMany) {
       refusedSessions.increment();
       activity.of(account).countRefusal();
@@ -184,7 +189,7 @@ public final class AdmissionControl {
 
   private <T> CompletionStage<T> timed(
       FairQueue queue, AccountId account, long cost, Supplier<CompletionStage<T>> work) {
-    long slowAtNanos = nanoTime.getAsLong() + SLOW_WRITE.toNanos();
+    long slowAtNanos = nanoTime.getAsLong() + SLOW_WRITE_THRESHOLD.toNanos();
     return work.get()
         .whenComplete(
             (value, failure) -> queue.adapt(account, cost, nanoTime.getAsLong() - slowAtNanos > 0));
@@ -192,9 +197,9 @@ public final class AdmissionControl {
 
   /** The size is not known yet, so only its own large messages count against an account. */
   private boolean hasWriteBacklog(AccountId account) {
-    int partition = partitions.applyAsInt(account);
-    return writes.of(new WriteQueueKey(partition, false)).isBacklogged(account)
-        || writes.of(new WriteQueueKey(partition, true)).hasOwnBacklog(account);
+    int partition = partitionOfAccount.applyAsInt(account);
+    return writeQueues.of(new WriteQueueKey(partition, false)).isBacklogged(account)
+        || writeQueues.of(new WriteQueueKey(partition, true)).hasOwnBacklog(account);
   }
 
   private static int readShare(AdmissionSettings settings) {
@@ -216,8 +221,8 @@ public final class AdmissionControl {
     /** Work that runs or waits refers to its queue, so only idle queues are collected. */
     private final LoadingCache<K, FairQueue> byKey;
 
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final Counter refused;
+    private final AtomicInteger waitingCount = new AtomicInteger();
+    private final Counter refusedCounter;
 
     Queues(String kind, FairQueue.Limits limits, MeterRegistry meters) {
       this.byKey =
@@ -226,8 +231,8 @@ public final class AdmissionControl {
               .build(
                   CacheLoader.from(
                       () -> new FairQueue(limits, activity::isAlone, executor, nanoTime)));
-      this.refused = refusalCounter(kind, meters);
-      Gauge.builder("staffetta.admission.waiting", waiting::get)
+      this.refusedCounter = refusalCounter(kind, meters);
+      Gauge.builder("staffetta.admission.waiting", waitingCount::get)
           .description("Operations that wait for their account's turn")
           .tag("kind", kind)
           .strongReference(true)
@@ -239,7 +244,7 @@ public final class AdmissionControl {
     }
 
     void refuseOverdue() {
-      if (waiting.get() > 0) {
+      if (waitingCount.get() > 0) {
         byKey.asMap().values().forEach(FairQueue::refuseOverdue);
       }
     }
@@ -253,20 +258,21 @@ public final class AdmissionControl {
       FairQueue queue = of(key);
       ActivityTracker.Usage usage = activity.begin(account);
       CompletableFuture<T> result = new CompletableFuture<>();
-      waiting.incrementAndGet();
+      waitingCount.incrementAndGet();
       var unused =
           queue
               .acquire(account, cost)
               .thenAccept(
                   isAdmitted -> {
-                    waiting.decrementAndGet();
+                    waitingCount.decrementAndGet();
                     if (isAdmitted) {
                       runTurn(work, usage, () -> queue.release(account, cost), result);
                     } else {
-                      refused.increment();
+                      refusedCounter.increment();
                       usage.refuse();
                       result.completeExceptionally(
-                          new CompletionException(new Refusal(Refusal.Code.UNAVAILABLE, BUSY)));
+                          new CompletionException(
+                              new Refusal(Refusal.Code.UNAVAILABLE, BUSY_MESSAGE)));
                     }
                   });
       return result;

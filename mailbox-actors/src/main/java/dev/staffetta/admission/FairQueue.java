@@ -29,12 +29,12 @@ import java.util.function.Predicate;
  * slow ({@link #adapt}), which keeps the backlog here, where others can pass it.
  */
 final class FairQueue {
-  /** A backlog begins at this fraction of the maximum wait. */
+  /** An account has a backlog once it waits longer than the maximum wait divided by this. */
   private static final int BACKLOG_DIVISOR = 4;
 
   private static final int MAX_SHRINK_FACTOR = 16;
 
-  /** The share and the capacity are in the unit of the costs. */
+  /** The limits of a queue. The share and the capacity are in the unit of the costs. */
   record Limits(long share, long capacity, Duration maxWait) {}
 
   private record Waiter(long cost, long sinceNanos, CompletableFuture<Boolean> admitted) {}
@@ -45,7 +45,7 @@ final class FairQueue {
   private static final class Member {
     private final AccountId account;
     private final Deque<Waiter> waiters = new ArrayDeque<>(1);
-    private long inProgress;
+    private long costInProgress;
     private long readySinceNanos;
 
     Member(AccountId account) {
@@ -65,12 +65,14 @@ final class FairQueue {
    * The members that wait only for capacity, by domain, both in the order of their turns. One that
    * waits for its share returns here when its own work ends.
    */
-  private final Map<String, Set<Member>> ready = new LinkedHashMap<>();
+  private final Map<String, Set<Member>> readyByDomain = new LinkedHashMap<>();
 
-  private long inProgress;
+  private long costInProgress;
   private long capacity;
 
   /**
+   * Creates a queue.
+   *
    * @param isAlone whether no other account is active; called with this queue's lock held
    * @param executor continues work that had to wait, so that it never runs inside {@link #release}
    */
@@ -86,7 +88,8 @@ final class FairQueue {
   /**
    * Asks for a turn.
    *
-   * @return true when the work may start, and must then be {@link #release}d; false: it is refused
+   * @return true when the work may start, after which {@link #release} must be called; false if it
+   *     is refused
    */
   CompletableFuture<Boolean> acquire(AccountId account, long cost) {
     CompletableFuture<Boolean> admitted = new CompletableFuture<>();
@@ -94,7 +97,10 @@ final class FairQueue {
     synchronized (this) {
       Member member = members.computeIfAbsent(account, Member::new);
 
-      if (member.waiters.isEmpty() && ready.isEmpty() && inProgress < capacity && hasRoom(member)) {
+      if (member.waiters.isEmpty()
+          && readyByDomain.isEmpty()
+          && costInProgress < capacity
+          && hasRoom(member)) {
         charge(member, cost);
         admitted.complete(true);
         return admitted;
@@ -134,7 +140,7 @@ final class FairQueue {
     announce(decisions);
   }
 
-  /** Refuses the work that has waited too long, also if no turn ends. */
+  /** Refuses the work that has waited too long, even if no turn ends. */
   void refuseOverdue() {
     List<Decision> decisions = new ArrayList<>();
     synchronized (this) {
@@ -160,7 +166,7 @@ final class FairQueue {
    * its domain's accounts takes that long.
    */
   synchronized boolean isBacklogged(AccountId account) {
-    Set<Member> domain = ready.get(account.domain());
+    Set<Member> domain = readyByDomain.get(account.domain());
     long now = nanoTime.getAsLong();
     return hasOwnBacklog(account)
         || (domain != null && now - domain.iterator().next().readySinceNanos > backlogNanos());
@@ -182,23 +188,24 @@ final class FairQueue {
   }
 
   private boolean hasRoom(Member member) {
-    return member.inProgress < limits.share()
-        || (member.inProgress < limits.capacity() - limits.share() && isAlone.test(member.account));
+    return member.costInProgress < limits.share()
+        || (member.costInProgress < limits.capacity() - limits.share()
+            && isAlone.test(member.account));
   }
 
   private void charge(Member member, long cost) {
-    member.inProgress += cost;
-    inProgress += cost;
+    member.costInProgress += cost;
+    costInProgress += cost;
   }
 
   /** Gives a member a place in the rotation if it can use one, and forgets it if it is idle. */
   private void update(Member member) {
     if (member.waiters.isEmpty()) {
-      if (member.inProgress == 0) {
+      if (member.costInProgress == 0) {
         members.remove(member.account);
       }
     } else if (hasRoom(member)
-        && ready
+        && readyByDomain
             .computeIfAbsent(member.account.domain(), domain -> new LinkedHashSet<>())
             .add(member)) {
       member.readySinceNanos = nanoTime.getAsLong();
@@ -206,15 +213,15 @@ final class FairQueue {
   }
 
   private void leaveRotation(Member member) {
-    Set<Member> accounts = ready.get(member.account.domain());
+    Set<Member> accounts = readyByDomain.get(member.account.domain());
     if (accounts != null && accounts.remove(member) && accounts.isEmpty()) {
-      ready.remove(member.account.domain());
+      readyByDomain.remove(member.account.domain());
     }
   }
 
   private List<Decision> decide() {
     List<Decision> decisions = new ArrayList<>();
-    while (inProgress < capacity && !ready.isEmpty()) {
+    while (costInProgress < capacity && !readyByDomain.isEmpty()) {
       Member member = nextInRotation();
       if (hasRoom(member)) {
         Waiter waiter = member.waiters.removeFirst();
@@ -230,12 +237,12 @@ final class FairQueue {
   }
 
   private Member nextInRotation() {
-    String domain = ready.keySet().iterator().next();
-    Set<Member> accounts = ready.remove(domain);
+    String domain = readyByDomain.keySet().iterator().next();
+    Set<Member> accounts = readyByDomain.remove(domain);
     Member member = accounts.iterator().next();
     accounts.remove(member);
     if (!accounts.isEmpty()) {
-      ready.put(domain, accounts);
+      readyByDomain.put(domain, accounts);
     }
     return member;
   }
