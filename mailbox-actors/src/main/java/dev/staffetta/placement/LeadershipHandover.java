@@ -22,29 +22,30 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipHandover {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
 
-  /** Before transfers that failed are tried again. */
+  /** The delay before failed transfers are retried. */
   private static final long RETRY_DELAY_MILLIS = 200;
 
   private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
 
   private final Store store;
-  private final long deadline;
+  private final long deadlineNanos;
 
   /**
-   * Partitions that were transferred. One that comes back stays: its new leader is stopping too.
+   * Partitions that were transferred. One that comes back stays, because its new leader is stopping
+   * too.
    */
-  private final Set<Integer> taken = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> transferred = ConcurrentHashMap.newKeySet();
 
-  private LeadershipHandover(Store store, Duration within) {
+  private LeadershipHandover(Store store, Duration timeout) {
     this.store = store;
-    this.deadline = System.nanoTime() + within.toNanos();
+    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
   /**
-   * Completes when this node leads nothing that another could, or the time is over; never fails.
+   * Completes when this node leads nothing that another could lead, or the time is up; never fails.
    */
-  public static CompletionStage<Void> transferAll(Store store, Duration within) {
-    return new LeadershipHandover(store, within).round();
+  public static CompletionStage<Void> transferAll(Store store, Duration timeout) {
+    return new LeadershipHandover(store, timeout).round();
   }
 
   private CompletionStage<Void> round() {
@@ -52,29 +53,30 @@ public final class LeadershipHandover {
         store.status().stream()
             .filter(PartitionStatus::leads)
             .filter(partition -> !partition.followers().isEmpty())
-            .filter(partition -> !taken.contains(partition.partition()))
+            .filter(partition -> !transferred.contains(partition.partition()))
             .toList();
     if (led.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (System.nanoTime() > deadline) {
+    if (System.nanoTime() > deadlineNanos) {
       LOG.info("{} partitions could not be handed over in time", led.size());
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<?>[] given =
+    CompletableFuture<?>[] transfers =
         led.stream()
             .map(partition -> transfer(partition).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(given)
-        .completeOnTimeout(null, Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
+    return CompletableFuture.allOf(transfers)
+        .completeOnTimeout(
+            null, Math.max(1, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
         .thenComposeAsync(
             all -> round(),
             CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   /**
-   * Transfers to the follower with the least lag. In an idle partition, one that is cut off has
-   * none.
+   * Transfers to the follower with the least lag among those heard from recently. In an idle
+   * partition, even a disconnected follower has no lag.
    */
   private CompletionStage<Void> transfer(PartitionStatus partition) {
     String successor =
@@ -92,7 +94,7 @@ public final class LeadershipHandover {
         .handle(
             (done, failure) -> {
               if (failure == null) {
-                taken.add(partition.partition());
+                transferred.add(partition.partition());
               } else {
                 LOG.debug(
                     "partition {} was not taken by {}", partition.partition(), successor, failure);

@@ -26,25 +26,28 @@ import java.util.function.Supplier;
  */
 final class NodeStatusCollector implements Supplier<NodeStatusReport> {
   private final Store store;
-  private final Path directory;
+  private final Path dataDirectory;
   private final boolean isStopping;
-  private final Supplier<Optional<MailHost>> host;
-  private final Map<Integer, CopyStart> begun = new HashMap<>();
+  private final Supplier<Optional<MailHost>> mailHostSupplier;
+  private final Map<Integer, CopyStart> copyStarts = new HashMap<>();
 
-  private record CopyStart(long bytes, long at) {}
+  private record CopyStart(long bytes, long atNanos) {}
 
   /**
-   * This node.
+   * Creates the collector.
    *
-   * @param directory on the disk that fills up
-   * @param host as others see it
+   * @param dataDirectory the data directory, whose disk space is reported
+   * @param mailHostSupplier supplies the node's public name and addresses
    */
   NodeStatusCollector(
-      Store store, Path directory, boolean isStopping, Supplier<Optional<MailHost>> host) {
+      Store store,
+      Path dataDirectory,
+      boolean isStopping,
+      Supplier<Optional<MailHost>> mailHostSupplier) {
     this.store = store;
-    this.directory = directory;
+    this.dataDirectory = dataDirectory;
     this.isStopping = isStopping;
-    this.host = host;
+    this.mailHostSupplier = mailHostSupplier;
   }
 
   @Override
@@ -66,7 +69,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         List.of(),
         progress(partitions),
         store.directoryId(),
-        host.get(),
+        mailHostSupplier.get(),
         Optional.empty(),
         Optional.of(store.clock().reading()),
         OptionalLong.of(store.monitor().diskLatency().toMillis()));
@@ -74,7 +77,7 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
 
   private NodeStatusReport.DiskSpace space() {
     try {
-      FileStore disk = Files.getFileStore(directory);
+      FileStore disk = Files.getFileStore(dataDirectory);
       return new NodeStatusReport.DiskSpace(
           disk.getUsableSpace(), disk.getTotalSpace(), store.replicas().availableBytes());
     } catch (IOException | UncheckedIOException e) {
@@ -95,14 +98,14 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
     List<CopyProgress> progress = new ArrayList<>();
     for (PartitionStatus partition : partitions) {
       if (partition.transfer().isEmpty()) {
-        begun.remove(partition.partition());
+        copyStarts.remove(partition.partition());
         continue;
       }
       PartitionStatus.Transfer transfer = partition.transfer().get();
-      CopyStart start = begun.get(partition.partition());
+      CopyStart start = copyStarts.get(partition.partition());
       if (start == null || start.bytes() > transfer.bytes()) {
         start = new CopyStart(transfer.bytes(), now);
-        begun.put(partition.partition(), start);
+        copyStarts.put(partition.partition(), start);
       }
       progress.add(
           new CopyProgress(
@@ -115,11 +118,11 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
   }
 
   private static long secondsLeft(PartitionStatus.Transfer transfer, CopyStart start, long now) {
-    long moved = transfer.bytes() - start.bytes();
-    if (moved <= 0 || transfer.ofBytes() <= 0) {
+    long copiedBytes = transfer.bytes() - start.bytes();
+    if (copiedBytes <= 0 || transfer.ofBytes() <= 0) {
       return -1;
     }
-    double seconds = (now - start.at()) / 1e9;
-    return Math.round(Math.max(0, transfer.ofBytes() - transfer.bytes()) * seconds / moved);
+    double seconds = (now - start.atNanos()) / 1e9;
+    return Math.round(Math.max(0, transfer.ofBytes() - transfer.bytes()) * seconds / copiedBytes);
   }
 }

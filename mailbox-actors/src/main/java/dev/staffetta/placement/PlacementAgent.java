@@ -36,33 +36,36 @@ import org.slf4j.LoggerFactory;
  */
 @JsonTypeName("NodeAgent")
 final class PlacementAgent {
-  /** The name by which other nodes reach it, below {@code /system} of the member system. */
+  /** The name by which other nodes reach the agent, below {@code /system} of the member system. */
   static final String NAME = "node-agent";
 
   private static final Logger log = LoggerFactory.getLogger(PlacementAgent.class);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
-  /** A replica is thrown away when it has been told so for so long: nothing is more final. */
+  /**
+   * A replica is dropped only after that step has been assigned for this long, since it cannot be
+   * undone.
+   */
   private static final Duration DROP_CONFIRMATION_DELAY = Duration.ofSeconds(2);
 
   private static final Duration DROP_CONFIRMATION_EXPIRY = Duration.ofSeconds(8);
 
-  /** What it is told. */
+  /** The agent's messages. */
   interface AgentCommand {}
 
-  /** How do you stand? */
+  /** Requests this node's status report. */
   @JsonTypeName("NodeAgent.Inquiry")
   record GetReport(ActorRef<EntityReply<NodeStatusReport>> replyTo)
       implements AgentCommand, EntityRequest<NodeStatusReport> {}
 
-  /** To itself. */
+  /** Local signals to the agent. */
   enum Signal implements AgentCommand {
     /** Time to report. */
     REPORT,
-    /** Something has changed that others should know soon. */
+    /** Something has changed, so report at once. */
     NUDGE,
-    /** The node is about to stop: it is to lead nothing any more. */
+    /** The node is about to stop, and should lead no partition. */
     STOPPING
   }
 
@@ -74,197 +77,209 @@ final class PlacementAgent {
 
   private final Store store;
   private final NodeProfile profile;
-  private final Supplier<NodeStatusReport> self;
-  private final Consumer<NodeStatusReport> placement;
-  private final Consumer<DesiredNodeState> onState;
+  private final Supplier<NodeStatusReport> statusCollector;
+  private final Consumer<NodeStatusReport> reportSink;
+  private final Consumer<DesiredNodeState> stateListener;
   private final ActorContext<AgentCommand> context;
-  private final Executor blocking;
+  private final Executor blockingExecutor;
 
-  private final Set<PlacementStep> running = new LinkedHashSet<>();
+  private final Set<PlacementStep> runningSteps = new LinkedHashSet<>();
 
-  /** When each replica was first, and last, told to be thrown away, by {@link System#nanoTime}. */
-  private final Map<Integer, long[]> doomed = new HashMap<>();
+  /**
+   * For each partition, when dropping its replica was first and last assigned, by {@link
+   * System#nanoTime}.
+   */
+  private final Map<Integer, long[]> dropRequestNanos = new HashMap<>();
 
-  private final Set<ActorRef<EntityReply<NodeStatusReport>>> asking = new LinkedHashSet<>();
+  private final Set<ActorRef<EntityReply<NodeStatusReport>>> reportRequesters =
+      new LinkedHashSet<>();
 
-  /** Where the nodes' stores are, as the store was last told. */
-  private List<StorePeer> known = List.of();
+  /** The nodes' store addresses, as last passed to the store. */
+  private List<StorePeer> knownPeers = List.of();
 
-  private DesiredNodeState state = DesiredNodeState.JOINED;
-  private long heard;
+  private DesiredNodeState desiredState = DesiredNodeState.JOINED;
+  private long lastOrderNumber;
   private boolean isStopping;
-  private boolean isReading;
-  private boolean mustReadAgain;
+  private boolean isCollecting;
+  private boolean mustCollectAgain;
 
   private PlacementAgent(
       Store store,
       NodeProfile profile,
-      Supplier<NodeStatusReport> self,
-      Consumer<NodeStatusReport> placement,
-      Consumer<DesiredNodeState> onState,
+      Supplier<NodeStatusReport> statusCollector,
+      Consumer<NodeStatusReport> reportSink,
+      Consumer<DesiredNodeState> stateListener,
       ActorContext<AgentCommand> context,
       TimerScheduler<AgentCommand> timers) {
     this.store = store;
     this.profile = profile;
-    this.self = self;
-    this.placement = placement;
-    this.onState = onState;
+    this.statusCollector = statusCollector;
+    this.reportSink = reportSink;
+    this.stateListener = stateListener;
     this.context = context;
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.blockingExecutor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     timers.startTimerWithFixedDelay(Signal.REPORT, Duration.ofMillis(50), REPORT_INTERVAL);
   }
 
   /**
-   * The agent of this node.
+   * Creates this node's agent.
    *
-   * @param self looks how the node stands; may take a moment
-   * @param placement takes reports, perhaps to nowhere
-   * @param onState hears what is wanted of the node when it changes
+   * @param statusCollector collects the node's status; may block briefly
+   * @param reportSink sends a report to the coordinator, without a delivery guarantee
+   * @param stateListener is called when the node's desired state changes
    */
   static Behavior<AgentCommand> create(
       Store store,
       NodeProfile profile,
-      Supplier<NodeStatusReport> self,
-      Consumer<NodeStatusReport> placement,
-      Consumer<DesiredNodeState> onState) {
+      Supplier<NodeStatusReport> statusCollector,
+      Consumer<NodeStatusReport> reportSink,
+      Consumer<DesiredNodeState> stateListener) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new PlacementAgent(store, profile, self, placement, onState, context, timers)
+                    new PlacementAgent(
+                            store,
+                            profile,
+                            statusCollector,
+                            reportSink,
+                            stateListener,
+                            context,
+                            timers)
                         .behavior()));
   }
 
   private Behavior<AgentCommand> behavior() {
     return Behaviors.receive(AgentCommand.class)
-        .onMessage(Signal.class, this::onWord)
-        .onMessage(ReportReady.class, this::onRead)
-        .onMessage(ReportFailed.class, this::onUnread)
-        .onMessage(AssignedSteps.class, this::onOrders)
+        .onMessage(Signal.class, this::onSignal)
+        .onMessage(ReportReady.class, this::onReportReady)
+        .onMessage(ReportFailed.class, this::onReportFailed)
+        .onMessage(AssignedSteps.class, this::onAssignedSteps)
         .onMessage(StepFinished.class, this::onFinished)
-        .onMessage(GetReport.class, this::onInquiry)
+        .onMessage(GetReport.class, this::onGetReport)
         .build();
   }
 
-  private Behavior<AgentCommand> onWord(Signal word) {
-    if (word == Signal.STOPPING) {
+  private Behavior<AgentCommand> onSignal(Signal signal) {
+    if (signal == Signal.STOPPING) {
       isStopping = true;
     }
-    read();
+    collectStatus();
     return Behaviors.same();
   }
 
-  private Behavior<AgentCommand> onInquiry(GetReport inquiry) {
-    asking.add(inquiry.replyTo());
-    read();
+  private Behavior<AgentCommand> onGetReport(GetReport request) {
+    reportRequesters.add(request.replyTo());
+    collectStatus();
     return Behaviors.same();
   }
 
-  private void read() {
-    if (isReading) {
-      mustReadAgain = true;
+  private void collectStatus() {
+    if (isCollecting) {
+      mustCollectAgain = true;
       return;
     }
-    isReading = true;
+    isCollecting = true;
     context.pipeToSelf(
-        CompletableFuture.supplyAsync(self, blocking),
+        CompletableFuture.supplyAsync(statusCollector, blockingExecutor),
         (report, failure) -> failure == null ? new ReportReady(report) : new ReportFailed(failure));
   }
 
-  private Behavior<AgentCommand> onUnread(ReportFailed unread) {
-    log.warn("Cannot read the store status", unread.failure());
-    return readAgain();
+  private Behavior<AgentCommand> onReportFailed(ReportFailed failed) {
+    log.warn("Cannot read the store status", failed.failure());
+    return collectAgainIfRequested();
   }
 
-  private Behavior<AgentCommand> onRead(ReportReady read) {
-    NodeStatusReport seen = read.report();
+  private Behavior<AgentCommand> onReportReady(ReportReady ready) {
+    NodeStatusReport collected = ready.report();
     NodeStatusReport report =
         new NodeStatusReport(
-            seen.peer(),
-            state,
-            heard,
+            collected.peer(),
+            desiredState,
+            lastOrderNumber,
             isStopping,
-            seen.hasRoom(),
-            seen.space(),
-            seen.disk(),
-            seen.version(),
-            seen.pid(),
-            seen.uptimeSeconds(),
-            seen.partitions(),
-            List.copyOf(running),
-            seen.progress(),
-            seen.directory(),
-            seen.host(),
+            collected.hasRoom(),
+            collected.space(),
+            collected.disk(),
+            collected.version(),
+            collected.pid(),
+            collected.uptimeSeconds(),
+            collected.partitions(),
+            List.copyOf(runningSteps),
+            collected.progress(),
+            collected.directory(),
+            collected.host(),
             Optional.of(profile).filter(own -> !own.equals(NodeProfile.DEFAULT)),
-            seen.clock(),
-            seen.diskLatencyMillis());
-    placement.accept(report);
-    asking.forEach(who -> who.tell(EntityReply.done(report)));
-    asking.clear();
-    return readAgain();
+            collected.clock(),
+            collected.diskLatencyMillis());
+    reportSink.accept(report);
+    reportRequesters.forEach(requester -> requester.tell(EntityReply.done(report)));
+    reportRequesters.clear();
+    return collectAgainIfRequested();
   }
 
-  private Behavior<AgentCommand> readAgain() {
-    isReading = false;
-    if (mustReadAgain) {
-      mustReadAgain = false;
-      read();
+  private Behavior<AgentCommand> collectAgainIfRequested() {
+    isCollecting = false;
+    if (mustCollectAgain) {
+      mustCollectAgain = false;
+      collectStatus();
     }
     return Behaviors.same();
   }
 
-  private Behavior<AgentCommand> onOrders(AssignedSteps orders) {
-    if (orders.number() < heard) {
+  private Behavior<AgentCommand> onAssignedSteps(AssignedSteps orders) {
+    if (orders.number() < lastOrderNumber) {
       return Behaviors.same();
     }
-    heard = orders.number();
-    if (state != orders.state()) {
+    lastOrderNumber = orders.number();
+    if (desiredState != orders.state()) {
       log.info("target state of this node: {}", orders.state());
-      state = orders.state();
-      onState.accept(state);
+      desiredState = orders.state();
+      stateListener.accept(desiredState);
     }
-    if (!known.equals(orders.peers())) {
-      known = orders.peers();
-      store.replicas().updateNodeAddresses(known);
+    if (!knownPeers.equals(orders.peers())) {
+      knownPeers = orders.peers();
+      store.replicas().updateNodeAddresses(knownPeers);
     }
     Map<String, StorePeer> peers =
         orders.peers().stream().collect(Collectors.toMap(StorePeer::node, peer -> peer));
     boolean isBegun = false;
     for (PlacementStep step : orders.steps()) {
-      boolean isBusy = running.stream().anyMatch(other -> other.partition() == step.partition());
-      if (!isBusy && isSure(step)) {
+      boolean isBusy =
+          runningSteps.stream().anyMatch(other -> other.partition() == step.partition());
+      if (!isBusy && isConfirmed(step)) {
         begin(step, peers);
         isBegun = true;
       }
     }
     if (isBegun) {
-      read();
+      collectStatus();
     }
     return Behaviors.same();
   }
 
-  private boolean isSure(PlacementStep step) {
+  private boolean isConfirmed(PlacementStep step) {
     if (!(step instanceof PlacementStep.DropReplica)) {
-      doomed.remove(step.partition());
+      dropRequestNanos.remove(step.partition());
       return true;
     }
     long now = System.nanoTime();
-    long[] told = doomed.get(step.partition());
-    if (told == null || now - told[1] > DROP_CONFIRMATION_EXPIRY.toNanos()) {
-      doomed.put(step.partition(), new long[] {now, now});
+    long[] times = dropRequestNanos.get(step.partition());
+    if (times == null || now - times[1] > DROP_CONFIRMATION_EXPIRY.toNanos()) {
+      dropRequestNanos.put(step.partition(), new long[] {now, now});
       return false;
     }
-    told[1] = now;
-    return now - told[0] >= DROP_CONFIRMATION_DELAY.toNanos();
+    times[1] = now;
+    return now - times[0] >= DROP_CONFIRMATION_DELAY.toNanos();
   }
 
   private void begin(PlacementStep step, Map<String, StorePeer> peers) {
     log.info("placement step started: {}", step);
-    running.add(step);
+    runningSteps.add(step);
     context.pipeToSelf(
         step instanceof PlacementStep.SetPeers
-            ? failingSlowly(work(step, peers))
-            : work(step, peers),
+            ? withDelayedFailure(execute(step, peers))
+            : execute(step, peers),
         (done, failure) -> {
           if (failure != null) {
             log.info("placement step failed: {}: {}", step, failure.getMessage());
@@ -274,18 +289,18 @@ final class PlacementAgent {
   }
 
   /**
-   * A change of peers goes on in Raft after its step has timed out, for as long as the copy takes,
-   * and refuses each repetition at once. Without a pause it would be assigned again in a tight
-   * loop.
+   * Delays a failure. A change of peers continues in Raft after its step has timed out, for as long
+   * as the copy takes, and refuses each repetition at once. Without a pause it would be assigned
+   * again in a tight loop.
    */
-  private CompletionStage<Void> failingSlowly(CompletionStage<Void> work) {
-    Executor later =
+  private CompletionStage<Void> withDelayedFailure(CompletionStage<Void> work) {
+    Executor delayed =
         CompletableFuture.delayedExecutor(
             RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
-    return work.exceptionallyComposeAsync(CompletableFuture::failedStage, later);
+    return work.exceptionallyComposeAsync(CompletableFuture::failedStage, delayed);
   }
 
-  private CompletionStage<Void> work(PlacementStep step, Map<String, StorePeer> peers) {
+  private CompletionStage<Void> execute(PlacementStep step, Map<String, StorePeer> peers) {
     try {
       if (step instanceof PlacementStep.AddReplica) {
         return store.replicas().addReplica(step.partition());
@@ -307,13 +322,13 @@ final class PlacementAgent {
   }
 
   private Behavior<AgentCommand> onFinished(StepFinished finished) {
-    running.remove(finished.step());
+    runningSteps.remove(finished.step());
     if (finished.step() instanceof PlacementStep.DropReplica) {
-      doomed.remove(finished.step().partition());
+      dropRequestNanos.remove(finished.step().partition());
     }
     if (finished.isDone()) {
       log.info("placement step done: {}", finished.step());
-      read();
+      collectStatus();
     }
     return Behaviors.same();
   }
