@@ -23,11 +23,11 @@ public final class AdminRecords {
   private static final int PARTITION = 0;
 
   private final Store store;
-  private final RollingUpgradeGate upgrade;
+  private final RollingUpgradeGate upgradeGate;
 
-  public AdminRecords(Store store, RollingUpgradeGate upgrade) {
+  public AdminRecords(Store store, RollingUpgradeGate upgradeGate) {
     this.store = store;
-    this.upgrade = upgrade;
+    this.upgradeGate = upgradeGate;
   }
 
   /** A key of parts that contain no zero character. It is a prefix of the keys with more parts. */
@@ -56,7 +56,7 @@ public final class AdminRecords {
         : store.getAtLeader(PARTITION, keys);
   }
 
-  /** The records of those keys that have one, in order. */
+  /** The decoded values of the keys that exist, in order. */
   public <T> CompletionStage<List<T>> get(List<byte[]> keys, Class<T> type) {
     return get(keys)
         .thenApply(
@@ -64,9 +64,12 @@ public final class AdminRecords {
                 values.stream().flatMap(Optional::stream).map(one -> decode(one, type)).toList());
   }
 
-  /** The first pairs of a range. Refused during a rolling upgrade, when a leader may not scan. */
+  /**
+   * The first key-value pairs of a range. Refused during a rolling upgrade, when the leader might
+   * not support scans.
+   */
   public CompletionStage<List<KeyValueScan.Pair>> scan(KeyRange range, int limit) {
-    return upgrade.orRefuse(
+    return upgradeGate.orRefuse(
         Feature.ADMIN_RECORDS, () -> store.scanAtLeader(PARTITION, range, limit));
   }
 
@@ -80,8 +83,11 @@ public final class AdminRecords {
     return CompareAndSet.isApplied(store.writeAtLeader(PARTITION, batch.markFreesSpace().build()));
   }
 
-  /** Whether this node is the one to do maintenance. */
+  /**
+   * Whether this node is responsible for maintenance: it leads the partition, and no rolling
+   * upgrade blocks the feature.
+   */
   public boolean isMaintainedHere() {
-    return store.leads(PARTITION) && upgrade.isOpen(Feature.ADMIN_RECORDS);
+    return store.leads(PARTITION) && upgradeGate.isOpen(Feature.ADMIN_RECORDS);
   }
 }
