@@ -1,5 +1,7 @@
 package dev.staffetta.account;
 
+import com.google.common.collect.Iterators;
+import dev.staffetta.store.jobs.JobThread;
 import dev.staffetta.account.AccountCommand.ChangePassword;
 import dev.staffetta.account.AccountCommand.GetPasswordHash;
 import dev.staffetta.account.password.PasswordHash;
@@ -55,13 +57,12 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   private static final Duration BUSY_BACKOFF = Duration.ofMillis(50);
   private static final long ANSWER_TIMEOUT_SECONDS = 60;
-  private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
   private final Store store;
   private final EntitySharding shards;
   private final PasswordVerifier passwords;
   private final Duration interval;
-  private final ScheduledExecutorService thread;
+  private final JobThread thread = new JobThread("password-rehashing");
   private final CountDownLatch closing = new CountDownLatch(1);
   private final BackgroundWorkThrottle pace;
 
@@ -75,13 +76,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     this.passwords = passwords;
     this.interval = interval;
     this.pace = BackgroundWorkThrottle.ofThisMachine(this::pause, interval);
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread wrapper = new Thread(task, "stronger-passwords");
-              wrapper.setDaemon(true);
-              return wrapper;
-            });
+    
   }
 
   /**
@@ -103,9 +98,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     Gauge.builder("staffetta.passwords.quick", stronger, all -> all.left)
         .description("Deprecated: use staffetta_passwords_weak_hashes")
         .register(meters);
-    var unused =
-        stronger.thread.scheduleWithFixedDelay(
-            stronger::look, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    stronger.thread.every(interval, stronger::look);
     return stronger;
   }
 
@@ -113,14 +106,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    thread.shutdownNow();
-    try {
-      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("The password rehashing thread did not stop");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    thread.close();
   }
 
   private void look() {
@@ -149,23 +135,16 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   private long count() {
     long found = 0;
-    for (int partition = 0; partition < store.partitions(); partition++) {
-      if (store.leads(partition)) {
-        try (KeyValueScan scan = store.reader(partition).scan(KeyFamily.WEAK_PASSWORD.range())) {
-          for (; scan.hasNext(); scan.next()) {
-            found++;
-          }
-        }
-      }
-    }
-    return found;
+    for (int partition : store.ledPartitions()) {
+try (KeyValueScan scan = store.reader(partition).scan(KeyFamily.WEAK_PASSWORD.range())) { found += Iterators.size(scan); } }
+return found;
   }
 
   /** Wraps for about as long as there is between two looks; returns how many. */
   private long wrapForAWhile() throws InterruptedException {
     long end = System.nanoTime() + interval.toNanos();
     long wrapped = 0;
-    for (int partition = 0; partition < store.partitions(); partition++) {
+    for (int partition : store.ledPartitions()) {
       KeyRange rest = KeyFamily.WEAK_PASSWORD.range();
       List<byte[]> some = some(partition, rest);
       while (!some.isEmpty()) {
@@ -186,15 +165,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   /** The first of them; none if another node leads. */
   private List<byte[]> some(int partition, KeyRange range) {
-    List<byte[]> keys = new ArrayList<>();
-    if (store.leads(partition)) {
-      try (KeyValueScan scan = store.reader(partition).scan(range)) {
-        while (keys.size() < BATCH_SIZE && scan.hasNext()) {
-          keys.add(scan.next().key());
-        }
-      }
-    }
-    return keys;
+    return store.leads(partition) ? store.reader(partition).firstKeys(range, BATCH_SIZE) : List.of();
   }
 
   /** Wraps one account's; whether it did. */

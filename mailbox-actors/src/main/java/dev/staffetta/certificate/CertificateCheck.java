@@ -1,12 +1,9 @@
 package dev.staffetta.certificate;
 
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
-import dev.staffetta.store.keys.KeyBuilder;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
@@ -18,25 +15,19 @@ import java.time.Instant;
  */
 public record CertificateCheck(Queue queue, Instant due, String domain, int attempts) {
 
-  private static final int NAME_START = 2 + Long.BYTES;
-
   /** Each has its own share of the work, so that a bulk import delays no renewal. */
   public enum Queue {
     /** The domain has a certificate. */
-    RENEWAL('R'),
+    RENEWAL(DueIndex.CERTIFICATE_RENEWAL),
     /** A client asked for one of its names, and there was no certificate. */
-    REQUEST('Q'),
+    REQUEST(DueIndex.CERTIFICATE_REQUEST),
     /** The domain is new. */
-    DISCOVERY('D');
+    DISCOVERY(DueIndex.CERTIFICATE_DISCOVERY);
 
-    private final byte tag;
+    final DueIndex index;
 
-    Queue(char tag) {
-      this.tag = (byte) tag;
-    }
-
-    private KeyBuilder key() {
-      return KeyFamily.CERTIFICATE_CHECK.key().tag(tag);
+    Queue(DueIndex index) {
+      this.index = index;
     }
   }
 
@@ -53,24 +44,13 @@ public record CertificateCheck(Queue queue, Instant due, String domain, int atte
     return KeyChange.delete(key());
   }
 
-  static KeyRange dueBefore(Queue queue, Instant now) {
-    return new KeyRange(queue.key().build(), new CertificateCheck(queue, now, "", 0).key());
-  }
-
-  static KeyRange dueFrom(Queue queue, Instant time) {
-    return new KeyRange(new CertificateCheck(queue, time, "", 0).key(), queue.key().range().to());
-  }
-
   static CertificateCheck parse(Queue queue, KeyValueScan.Pair pair) {
     byte[] key = pair.key();
     return new CertificateCheck(
-        queue,
-        Instant.ofEpochMilli(ByteBuffer.wrap(key).getLong(2)),
-        new String(key, NAME_START, key.length - NAME_START, StandardCharsets.UTF_8),
-        pair.value()[0]);
+        queue, queue.index.time(key), queue.index.texts(key).get(0), pair.value()[0]);
   }
 
   private byte[] key() {
-    return queue.key().millis(due).utf8(domain).build();
+    return queue.index.key(due).utf8(domain).build();
   }
 }

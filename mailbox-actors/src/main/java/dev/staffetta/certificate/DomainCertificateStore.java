@@ -80,9 +80,9 @@ public final class DomainCertificateStore {
    */
   public CompletionStage<List<CertificateCheck>> due(
       CertificateCheck.Queue queue, Instant now, int limit) {
-    return first(queue, CertificateCheck.dueBefore(queue, now), limit)
+    return first(queue, queue.index.before(now), limit)
         .thenCombine(
-            first(queue, CertificateCheck.dueFrom(queue, now.plus(HORIZON)), limit),
+            first(queue, queue.index.from(now.plus(HORIZON)), limit),
             (due, misdated) ->
                 Stream.concat(due.stream(), misdated.stream()).limit(limit).toList());
   }

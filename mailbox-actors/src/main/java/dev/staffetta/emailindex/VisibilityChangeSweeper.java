@@ -1,5 +1,8 @@
 package dev.staffetta.emailindex;
 
+import org.slf4j.event.Level;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.mailbox.VisibilityChangeLog;
 import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
 import dev.staffetta.store.Store;
@@ -24,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * longer in any mailbox. Each node sweeps the partitions it leads.
  */
 final class VisibilityChangeSweeper {
-  private static final Logger log = LoggerFactory.getLogger(VisibilityChangeSweeper.class);
 
   /** States that clients hold reach back so far; a month has 31 days at most. */
   private static final Duration RETENTION = Duration.ofDays(35);
@@ -49,30 +51,11 @@ final class VisibilityChangeSweeper {
   }
 
   /** Starts to sweep, until the system ends. */
-  static Cancellable start(ActorSystem<?> system, Store store, Clock clock) {
-    VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
-    return system
-        .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, sweeper::sweepAll, system.executionContext());
+  static void start(ActorSystem<?> system, Store store, Clock clock) {
+VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
+new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep).start(JobTimer.of(system), INTERVAL);
   }
 
-  private void sweepAll() {
-    for (int i = 0; i < store.partitions(); i++) {
-      int partition = i;
-      if (store.leads(partition)) {
-        sweep(partition)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    log.info(
-                        "Partition {}: cannot sweep old visibility changes now: {}",
-                        partition,
-                        failure);
-                  }
-                });
-      }
-    }
-  }
 
   /** Goes on where the last sweep stopped, until the end of the log or its share of mailboxes. */
   CompletionStage<Void> sweep(int partition) {

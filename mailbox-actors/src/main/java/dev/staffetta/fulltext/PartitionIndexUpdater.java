@@ -5,7 +5,6 @@ import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Duration;
@@ -186,12 +185,7 @@ final class PartitionIndexUpdater {
     /** Rests as long as it reads: there may be many millions. */
     private List<byte[]> firstKeys(KeyRange range) throws InterruptedException {
       long start = System.nanoTime();
-      List<byte[]> keys = new ArrayList<>();
-      try (KeyValueScan scan = replica.scan(range)) {
-        while (keys.size() < KEYS_PER_READ && scan.hasNext()) {
-          keys.add(scan.next().key());
-        }
-      }
+      List<byte[]> keys = replica.firstKeys(range, KEYS_PER_READ);
       TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
       return keys;
     }

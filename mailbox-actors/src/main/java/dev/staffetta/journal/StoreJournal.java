@@ -166,7 +166,7 @@ public final class StoreJournal extends AsyncWriteJournal {
 
   private CompletionStage<Void> delete(int partition, KeyRange events) {
     return store
-        .read(partition, reader -> firstKeys(reader, events))
+        .read(partition, reader -> reader.firstKeys(events, DELETE_BATCH_SIZE))
         .thenCompose(
             keys -> {
               if (keys.isEmpty()) {
@@ -178,15 +178,5 @@ public final class StoreJournal extends AsyncWriteJournal {
                   .write(partition, batch.build())
                   .thenCompose(done -> delete(partition, events.after(keys.get(keys.size() - 1))));
             });
-  }
-
-  private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {
-    List<byte[]> keys = new ArrayList<>();
-    try (KeyValueScan scan = reader.scan(range)) {
-      while (keys.size() < DELETE_BATCH_SIZE && scan.hasNext()) {
-        keys.add(scan.next().key());
-      }
-    }
-    return keys;
   }
 }

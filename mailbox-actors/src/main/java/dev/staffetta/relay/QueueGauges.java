@@ -3,6 +3,7 @@ package dev.staffetta.relay;
 import dev.staffetta.relay.RelayQueueCommand.DestinationSize;
 import dev.staffetta.relay.RelayQueueCommand.Sizes;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -13,13 +14,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Gauges for the mail in the queues whose partitions this node leads; all nodes together cover all
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * less often the longer a read takes. A scrape reads nothing.
  */
 final class QueueGauges {
-  private static final Logger log = LoggerFactory.getLogger(QueueGauges.class);
   private static final Duration MIN_REFRESH_INTERVAL = Duration.ofSeconds(5);
 
   /** The pause after a read, as a multiple of the time that the read took. */
@@ -123,41 +120,30 @@ final class QueueGauges {
   private void refresh() {
     long begin = System.nanoTime();
     Map<Integer, Sizes> found = new HashMap<>();
-    CompletionStage<Void> reading = CompletableFuture.completedStage(null);
-    // Read the partitions one at a time, so that at most one store reader is taken from the
-    // sessions.
-    for (int i = 0; i < store.partitions(); i++) {
-      int partition = i;
-      if (store.leads(partition)) {
-        reading =
-            reading
-                .thenCompose(
-                    done ->
-                        store.read(partition, r -> new QueueReader(r).sizes(maxNamedDestinations)))
-                .handle(
-                    (read, failure) -> {
-                      if (failure == null) {
-                        found.put(partition, read);
-                      } else {
-                        log.debug("cannot read the queue size of {} now", partition, failure);
-                      }
-                      return null;
-                    });
-      }
-    }
+    LeaderJob job =
+        new LeaderJob(
+            "reading the queue size",
+            Level.DEBUG,
+            store,
+            partition ->
+                store
+                    .read(partition, reader -> new QueueReader(reader).sizes(maxNamedDestinations))
+                    .thenAccept(read -> found.put(partition, read)));
+    // Sequentially, to take only one of the store's reader threads from the sessions.
     var unused =
-        reading.whenComplete(
-            (done, failure) -> {
-              publish(found);
-              Duration took = Duration.ofNanos(System.nanoTime() - begin);
-              Duration pause = took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO);
-              system
-                  .scheduler()
-                  .scheduleOnce(
-                      pause.compareTo(MIN_REFRESH_INTERVAL) < 0 ? MIN_REFRESH_INTERVAL : pause,
-                      this::refresh,
-                      system.executionContext());
-            });
+        job.runSequentially()
+            .whenComplete(
+                (done, failure) -> {
+                  publish(found);
+                  Duration took = Duration.ofNanos(System.nanoTime() - begin);
+                  Duration pause = took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO);
+                  system
+                      .scheduler()
+                      .scheduleOnce(
+                          pause.compareTo(MIN_REFRESH_INTERVAL) < 0 ? MIN_REFRESH_INTERVAL : pause,
+                          this::refresh,
+                          system.executionContext());
+                });
   }
 
   private void publish(Map<Integer, Sizes> found) {

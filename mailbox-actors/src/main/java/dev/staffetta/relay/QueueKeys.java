@@ -1,6 +1,7 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyBuilder;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
@@ -49,11 +50,7 @@ final class QueueKeys {
   }
 
   static byte[] finishedAt(Instant at, ContentId id) {
-    return KeyFamily.QUEUE_FINISH_TIME.key().millis(at).id(id).build();
-  }
-
-  static KeyRange finishedBefore(Instant time) {
-    return KeyFamily.QUEUE_FINISH_TIME.key().millis(time).rangeBefore();
+    return DueIndex.QUEUE_FINISH_TIME.key(at).id(id).build();
   }
 
   static byte[] message(String name, ContentId id) {

@@ -4,6 +4,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.relay.QueueChange.ExpiredItem;
 import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.smtp.client.LineTruncator;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -260,16 +261,14 @@ record QueueReader(ReplicaReader reader) {
   }
 
   List<ExpiredItem> finishedBefore(Instant time, int limit) {
-    List<ExpiredItem> old = new ArrayList<>();
-    try (KeyValueScan scan = reader.scan(QueueKeys.finishedBefore(time))) {
-      while (old.size() < limit && scan.hasNext()) {
-        byte[] key = scan.next().key();
-        old.add(
-            new ExpiredItem(
-                key,
-                reader.get(QueueKeys.finished(StoreKeys.idAtEnd(key))).map(QueueItemCodec::read)));
-      }
-    }
-    return old;
+    return reader.firstKeys(DueIndex.QUEUE_FINISH_TIME.before(time), limit).stream()
+        .map(
+            key ->
+                new ExpiredItem(
+                    key,
+                    reader
+                        .get(QueueKeys.finished(StoreKeys.idAtEnd(key)))
+                        .map(QueueItemCodec::read)))
+        .toList();
   }
 }

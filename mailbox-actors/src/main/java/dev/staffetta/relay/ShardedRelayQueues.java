@@ -1,6 +1,7 @@
 package dev.staffetta.relay;
 
 import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.QueueAdmin;
@@ -13,6 +14,8 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.slf4j.event.Level;
 
 /** Implements {@link RelayQueues} over the {@link RelayQueue} entities, one per partition. */
 public final class ShardedRelayQueues implements RelayQueues {
@@ -119,17 +123,10 @@ public final class ShardedRelayQueues implements RelayQueues {
                     localQueues),
                 entityHosts.of(entity)));
     ShardedRelayQueues queues = new ShardedRelayQueues(sharding, store, contents, localQueues);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            WAKE_INTERVAL, WAKE_INTERVAL, queues::wake, system.executionContext());
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            REVIEW_INTERVAL,
-            REVIEW_INTERVAL,
-            meters.destinations()::review,
-            system.executionContext());
+    JobTimer timer = JobTimer.of(system);
+    new LeaderJob("wake-up of the relay queue", Level.INFO, store, queues::wake)
+        .start(timer, WAKE_INTERVAL);
+    timer.every(REVIEW_INTERVAL, meters.destinations()::review);
     QueueGauges.start(system, store, clock, metering.registry(), metering.destinations());
     return queues;
   }
@@ -142,16 +139,10 @@ public final class ShardedRelayQueues implements RelayQueues {
     return localQueues.drainAll();
   }
 
-  /**
-   * Starts the queues of the partitions that this node leads. An entity starts only on a message,
-   * and mail may be waiting in a queue that gets none.
-   */
-  private void wake() {
-    for (int partition = 0; partition < store.partitions(); partition++) {
-      if (store.leads(partition)) {
-        queue(partition).tell(new Wake());
-      }
-    }
+  /** An entity starts with its first message, and queued mail must not wait for a new one. */
+  private CompletionStage<Void> wake(int partition) {
+    queue(partition).tell(new Wake());
+    return Stages.done();
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.staffetta.store.api.StoreTraffic;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.identity.ClusterLineage;
 import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.jobs.LocalPartitions;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionLayout;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * which may lag; {@link #barrier} ensures that it does not. All stages complete on the store's
  * threads, so dependent actions must not block.
  */
-public final class Store implements AutoCloseable {
+public final class Store implements LocalPartitions, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
 
   private final Path directory;
@@ -177,6 +178,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** How many partitions there are, as far as this node knows. The number grows with each split. */
+  @Override
   public int partitions() {
     return table.layout().count();
   }
@@ -218,6 +220,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Whether this node leads a partition, as far as it knows. */
+  @Override
   public boolean leads(int partition) {
     return partition < partitions.size() && partitions.get(partition).leads();
   }
@@ -298,6 +301,7 @@ public final class Store implements AutoCloseable {
    *     not applied because a requirement does not hold, with {@link Refusal.Code#UNAVAILABLE} when
    *     it may or may not have been applied
    */
+  @Override
   public CompletionStage<Void> write(int partition, WriteBatch batch) {
     if (monitor.diskState() != DiskState.ROOMY && !batch.freesSpace()) {
       return CompletableFuture.failedFuture(
@@ -368,6 +372,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Runs {@code reading} where it may block. */
+  @Override
   public <T> CompletionStage<T> read(int partition, Function<ReplicaReader, T> reading) {
     try {
       return CompletableFuture.supplyAsync(() -> reading.apply(partitions.get(partition)), readers);

@@ -1,33 +1,30 @@
 package dev.staffetta.undelete;
 
-import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DueTask;
-import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs the {@link DueTask}s of the partitions that this node leads. A task stays in the store until
- * it has succeeded, so after a crash the next leader runs it. While none is due, a check costs one
- * local seek per partition.
+ * it has succeeded.
  */
 final class DueTaskRunner {
   private static final Logger log = LoggerFactory.getLogger(DueTaskRunner.class);
@@ -40,9 +37,6 @@ final class DueTaskRunner {
   private final Handler handler;
   private final ActorSystem<?> system;
   private final Duration interval;
-
-  /** The partitions whose last run has not ended. */
-  private final Set<Integer> running = ConcurrentHashMap.newKeySet();
 
   /** Runs tasks that have the same name and kind. */
   @FunctionalInterface
@@ -65,51 +59,29 @@ final class DueTaskRunner {
 
   /** Runs until the system ends. */
   void start() {
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(interval, interval, this::runAll, system.executionContext());
+    DueQueue due = new DueQueue(store, DueIndex.UNDELETE_TASK, policy::now, TASKS_PER_READ);
+    new LeaderJob(
+            "expiry",
+            Level.DEBUG,
+            store,
+            partition ->
+                policy.isUpgraded()
+                    ? due.drain(partition, entries -> run(partition, entries))
+                    : Stages.done())
+        .start(JobTimer.of(system), interval);
   }
 
-  private void runAll() {
-    for (int partition = 0; partition < store.partitions(); partition++) {
-      if (store.leads(partition) && policy.isUpgraded() && running.add(partition)) {
-        run(partition);
-      }
-    }
-  }
-
-  private void run(int partition) {
-    Stages.repeat(DueTask.dueBefore(policy.now()), rest -> runPage(partition, rest))
-        .whenComplete(
-            (done, failure) -> {
-              running.remove(partition);
-              if (failure != null) {
-                log.debug("Partition {}: expiry postponed: {}", partition, failure.toString());
-              }
-            });
-  }
-
-  /** Goes on behind tasks that failed, so that none of them holds up the others. */
-  private CompletionStage<Optional<KeyRange>> runPage(int partition, KeyRange range) {
-    return store
-        .read(partition, reader -> firstKeys(reader, range))
-        .thenCompose(
-            keys -> {
-              if (keys.isEmpty() || !store.leads(partition)) {
-                return CompletableFuture.completedStage(Optional.empty());
-              }
-              Collection<List<DueTask>> groups =
-                  keys.stream()
-                      .flatMap(key -> DueTask.parse(key).stream())
-                      .collect(Collectors.groupingBy(task -> Map.entry(task.name(), task.kind())))
-                      .values();
-              return Source.from(List.copyOf(groups))
-                  .mapAsyncUnordered(CONCURRENT_NAMES, this::attempt)
-                  .mapConcat(succeeded -> succeeded)
-                  .runWith(Sink.seq(), system)
-                  .thenCompose(succeeded -> delete(partition, succeeded))
-                  .thenApply(done -> Optional.of(range.after(keys.get(keys.size() - 1))));
-            });
+  private CompletionStage<Void> run(int partition, List<KeyValueScan.Pair> entries) {
+    Collection<List<DueTask>> groups =
+        entries.stream()
+            .flatMap(entry -> DueTask.parse(entry.key()).stream())
+            .collect(Collectors.groupingBy(task -> Map.entry(task.name(), task.kind())))
+            .values();
+    return Source.from(List.copyOf(groups))
+        .mapAsyncUnordered(CONCURRENT_NAMES, this::attempt)
+        .mapConcat(succeeded -> succeeded)
+        .runWith(Sink.seq(), system)
+        .thenCompose(succeeded -> delete(partition, succeeded));
   }
 
   private CompletionStage<List<DueTask>> attempt(List<DueTask> tasks) {
@@ -132,11 +104,5 @@ final class DueTaskRunner {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     tasks.forEach(task -> batch.delete(task.key()));
     return tasks.isEmpty() ? Stages.done() : store.write(partition, batch.build());
-  }
-
-  private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {
-    try (KeyValueScan scan = reader.scan(range)) {
-      return Streams.stream(scan).limit(TASKS_PER_READ).map(KeyValueScan.Pair::key).toList();
-    }
   }
 }

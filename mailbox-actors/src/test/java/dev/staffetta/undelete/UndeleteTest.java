@@ -32,6 +32,7 @@ import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.UndeleteKeys;
 import dev.staffetta.store.deleted.proto.UndeleteProto.PendingRestore;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -602,7 +603,7 @@ class UndeleteTest {
       eventually(
           () -> {
             assertThat(Instant.now()).isAfter(appended);
-            KeyRange due = DueTask.dueBefore(appended);
+            KeyRange due = DueIndex.UNDELETE_TASK.before(appended);
             assertThat(await(new RecordStore(fixture.running.store()).scan(alice.key(), due)))
                 .isEmpty();
           });

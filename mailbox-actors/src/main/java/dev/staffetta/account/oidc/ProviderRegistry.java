@@ -195,16 +195,7 @@ public final class ProviderRegistry {
       return upgrade.orRefuse(
           Feature.OPENID_PROVIDERS, () -> store.scanAtLeader(PARTITION, INDEX, MAX_ENTRIES));
     }
-    return store.read(
-        PARTITION,
-        reader -> {
-          try (KeyValueScan scan = reader.scan(INDEX)) {
-            return com.google.common.collect.Streams.stream(scan)
-                .limit(MAX_ENTRIES)
-                .map(pair -> new KeyValueScan.Pair(pair.key(), pair.value()))
-                .toList();
-          }
-        });
+    return store.read(PARTITION, reader -> reader.first(INDEX, MAX_ENTRIES));
   }
 
   /** The providers of the first entries that have one. */

@@ -2,6 +2,7 @@ package dev.staffetta.domain.listing;
 
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DirectoryKeys;
 import dev.staffetta.domain.entity.DirectoryKeys.Entry;
 import dev.staffetta.domain.entity.DirectoryKeys.Kind;
@@ -15,6 +16,8 @@ import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -33,11 +36,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Makes the {@link DirectoryKeys} match the domains that the previous release stored or changed.
@@ -46,7 +47,6 @@ import org.slf4j.LoggerFactory;
  * is stored, so the next leader resumes. Thread-safe.
  */
 public final class DirectoryKeysMigration {
-  private static final Logger log = LoggerFactory.getLogger(DirectoryKeysMigration.class);
 
   /** In each partition: the last domain that was compared, or {@link #COMPLETE}. */
   private static final byte[] PROGRESS = KeyFamily.DIRECTORY_PROGRESS.key().build();
@@ -60,7 +60,6 @@ public final class DirectoryKeysMigration {
   private final Store store;
   private final RollingUpgradeGate upgrade;
   private final DomainStateReader states;
-  private final Set<Integer> running = ConcurrentHashMap.newKeySet();
   private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
 
   public DirectoryKeysMigration(ActorSystem<?> system, Store store) {
@@ -72,11 +71,17 @@ public final class DirectoryKeysMigration {
 
   /** Migrates, in the background, the partitions that this node leads now or later. */
   public void start() {
-    var unused =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                Duration.ZERO, INTERVAL, this::resume, system.executionContext());
+    LeaderJob job =
+        new LeaderJob(
+            "indexing the domains",
+            Level.INFO,
+            store,
+            partition ->
+                complete.contains(partition) || !upgrade.isOpenAndUp(Feature.DOMAIN_INDEX)
+                    ? Stages.done()
+                    : migrate(partition));
+    job.runInParallel();
+    job.start(JobTimer.of(system), INTERVAL);
   }
 
   /**
@@ -112,29 +117,6 @@ public final class DirectoryKeysMigration {
             });
   }
 
-  private void resume() {
-    if (complete.size() == store.partitions() || !upgrade.isOpenAndUp(Feature.DOMAIN_INDEX)) {
-      return;
-    }
-    IntStream.range(0, store.partitions())
-        .filter(
-            partition ->
-                !complete.contains(partition) && store.leads(partition) && running.add(partition))
-        .forEach(
-            partition ->
-                migrate(partition)
-                    .whenComplete(
-                        (done, failure) -> {
-                          running.remove(partition);
-                          if (failure != null) {
-                            log.info(
-                                "Indexing the domains of partition {} was interrupted and will resume: {}",
-                                partition,
-                                failure.toString());
-                          }
-                        }));
-  }
-
   private CompletionStage<Void> migrate(int partition) {
     return store
         .barrier(partition)
@@ -145,10 +127,7 @@ public final class DirectoryKeysMigration {
                 complete.add(partition);
                 return CompletableFuture.completedStage(null);
               }
-              return CompletableFuture.allOf(
-                      step.get().corrections().stream()
-                          .map(batch -> store.write(partition, batch).toCompletableFuture())
-                          .toArray(CompletableFuture<?>[]::new))
+              return Stages.map(step.get().corrections(), batch -> store.write(partition, batch))
                   .thenCompose(written -> store.write(partition, step.get().progress()))
                   .thenCompose(written -> migrate(partition));
             });

@@ -1,31 +1,25 @@
 package dev.staffetta.domain.rotation;
 
-import com.google.common.primitives.Longs;
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.jobs.DueQueue;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.keys.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Advances the key rotations that are due, in the partitions that this node leads.
@@ -37,18 +31,18 @@ import org.slf4j.LoggerFactory;
 public final class RotationSchedule {
   private static final Logger log = LoggerFactory.getLogger(RotationSchedule.class);
 
-  private static final int DOMAIN_OFFSET = 1 + Long.BYTES;
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
   private static final int MAX_PER_PARTITION = 50;
 
-  private final Store store;
+  private final DueQueue due;
+  private final LeaderJob job;
   private final DkimKeyRotator rotator;
   private final Clock clock;
-  private final AtomicBoolean isRunning = new AtomicBoolean();
 
   public RotationSchedule(Store store, DkimKeyRotator rotator, Clock clock) {
-    this.store = store;
+    this.due = new DueQueue(store, DueIndex.DKIM_ROTATION, clock, MAX_PER_PARTITION);
+    this.job = new LeaderJob("DKIM key rotation", Level.DEBUG, store, this::advanceDue);
     this.rotator = rotator;
     this.clock = clock;
   }
@@ -58,83 +52,33 @@ public final class RotationSchedule {
     return settings.get(DomainSettings.DKIM_ROTATION).isEmpty()
             && settings.get(DomainSettings.DKIM_STATE).isEmpty()
         ? List.of()
-        : List.of(KeyChangingEvent.KeyChange.put(key(Instant.EPOCH, domain), unique()));
+        : List.of(
+            KeyChangingEvent.KeyChange.put(
+                DueIndex.DKIM_ROTATION.key(Instant.EPOCH).text(domain).build(),
+                DueIndex.uniqueValue()));
   }
 
   /** Runs until the actor system ends. */
   public void start(ActorSystem<?> system) {
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            INTERVAL,
-            INTERVAL,
-            () -> {
-              if (!isRunning.getAndSet(true)) {
-                runDue().whenComplete((done, failure) -> isRunning.set(false));
-              }
-            },
-            system.executionContext());
+    JobTimer.of(system).every(INTERVAL, this::runDue);
   }
 
   /** One domain at a time, since a step may generate a key. */
-  CompletionStage<Void> runDue() {
-    CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (int partition : IntStream.range(0, store.partitions()).filter(store::leads).toArray()) {
-      all =
-          all.thenCompose(before -> store.read(partition, this::due))
-              .thenCompose(due -> run(partition, due))
-              .exceptionally(
-                  failure -> {
-                    log.debug("Partition {}: DKIM key rotations postponed", partition, failure);
-                    return null;
-                  });
-    }
-    return all;
+  CompletionStage<?> runDue() {
+    return job.runSequentially();
   }
 
-  private List<KeyValueScan.Pair> due(ReplicaReader replica) {
-    List<KeyValueScan.Pair> due = new ArrayList<>();
-    try (KeyValueScan scan =
-        replica.scan(
-            new KeyRange(
-                KeyFamily.DKIM_ROTATION.range().from(), key(clock.instant().plusSeconds(1), "")))) {
-      while (scan.hasNext() && due.size() < MAX_PER_PARTITION) {
-        due.add(scan.next());
-      }
-    }
-    return due;
+  private CompletionStage<Void> advanceDue(int partition) {
+    return due.poll(partition)
+        .thenCompose(entries -> Stages.each(entries, entry -> advance(partition, entry)));
   }
 
-  private CompletionStage<Void> run(int partition, List<KeyValueScan.Pair> due) {
-    CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (KeyValueScan.Pair entry : due) {
-      all = all.thenCompose(before -> run(partition, entry));
-    }
-    return all;
-  }
-
-  private CompletionStage<Void> run(int partition, KeyValueScan.Pair entry) {
-    String domain =
-        new String(
-            entry.key(),
-            DOMAIN_OFFSET,
-            entry.key().length - DOMAIN_OFFSET - 1,
-            StandardCharsets.UTF_8);
+  private CompletionStage<?> advance(int partition, KeyValueScan.Pair entry) {
+    String domain = due.index().texts(entry.key()).get(0);
     return rotator
         .advance(domain)
         .exceptionally(failure -> afterFailure(domain, Refusal.of(failure)))
-        .thenCompose(
-            next -> {
-              // The requirement keeps an entry that a change of settings has written meanwhile.
-              WriteBatch.Builder batch =
-                  WriteBatch.builder().markFreesSpace().requireEquals(entry.key(), entry.value());
-              Optional<byte[]> nextKey = next.map(time -> key(time, domain));
-              if (nextKey.filter(key -> Arrays.equals(key, entry.key())).isEmpty()) {
-                batch.delete(entry.key());
-              }
-              nextKey.ifPresent(key -> batch.put(key, unique()));
-              return store.write(partition, batch.build()).exceptionally(stillDue -> null);
-            });
+        .thenCompose(next -> due.complete(partition, entry, next).exceptionally(stillDue -> false));
   }
 
   private Optional<Instant> afterFailure(String domain, Refusal refusal) {
@@ -144,13 +88,5 @@ public final class RotationSchedule {
     }
     log.warn("{}: the DKIM key rotation is postponed: {}", domain, refusal.getMessage());
     return Optional.of(clock.instant().plus(RETRY_DELAY));
-  }
-
-  private static byte[] key(Instant due, String domain) {
-    return KeyFamily.DKIM_ROTATION.key().int64(due.getEpochSecond()).text(domain).build();
-  }
-
-  private static byte[] unique() {
-    return Longs.toByteArray(ThreadLocalRandom.current().nextLong());
   }
 }

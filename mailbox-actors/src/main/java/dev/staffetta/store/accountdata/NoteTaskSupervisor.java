@@ -1,7 +1,10 @@
 package dev.staffetta.store.accountdata;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -9,11 +12,12 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs a task for each account that has a note of a given name, on the node that leads its
@@ -21,17 +25,16 @@ import org.slf4j.LoggerFactory;
  * is gone.
  */
 final class NoteTaskSupervisor {
-  private static final Logger log = LoggerFactory.getLogger(NoteTaskSupervisor.class);
 
-  /** So late at most something begins, also after a node has died. */
+  /** The longest delay before a task starts, also after a failover. */
   private static final Duration INTERVAL = Duration.ofSeconds(3);
 
   private record TaskKey(String name, AccountId account) {}
 
   private final Store store;
-  private final Map<String, Function<AccountId, Runnable>> beginnings = new ConcurrentHashMap<>();
+  private final Map<String, Function<AccountId, Runnable>> starters = new ConcurrentHashMap<>();
 
-  /** What runs here, with its end. */
+  /** The tasks that run on this node, each with the action that stops it. */
   private final Map<TaskKey, Runnable> running = new ConcurrentHashMap<>();
 
   NoteTaskSupervisor(Store store) {
@@ -39,35 +42,23 @@ final class NoteTaskSupervisor {
   }
 
   void start(ActorSystem<?> system) {
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, this::look, system.executionContext());
+    LeaderJob job = new LeaderJob("scan for account tasks", Level.DEBUG, store, this::scan);
+    JobTimer timer = JobTimer.of(system);
+    timer.every(INTERVAL, () -> stop(task -> !store.leads(partitionOf(task))));
+    job.start(timer, INTERVAL);
   }
 
   void whileThere(String name, Function<AccountId, Runnable> begin) {
-    beginnings.put(name, begin);
+    starters.put(name, begin);
   }
 
-  private void look() {
-    for (String name : beginnings.keySet()) {
-      for (int partition = 0; partition < store.partitions(); partition++) {
-        int here = partition;
-        if (store.leads(here)) {
-          store
-              .read(here, reader -> accounts(reader, name))
-              .whenComplete(
-                  (accounts, failure) -> {
-                    if (failure == null) {
-                      compare(here, name, accounts);
-                    } else {
-                      log.debug("Cannot scan partition {} for pending tasks now", here, failure);
-                    }
-                  });
-        } else {
-          compare(here, name, Set.of());
-        }
-      }
-    }
+  private CompletionStage<?> scan(int partition) {
+    return Stages.map(
+        starters.keySet(),
+        name ->
+            store
+                .read(partition, reader -> accounts(reader, name))
+                .thenAccept(accounts -> reconcile(partition, name, accounts)));
   }
 
   private static Set<AccountId> accounts(ReplicaReader reader, String name) {
@@ -79,20 +70,23 @@ final class NoteTaskSupervisor {
     return accounts;
   }
 
-  private synchronized void compare(int partition, String name, Set<AccountId> there) {
-    running
-        .keySet()
-        .forEach(
-            one -> {
-              if (one.name().equals(name)
-                  && store.partitionOf(one.account().key()) == partition
-                  && !there.contains(one.account())) {
-                running.remove(one).run();
-              }
-            });
-    for (AccountId account : there) {
+  private synchronized void reconcile(int partition, String name, Set<AccountId> accounts) {
+    stop(
+        task ->
+            task.name().equals(name)
+                && partitionOf(task) == partition
+                && !accounts.contains(task.account()));
+    for (AccountId account : accounts) {
       running.computeIfAbsent(
-          new TaskKey(name, account), begun -> beginnings.get(name).apply(account));
+          new TaskKey(name, account), task -> starters.get(name).apply(account));
     }
+  }
+
+  private synchronized void stop(Predicate<TaskKey> isObsolete) {
+    running.keySet().stream().filter(isObsolete).forEach(task -> running.remove(task).run());
+  }
+
+  private int partitionOf(TaskKey task) {
+    return store.partitionOf(task.account().key());
   }
 }

@@ -1,5 +1,10 @@
 package dev.staffetta.store.content;
 
+import org.slf4j.event.Level;
+import dev.staffetta.store.jobs.JobThread;
+import dev.staffetta.store.jobs.LeaderJob;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.async.Stages;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.ContentId;
@@ -41,54 +46,33 @@ public final class ContentSweeper implements AutoCloseable {
   /** Contents under way at once: what waits in the partition's queue stays small. */
   private static final int MAX_CONCURRENT_SWEEPS = 64;
 
-  private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
   /** The clean-up after a split works for this long at a time, and then pauses for as long. */
   private static final Duration CLEANUP_TURN = Duration.ofMillis(500);
 
   private final Store store;
   private final Clock clock;
-  private final ScheduledExecutorService thread;
+  private final JobThread thread = new JobThread("content-sweeper");
 
   private ContentSweeper(Store store, Clock clock) {
     this.store = store;
     this.clock = clock;
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread sweeper = new Thread(task, "content-sweeper");
-              sweeper.setDaemon(true);
-              return sweeper;
-            });
+    
   }
 
   /** Starts to sweep at the interval of the settings. */
   public static ContentSweeper start(Store store, StoreSettings.Contents settings, Clock clock) {
     ContentSweeper sweeper = new ContentSweeper(store, clock);
-    long millis = settings.sweepInterval().toMillis();
-    var unused =
-        sweeper.thread.scheduleWithFixedDelay(
-            sweeper::sweepAll, millis, millis, TimeUnit.MILLISECONDS);
-    unused =
-        sweeper.thread.scheduleWithFixedDelay(
-            sweeper::cleanUpSplits,
-            CLEANUP_TURN.toMillis(),
-            CLEANUP_TURN.toMillis(),
-            TimeUnit.MILLISECONDS);
-    return sweeper;
+    LeaderJob job = new LeaderJob("content sweep", Level.WARN, store, sweeper::sweepDue);
+sweeper.thread.every(settings.sweepInterval(), job::runSequentially);
+sweeper.thread.every(CLEANUP_TURN, sweeper::cleanUpSplits);
+return sweeper;
   }
 
   /** Stops behind what is under way. To be called before the store is closed. */
   @Override
   public void close() {
-    thread.shutdownNow();
-    try {
-      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("The content sweep did not stop");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    thread.close();
   }
 
   private void cleanUpSplits() {
@@ -96,8 +80,8 @@ public final class ContentSweeper implements AutoCloseable {
     boolean hasMore = store.layout().isSplit();
     while (hasMore && System.nanoTime() - end < 0) {
       hasMore = false;
-      for (int partition = 0; partition < store.partitions(); partition++) {
-        hasMore |= store.leads(partition) && cleanUpSome(partition);
+      for (int partition : store.ledPartitions()) {
+hasMore |= cleanUpSome(partition);
       }
     }
   }
@@ -110,7 +94,7 @@ public final class ContentSweeper implements AutoCloseable {
       if (step.isPresent()) {
         step.get().toCompletableFuture().join();
         // Only its own marks: before them lie the tombstones of all earlier steps.
-        sweep(partition, StoreKeys.sweepsDueAt(due));
+        sweep(partition, DueIndex.CONTENT_SWEEP.key(due).range());
       }
       return step.isPresent();
     } catch (RuntimeException e) {
@@ -120,36 +104,22 @@ public final class ContentSweeper implements AutoCloseable {
     }
   }
 
-  private void sweepAll() {
-    for (int partition = 0; partition < store.partitions(); partition++) {
-      if (store.leads(partition)) {
-        try {
-          sweep(partition, StoreKeys.sweepsDueBefore(clock.instant()));
-        } catch (RuntimeException e) {
-          if (store.leads(partition)) {
-            log.warn(
-                "Contents of partition {} could not be swept, trying again later", partition, e);
-          } else {
-            log.info("Another node leads partition {} now and goes on sweeping it", partition);
-          }
-        }
-      }
-    }
+  /** Blocks until it is done, which keeps the whole round on the sweeper's thread. */
+  private CompletionStage<Void> sweepDue(int partition) {
+    sweep(partition, DueIndex.CONTENT_SWEEP.before(clock.instant()));
+    return Stages.done();
   }
+
 
   /** Sweeps the contents of a range of marks, as long as this node leads. */
   private void sweep(int partition, KeyRange range) {
     ReplicaReader reader = store.reader(partition);
     KeyRange due = range;
-    List<byte[]> marks = firstKeys(reader, due);
+    List<byte[]> marks = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
     while (!marks.isEmpty() && store.leads(partition)) {
-      List<CompletableFuture<Void>> swept = new ArrayList<>();
-      for (byte[] mark : marks) {
-        swept.add(sweep(partition, reader, mark).toCompletableFuture());
-      }
-      CompletableFuture.allOf(swept.toArray(CompletableFuture<?>[]::new)).join();
+      Stages.map(marks, mark -> sweep(partition, reader, mark)).toCompletableFuture().join();
       due = due.after(marks.get(marks.size() - 1));
-      marks = firstKeys(reader, due);
+      marks = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
     }
   }
 
@@ -166,7 +136,7 @@ public final class ContentSweeper implements AutoCloseable {
     if (newestDue.isPresent()) {
       batch.requireEquals(newest, due);
     }
-    keys(reader, StoreKeys.holders(content)).forEach(batch::delete);
+    reader.firstKeys(StoreKeys.holders(content), Integer.MAX_VALUE).forEach(batch::delete);
     if (reader.firstKey(StoreKeys.references(content)).isEmpty()) {
       batch.requireNoneBeginningWith(StoreKeys.references(content));
       batch.delete(StoreKeys.content(content)).delete(StoreKeys.header(content));
@@ -196,24 +166,6 @@ public final class ContentSweeper implements AutoCloseable {
       }
     }
     // An upload that did not come to its end: nothing says how many there are.
-    return keys(reader, StoreKeys.chunks(content));
-  }
-
-  private static List<byte[]> keys(ReplicaReader reader, KeyRange range) {
-    List<byte[]> keys = new ArrayList<>();
-    try (KeyValueScan scan = reader.scan(range)) {
-      scan.forEachRemaining(pair -> keys.add(pair.key()));
-    }
-    return keys;
-  }
-
-  private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {
-    List<byte[]> keys = new ArrayList<>();
-    try (KeyValueScan scan = reader.scan(range)) {
-      while (keys.size() < MAX_CONCURRENT_SWEEPS && scan.hasNext()) {
-        keys.add(scan.next().key());
-      }
-    }
-    return keys;
+    return reader.firstKeys(StoreKeys.chunks(content), Integer.MAX_VALUE);
   }
 }

@@ -1,13 +1,11 @@
 package dev.staffetta.store.deleted;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.store.keys.KeyFamily;
-import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.WriteBatch;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,21 +55,17 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
     }
   }
 
-  /** The keys of all tasks that are due. */
-  public static KeyRange dueBefore(Instant now) {
-    return KeyFamily.UNDELETE_TASK.key().millis(now).rangeBefore();
-  }
-
   /** The task of a key; empty if a later release wrote it. */
   public static Optional<DueTask> parse(byte[] key) {
-    int begin = 1 + Long.BYTES;
-    String text = new String(key, begin, key.length - begin, StandardCharsets.UTF_8);
-    int end = text.indexOf('\0');
-    Instant due = Instant.ofEpochMilli(ByteBuffer.wrap(key).getLong(1));
+    List<String> texts = DueIndex.UNDELETE_TASK.texts(key);
+    String task = texts.get(1);
     return Arrays.stream(Kind.values())
-        .filter(kind -> kind.code == text.charAt(end + 1))
+        .filter(kind -> kind.code == task.charAt(0))
         .findFirst()
-        .map(kind -> new DueTask(due, text.substring(0, end), kind, text.substring(end + 2)));
+        .map(
+            kind ->
+                new DueTask(
+                    DueIndex.UNDELETE_TASK.time(key), texts.get(0), kind, task.substring(1)));
   }
 
   public AccountId account() {
@@ -79,7 +73,7 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
   }
 
   public byte[] key() {
-    return KeyFamily.UNDELETE_TASK.key().millis(due).text(name).utf8(kind.code + argument).build();
+    return DueIndex.UNDELETE_TASK.key(due).text(name).utf8(kind.code + argument).build();
   }
 
   /** Schedules it in a batch of the partition of its name. */

@@ -1,6 +1,9 @@
 package dev.staffetta.store.keys;
 
+import com.google.common.collect.Streams;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads this node's replica of a partition. Every call may block on the disk. */
 public interface ReplicaReader {
@@ -17,6 +20,21 @@ public interface ReplicaReader {
   default Optional<byte[]> firstKey(byte[] prefix) {
     try (KeyValueScan scan = scan(KeyRange.beginningWith(prefix))) {
       return scan.hasNext() ? Optional.of(scan.next().key()) : Optional.empty();
+    }
+  }
+
+  /** The first pairs of a range, with their values read. */
+  default List<KeyValueScan.Pair> first(KeyRange range, int limit) {
+    return take(range, limit, pair -> new KeyValueScan.Pair(pair.key(), pair.value()));
+  }
+
+  default List<byte[]> firstKeys(KeyRange range, int limit) {
+    return take(range, limit, KeyValueScan.Pair::key);
+  }
+
+  private <T> List<T> take(KeyRange range, int limit, Function<KeyValueScan.Pair, T> convert) {
+    try (KeyValueScan scan = scan(range)) {
+      return Streams.stream(scan).limit(limit).map(convert).toList();
     }
   }
 }

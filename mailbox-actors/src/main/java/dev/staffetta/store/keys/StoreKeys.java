@@ -4,7 +4,6 @@ import static dev.staffetta.store.keys.KeyBuilder.CONTENT_ID_BYTES;
 
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
@@ -158,21 +157,12 @@ public final class StoreKeys {
   }
 
   public static byte[] sweep(Instant due, ContentId content) {
-    return KeyFamily.SWEEP.key().millis(due).id(content).build();
+    return DueIndex.CONTENT_SWEEP.key(due).id(content).build();
   }
 
   /** Holds the content's latest sweep time; sweep keys of earlier times are obsolete. */
   public static byte[] newestSweep(ContentId content) {
     return KeyFamily.NEWEST_SWEEP.key().id(content).build();
-  }
-
-  public static KeyRange sweepsDueBefore(Instant now) {
-    return KeyFamily.SWEEP.key().millis(now).rangeBefore();
-  }
-
-  /** All sweep keys of one millisecond. */
-  public static KeyRange sweepsDueAt(Instant due) {
-    return new KeyRange(sweepsDueBefore(due).to(), sweepsDueBefore(due.plusMillis(1)).to());
   }
 
   public static byte[] weakPassword(String persistenceId) {
@@ -228,17 +218,7 @@ public final class StoreKeys {
 
   /** The value is random, so that a later request for the same time can be told from this one. */
   public static byte[] dueNote(Instant due, String account, String name) {
-    return KeyFamily.ACCOUNT_DATA_DUE.key().millis(due).text(account).text(name).build();
-  }
-
-  public static KeyRange notesDueBefore(Instant now) {
-    return KeyFamily.ACCOUNT_DATA_DUE.key().millis(now).rangeBefore();
-  }
-
-  /** The account and the name in the key of a due note. */
-  public static String[] dueNote(byte[] key) {
-    int begin = 1 + Long.BYTES;
-    return new String(key, begin, key.length - begin - 1, StandardCharsets.UTF_8).split("\0", -1);
+    return DueIndex.ACCOUNT_DATA.key(due).text(account).text(name).build();
   }
 
   public static byte[] accountWithNote(String name, String account) {

@@ -14,6 +14,7 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -517,7 +518,7 @@ class StoredContentStoreTest {
 
   private static int marksDueBefore(Instant time) {
     int count = 0;
-    try (var scan = store.reader(partition).scan(StoreKeys.sweepsDueBefore(time))) {
+    try (var scan = store.reader(partition).scan(DueIndex.CONTENT_SWEEP.before(time))) {
       for (; scan.hasNext(); scan.next()) {
         count++;
       }

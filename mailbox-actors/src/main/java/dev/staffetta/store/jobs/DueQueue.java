@@ -1,0 +1,73 @@
+package dev.staffetta.store.jobs;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
+import dev.staffetta.store.keys.WriteBatch;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Gives a partition's leader the entries of an index that are due, earliest first. An entry stays
+ * until its job removes it, so after a crash the next leader finds it. While none is due, a poll
+ * costs one local seek.
+ *
+ * @param clock the store's {@code earliest()} clock, so that a clock jump starts nothing early
+ */
+public record DueQueue(LocalPartitions store, DueIndex index, InstantSource clock, int batchSize) {
+  /** The first batch. */
+  public CompletionStage<List<Pair>> poll(int partition) {
+    return read(partition, index.before(clock.instant()));
+  }
+
+  /**
+   * Handles each batch of what is due now, as long as this node leads. It continues after entries
+   * that the handler leaves in place, so that they hold up no others.
+   */
+  public CompletionStage<Void> drain(
+      int partition, Function<List<Pair>, CompletionStage<?>> handler) {
+    return Stages.repeat(
+        index.before(clock.instant()),
+        rest ->
+            read(partition, rest)
+                .thenCompose(
+                    batch ->
+                        batch.isEmpty() || !store.leads(partition)
+                            ? CompletableFuture.completedStage(Optional.empty())
+                            : handler
+                                .apply(batch)
+                                .thenApply(
+                                    done ->
+                                        Optional.of(
+                                            rest.after(batch.get(batch.size() - 1).key())))));
+  }
+
+  /**
+   * Removes an entry with a {@link DueIndex#uniqueValue}, or moves it to its next time.
+   *
+   * @return false if it was written again since it was read; it then stays due
+   */
+  public CompletionStage<Boolean> complete(int partition, Pair entry, Optional<Instant> next) {
+    WriteBatch.Builder batch =
+        WriteBatch.builder().markFreesSpace().requireEquals(entry.key(), entry.value());
+    Optional<byte[]> nextKey =
+        next.map(time -> index.key(time).bytes(index.subject(entry.key())).build());
+    if (nextKey.filter(key -> Arrays.equals(key, entry.key())).isEmpty()) {
+      batch.delete(entry.key());
+    }
+    nextKey.ifPresent(key -> batch.put(key, DueIndex.uniqueValue()));
+    return CompareAndSet.isApplied(store.write(partition, batch.build()));
+  }
+
+  private CompletionStage<List<Pair>> read(int partition, KeyRange range) {
+    return store.read(partition, reader -> reader.first(range, batchSize));
+  }
+}

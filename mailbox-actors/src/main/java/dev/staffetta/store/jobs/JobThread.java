@@ -1,0 +1,44 @@
+package dev.staffetta.store.jobs;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A timer with a thread of its own, for tasks that block. */
+public final class JobThread implements JobTimer, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(JobThread.class);
+  private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+  private final String name;
+  private final ScheduledExecutorService thread;
+
+  public JobThread(String name) {
+    this.name = name;
+    this.thread =
+        Executors.newSingleThreadScheduledExecutor(
+            new ThreadFactoryBuilder().setDaemon(true).setNameFormat(name).build());
+  }
+
+  @Override
+  public void every(Duration interval, Runnable task) {
+    long millis = interval.toMillis();
+    var unused = thread.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Interrupts the running task, and waits a few seconds for it to end. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    try {
+      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        log.warn("The thread {} did not stop within {} seconds", name, CLOSE_TIMEOUT_SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.staffetta.store.jobs;
+
+import dev.staffetta.async.Stages;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Work that each node does, round after round, on the partitions that it leads. Thread-safe.
+ *
+ * <p>Each round asks anew which partitions those are, so the job follows leader changes and splits.
+ * A node never works twice at once on a partition, but an old leader may overlap with the new one:
+ * the work must be safe to repeat. A failure is logged, costs only its partition, and the next
+ * round tries again.
+ */
+public final class LeaderJob {
+  private static final Logger log = LoggerFactory.getLogger(LeaderJob.class);
+
+  private final String name;
+  private final Level failureLevel;
+  private final LocalPartitions store;
+  private final IntFunction<CompletionStage<?>> work;
+  private final Set<Integer> running = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isInSequentialRound = new AtomicBoolean();
+
+  /**
+   * @param name for the log, such as "content sweep"
+   * @param failureLevel the log level of a failure, unless the leadership was lost meanwhile
+   * @param work is given a partition's number
+   */
+  public LeaderJob(
+      String name,
+      Level failureLevel,
+      LocalPartitions store,
+      IntFunction<CompletionStage<?>> work) {
+    this.name = name;
+    this.failureLevel = failureLevel;
+    this.store = store;
+    this.work = work;
+  }
+
+  /** Repeats {@link #runInParallel} until the timer ends. */
+  public void start(JobTimer timer, Duration interval) {
+    timer.every(interval, this::runInParallel);
+  }
+
+  /** One round on all partitions at once, except those that are still busy. Never fails. */
+  public CompletionStage<?> runInParallel() {
+    return Stages.map(store.ledPartitions(), this::run);
+  }
+
+  /** One round, a partition at a time; nothing if the last one has not ended. Never fails. */
+  public CompletionStage<?> runSequentially() {
+    return isInSequentialRound.getAndSet(true)
+        ? Stages.done()
+        : Stages.each(store.ledPartitions(), this::run)
+            .whenComplete((done, failure) -> isInSequentialRound.set(false));
+  }
+
+  private CompletionStage<Void> run(int partition) {
+    if (!store.leads(partition) || !running.add(partition)) {
+      return Stages.done();
+    }
+    return Stages.done()
+        .thenCompose(start -> work.apply(partition))
+        .handle(
+            (done, failure) -> {
+              running.remove(partition);
+              if (failure != null) {
+                report(partition, Stages.cause(failure));
+              }
+              return null;
+            });
+  }
+
+  private void report(int partition, Throwable failure) {
+    Level level = store.leads(partition) ? failureLevel : Level.DEBUG;
+    log.atLevel(level)
+        .setCause(failure)
+        .log(
+            "Partition {}: {} failed and will be retried: {}", partition, name, failure.toString());
+  }
+}

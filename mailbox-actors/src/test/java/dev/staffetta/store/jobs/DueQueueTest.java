@@ -1,0 +1,91 @@
+package dev.staffetta.store.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.async.Stages;
+import dev.staffetta.store.keys.DueIndex;
+import dev.staffetta.store.keys.KeyValueScan.Pair;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DueQueueTest {
+  private static final DueIndex INDEX = DueIndex.DKIM_ROTATION;
+
+  private Instant now = Instant.ofEpochSecond(35);
+  private final MemoryPartitions store = new MemoryPartitions();
+  private final DueQueue queue = new DueQueue(store, INDEX, () -> now, 2);
+  private final List<List<String>> handled = new ArrayList<>();
+
+  @BeforeEach
+  void scheduleFour() {
+    schedule("d", 10);
+    schedule("c", 20);
+    schedule("b", 30);
+    schedule("a", 40);
+  }
+
+  @Test
+  void aPollGivesOneBatchOfWhatTheClockSaysIsDue() {
+    assertThat(names(poll())).containsExactly("d", "c");
+    now = Instant.ofEpochSecond(15);
+    assertThat(names(poll())).containsExactly("d");
+  }
+
+  @Test
+  void drainingContinuesAfterEntriesThatStay() {
+    assertThat(queue.drain(0, batch -> Stages.done().thenRun(() -> handled.add(names(batch)))))
+        .isCompleted();
+    assertThat(handled).containsExactly(List.of("d", "c"), List.of("b"));
+  }
+
+  @Test
+  void drainingEndsWithTheLeadership() {
+    queue.drain(
+        0,
+        batch -> {
+          handled.add(names(batch));
+          store.led.clear();
+          return Stages.done();
+        });
+    assertThat(handled).containsExactly(List.of("d", "c"));
+  }
+
+  @Test
+  void aCompletedEntryIsRemoved() {
+    assertThat(queue.complete(0, poll().get(0), Optional.empty())).isCompletedWithValue(true);
+    assertThat(names(poll())).containsExactly("c", "b");
+    assertThat(store.pairs).hasSize(3);
+  }
+
+  @Test
+  void aMovedEntryIsDueAgainAtItsNextTime() {
+    queue.complete(0, poll().get(0), Optional.of(Instant.ofEpochSecond(25)));
+    assertThat(names(poll())).containsExactly("c", "d");
+    assertThat(store.pairs).hasSize(4);
+  }
+
+  @Test
+  void anEntryThatWasWrittenAgainStaysDue() {
+    Pair read = poll().get(0);
+    schedule("d", 10);
+    assertThat(queue.complete(0, read, Optional.empty())).isCompletedWithValue(false);
+    assertThat(names(poll())).containsExactly("d", "c");
+  }
+
+  private void schedule(String name, int second) {
+    store.pairs.put(
+        INDEX.key(Instant.ofEpochSecond(second)).text(name).build(), DueIndex.uniqueValue());
+  }
+
+  private List<Pair> poll() {
+    return queue.poll(0).toCompletableFuture().join();
+  }
+
+  private static List<String> names(List<Pair> entries) {
+    return entries.stream().map(entry -> INDEX.texts(entry.key()).get(0)).toList();
+  }
+}
