@@ -1,7 +1,6 @@
 package dev.staffetta.account;
 
 import com.google.common.collect.Iterators;
-import dev.staffetta.store.jobs.JobThread;
 import dev.staffetta.account.AccountCommand.ChangePassword;
 import dev.staffetta.account.AccountCommand.GetPasswordHash;
 import dev.staffetta.account.password.PasswordHash;
@@ -11,6 +10,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.JobThread;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -18,14 +18,11 @@ import dev.staffetta.store.keys.StoreKeys;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
@@ -49,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class WeakHashUpgrader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WeakHashUpgrader.class);
 
-  /** More new ones than these between two looks: an import is under way. */
+  /** If more weak hashes than this appear between two runs, an import is in progress. */
   private static final int IMPORT_THRESHOLD = 100;
 
   /** Accounts read at once. */
@@ -64,10 +61,10 @@ public final class WeakHashUpgrader implements AutoCloseable {
   private final Duration interval;
   private final JobThread thread = new JobThread("password-rehashing");
   private final CountDownLatch closing = new CountDownLatch(1);
-  private final BackgroundWorkThrottle pace;
+  private final BackgroundWorkThrottle throttle;
 
-  /** As far as known; written by the thread only. */
-  private volatile long left;
+  /** The weak hashes at the last count; written only by the thread. */
+  private volatile long remaining;
 
   private WeakHashUpgrader(
       Store store, EntitySharding shards, PasswordVerifier passwords, Duration interval) {
@@ -75,52 +72,46 @@ public final class WeakHashUpgrader implements AutoCloseable {
     this.shards = shards;
     this.passwords = passwords;
     this.interval = interval;
-    this.pace = BackgroundWorkThrottle.ofThisMachine(this::pause, interval);
-    
+    this.throttle = BackgroundWorkThrottle.ofThisMachine(this::pause, interval);
   }
 
-  /**
-   * Starts to look for them.
-   *
-   * @param interval between two looks
-   * @param meters are told how many are left
-   */
+  /** Starts the job, with a pause of {@code interval} between its runs. */
   public static WeakHashUpgrader start(
       Store store,
       EntitySharding shards,
       PasswordVerifier passwords,
       Duration interval,
       MeterRegistry meters) {
-    WeakHashUpgrader stronger = new WeakHashUpgrader(store, shards, passwords, interval);
-    Gauge.builder("staffetta.passwords.weak.hashes", stronger, all -> all.left)
+    WeakHashUpgrader upgrader = new WeakHashUpgrader(store, shards, passwords, interval);
+    Gauge.builder("staffetta.passwords.weak.hashes", upgrader, all -> all.remaining)
         .description("Imported password hashes not yet wrapped in Argon2id")
         .register(meters);
-    Gauge.builder("staffetta.passwords.quick", stronger, all -> all.left)
+    Gauge.builder("staffetta.passwords.quick", upgrader, all -> all.remaining)
         .description("Deprecated: use staffetta_passwords_weak_hashes")
         .register(meters);
-    stronger.thread.every(interval, stronger::look);
-    return stronger;
+    upgrader.thread.every(interval, upgrader::run);
+    return upgrader;
   }
 
-  /** Stops; what is under way is done again. To be called before the store is closed. */
+  /** Call this before the store is closed. An interrupted upgrade is repeated later. */
   @Override
   public void close() {
     closing.countDown();
     thread.close();
   }
 
-  private void look() {
+  private void run() {
     try {
-      long before = left;
-      left = count();
-      if (before == 0 && left > 0) {
-        log.info("Upgrading the hashes of {} imported passwords in the background", left);
+      long before = remaining;
+      remaining = count();
+      if (before == 0 && remaining > 0) {
+        log.info("Upgrading the hashes of {} imported passwords in the background", remaining);
       }
-      while (left > 0 && left <= before + IMPORT_THRESHOLD) {
-        long wrapped = wrapForAWhile();
-        before = left - wrapped;
-        left = count();
-        if (left == 0) {
+      while (remaining > 0 && remaining <= before + IMPORT_THRESHOLD) {
+        long wrapped = wrapForOneInterval();
+        before = remaining - wrapped;
+        remaining = count();
+        if (remaining == 0) {
           log.info("All imported password hashes have been upgraded");
         } else if (wrapped == 0) {
           return;
@@ -136,19 +127,22 @@ public final class WeakHashUpgrader implements AutoCloseable {
   private long count() {
     long found = 0;
     for (int partition : store.ledPartitions()) {
-try (KeyValueScan scan = store.reader(partition).scan(KeyFamily.WEAK_PASSWORD.range())) { found += Iterators.size(scan); } }
-return found;
+      try (KeyValueScan scan = store.reader(partition).scan(KeyFamily.WEAK_PASSWORD.range())) {
+        found += Iterators.size(scan);
+      }
+    }
+    return found;
   }
 
-  /** Wraps for about as long as there is between two looks; returns how many. */
-  private long wrapForAWhile() throws InterruptedException {
+  /** Wraps hashes for about one interval, and returns how many. */
+  private long wrapForOneInterval() throws InterruptedException {
     long end = System.nanoTime() + interval.toNanos();
     long wrapped = 0;
     for (int partition : store.ledPartitions()) {
       KeyRange rest = KeyFamily.WEAK_PASSWORD.range();
-      List<byte[]> some = some(partition, rest);
-      while (!some.isEmpty()) {
-        for (byte[] key : some) {
+      List<byte[]> batch = nextBatch(partition, rest);
+      while (!batch.isEmpty()) {
+        for (byte[] key : batch) {
           if (System.nanoTime() - end > 0) {
             return wrapped;
           }
@@ -156,44 +150,47 @@ return found;
             wrapped++;
           }
         }
-        rest = rest.after(some.get(some.size() - 1));
-        some = some(partition, rest);
+        rest = rest.after(batch.get(batch.size() - 1));
+        batch = nextBatch(partition, rest);
       }
     }
     return wrapped;
   }
 
-  /** The first of them; none if another node leads. */
-  private List<byte[]> some(int partition, KeyRange range) {
-    return store.leads(partition) ? store.reader(partition).firstKeys(range, BATCH_SIZE) : List.of();
+  /** Empty if another node leads the partition. */
+  private List<byte[]> nextBatch(int partition, KeyRange range) {
+    return store.leads(partition)
+        ? store.reader(partition).firstKeys(range, BATCH_SIZE)
+        : List.of();
   }
 
-  /** Wraps one account's; whether it did. */
+  /** Wraps one account's hash, and returns whether it did. */
   private boolean wrap(byte[] key) throws InterruptedException {
     String persistenceId = StoreKeys.ownerOf(key);
     String address = persistenceId.substring(persistenceId.indexOf('|') + 1);
     EntityRef<AccountCommand> account = shards.entity(Account.TYPE, address);
     try {
-      String kept = answer(shards.ask(account, GetPasswordHash::new));
-      Optional<SaltedDigest> quick =
-          PasswordHash.parse(kept)
+      String storedHash = await(shards.ask(account, GetPasswordHash::new));
+      Optional<SaltedDigest> weak =
+          PasswordHash.parse(storedHash)
               .filter(SaltedDigest.class::isInstance)
               .map(SaltedDigest.class::cast);
-      if (quick.isEmpty()) {
-        // Its owner was quicker.
+      if (weak.isEmpty()) {
+        // A login or a password change has already replaced it.
         return false;
       }
       while (passwords.isBusy()) {
         pause(BUSY_BACKOFF);
       }
       long began = System.nanoTime();
-      PasswordHash better = answer(passwords.wrap(AccountId.ofKey(address), quick.get()));
+      PasswordHash wrappedHash = await(passwords.wrap(AccountId.ofKey(address), weak.get()));
       Duration took = Duration.ofNanos(System.nanoTime() - began);
-      answer(
+      await(
           shards.<AccountCommand, Done>ask(
               account,
-              replyTo -> new ChangePassword(better.toString(), Optional.of(kept), replyTo)));
-      pace.pauseAfter(took);
+              replyTo ->
+                  new ChangePassword(wrappedHash.toString(), Optional.of(storedHash), replyTo)));
+      throttle.pauseAfter(took);
       return true;
     } catch (Refusal refusal) {
       log.debug("cannot upgrade the password hash of {} now", address, refusal);
@@ -207,7 +204,7 @@ return found;
     }
   }
 
-  private static <T> T answer(CompletionStage<T> stage) throws InterruptedException {
+  private static <T> T await(CompletionStage<T> stage) throws InterruptedException {
     try {
       return stage.toCompletableFuture().get(ANSWER_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {

@@ -1,11 +1,10 @@
 package dev.staffetta.emailindex;
 
-import org.slf4j.event.Level;
-import dev.staffetta.store.jobs.JobTimer;
-import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.mailbox.VisibilityChangeLog;
 import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -17,10 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes expired records of removed messages, and the thread entries of messages that are no
@@ -28,15 +25,13 @@ import org.slf4j.LoggerFactory;
  */
 final class VisibilityChangeSweeper {
 
-  /** States that clients hold reach back so far; a month has 31 days at most. */
+  /** Lets a client resynchronize from a state that is a month old. */
   private static final Duration RETENTION = Duration.ofDays(35);
 
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final int BATCH_SIZE = 1000;
 
-  /**
-   * Bounds what a sweep reads in vain. An entry may be deleted some days late, which does no harm.
-   */
+  /** Bounds the reads of one sweep. An entry may be deleted some days late, which is harmless. */
   private static final int MAILBOXES_PER_SWEEP = 1000;
 
   /** In each partition: the key at which the next sweep begins; no value: at the first. */
@@ -52,12 +47,12 @@ final class VisibilityChangeSweeper {
 
   /** Starts to sweep, until the system ends. */
   static void start(ActorSystem<?> system, Store store, Clock clock) {
-VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
-new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep).start(JobTimer.of(system), INTERVAL);
+    VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
+    new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep)
+        .start(JobTimer.of(system), INTERVAL);
   }
 
-
-  /** Goes on where the last sweep stopped, until the end of the log or its share of mailboxes. */
+  /** Resumes where the last sweep stopped, until the end of the log or its limit of mailboxes. */
   CompletionStage<Void> sweep(int partition) {
     return sweep(partition, MAILBOXES_PER_SWEEP);
   }
@@ -97,7 +92,7 @@ new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::swe
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     for (ExpiredEntry old : expired.entries()) {
       batch.delete(old.key());
-      if (!isReferred(reader, old)) {
+      if (!isReferenced(reader, old)) {
         batch.delete(StoreKeys.thread(old.account(), old.content()));
       }
     }
@@ -107,7 +102,7 @@ new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::swe
     return new Step(cursor.isPresent() ? batch.delete(CURSOR) : batch, 0);
   }
 
-  private static boolean isReferred(ReplicaReader reader, ExpiredEntry old) {
+  private static boolean isReferenced(ReplicaReader reader, ExpiredEntry old) {
     try (KeyValueScan scan =
         reader.scan(KeyRange.beginningWith(StoreKeys.references(old.content())))) {
       return scan.hasNext();

@@ -1,18 +1,16 @@
 package dev.staffetta.store.content;
 
-import org.slf4j.event.Level;
-import dev.staffetta.store.jobs.JobThread;
-import dev.staffetta.store.jobs.LeaderJob;
-import dev.staffetta.store.keys.DueIndex;
-import dev.staffetta.async.Stages;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.jobs.JobThread;
+import dev.staffetta.store.jobs.LeaderJob;
 import dev.staffetta.store.keys.CompareAndSet;
+import dev.staffetta.store.keys.DueIndex;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -23,13 +21,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes unreferenced contents some time after the last reference ended or the upload began. It
@@ -43,9 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class ContentSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ContentSweeper.class);
 
-  /** Contents under way at once: what waits in the partition's queue stays small. */
+  /** Keeps the partition's write queue short. */
   private static final int MAX_CONCURRENT_SWEEPS = 64;
-
 
   /** The clean-up after a split works for this long at a time, and then pauses for as long. */
   private static final Duration CLEANUP_TURN = Duration.ofMillis(500);
@@ -57,19 +51,18 @@ public final class ContentSweeper implements AutoCloseable {
   private ContentSweeper(Store store, Clock clock) {
     this.store = store;
     this.clock = clock;
-    
   }
 
   /** Starts to sweep at the interval of the settings. */
   public static ContentSweeper start(Store store, StoreSettings.Contents settings, Clock clock) {
     ContentSweeper sweeper = new ContentSweeper(store, clock);
     LeaderJob job = new LeaderJob("content sweep", Level.WARN, store, sweeper::sweepDue);
-sweeper.thread.every(settings.sweepInterval(), job::runSequentially);
-sweeper.thread.every(CLEANUP_TURN, sweeper::cleanUpSplits);
-return sweeper;
+    sweeper.thread.every(settings.sweepInterval(), job::runSequentially);
+    sweeper.thread.every(CLEANUP_TURN, sweeper::cleanUpSplits);
+    return sweeper;
   }
 
-  /** Stops behind what is under way. To be called before the store is closed. */
+  /** Waits for the running sweep. Call this before the store is closed. */
   @Override
   public void close() {
     thread.close();
@@ -81,7 +74,7 @@ return sweeper;
     while (hasMore && System.nanoTime() - end < 0) {
       hasMore = false;
       for (int partition : store.ledPartitions()) {
-hasMore |= cleanUpSome(partition);
+        hasMore |= cleanUpSome(partition);
       }
     }
   }
@@ -110,7 +103,6 @@ hasMore |= cleanUpSome(partition);
     return Stages.done();
   }
 
-
   /** Sweeps the contents of a range of marks, as long as this node leads. */
   private void sweep(int partition, KeyRange range) {
     ReplicaReader reader = store.reader(partition);
@@ -129,7 +121,7 @@ hasMore |= cleanUpSome(partition);
     byte[] due = Arrays.copyOfRange(mark, 1, 1 + Long.BYTES);
     Optional<byte[]> newestDue = reader.get(newest);
     if (newestDue.isPresent() && !Arrays.equals(newestDue.get(), due)) {
-      // Something happened to it since: a later mark will come to it.
+      // A later mark supersedes this one.
       return store.write(partition, unmark(mark).build());
     }
     WriteBatch.Builder batch = unmark(mark).delete(newest);
@@ -165,7 +157,7 @@ hasMore |= cleanUpSome(partition);
         log.error("Content {} has a damaged head, looking for its chunks", content, e);
       }
     }
-    // An upload that did not come to its end: nothing says how many there are.
+    // An incomplete upload has no record of its number of chunks.
     return reader.firstKeys(StoreKeys.chunks(content), Integer.MAX_VALUE);
   }
 }
