@@ -49,7 +49,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
   /** If more weak hashes than this appear between two runs, an import is in progress. */
   private static final int IMPORT_THRESHOLD = 100;
 
-  /** Accounts read at once. */
+  /** How many accounts are read at once. */
   private static final int BATCH_SIZE = 64;
 
   private static final Duration BUSY_BACKOFF = Duration.ofMillis(50);
@@ -57,47 +57,50 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   private final Store store;
   private final EntitySharding shards;
-  private final PasswordVerifier passwords;
-  private final Duration interval;
-  private final JobThread thread = new JobThread("password-rehashing");
-  private final CountDownLatch closing = new CountDownLatch(1);
+  private final PasswordVerifier passwordVerifier;
+  private final Duration scanInterval;
+  private final JobThread executor = new JobThread("password-rehashing");
+  private final CountDownLatch stopSignal = new CountDownLatch(1);
   private final BackgroundWorkThrottle throttle;
 
   /** The weak hashes at the last count; written only by the thread. */
   private volatile long remaining;
 
   private WeakHashUpgrader(
-      Store store, EntitySharding shards, PasswordVerifier passwords, Duration interval) {
+      Store store,
+      EntitySharding shards,
+      PasswordVerifier passwordVerifier,
+      Duration scanInterval) {
     this.store = store;
     this.shards = shards;
-    this.passwords = passwords;
-    this.interval = interval;
-    this.throttle = BackgroundWorkThrottle.ofThisMachine(this::pause, interval);
+    this.passwordVerifier = passwordVerifier;
+    this.scanInterval = scanInterval;
+    this.throttle = BackgroundWorkThrottle.ofThisMachine(this::pause, scanInterval);
   }
 
-  /** Starts the job, with a pause of {@code interval} between its runs. */
+  /** Starts the job, with a pause of {@code scanInterval} between its runs. */
   public static WeakHashUpgrader start(
       Store store,
       EntitySharding shards,
-      PasswordVerifier passwords,
-      Duration interval,
+      PasswordVerifier passwordVerifier,
+      Duration scanInterval,
       MeterRegistry meters) {
-    WeakHashUpgrader upgrader = new WeakHashUpgrader(store, shards, passwords, interval);
+    WeakHashUpgrader upgrader = new WeakHashUpgrader(store, shards, passwordVerifier, scanInterval);
     Gauge.builder("staffetta.passwords.weak.hashes", upgrader, all -> all.remaining)
         .description("Imported password hashes not yet wrapped in Argon2id")
         .register(meters);
     Gauge.builder("staffetta.passwords.quick", upgrader, all -> all.remaining)
         .description("Deprecated: use staffetta_passwords_weak_hashes")
         .register(meters);
-    upgrader.thread.every(interval, upgrader::run);
+    upgrader.executor.every(scanInterval, upgrader::run);
     return upgrader;
   }
 
   /** Call this before the store is closed. An interrupted upgrade is repeated later. */
   @Override
   public void close() {
-    closing.countDown();
-    thread.close();
+    stopSignal.countDown();
+    executor.close();
   }
 
   private void run() {
@@ -136,11 +139,11 @@ public final class WeakHashUpgrader implements AutoCloseable {
 
   /** Wraps hashes for about one interval, and returns how many. */
   private long wrapForOneInterval() throws InterruptedException {
-    long end = System.nanoTime() + interval.toNanos();
+    long end = System.nanoTime() + scanInterval.toNanos();
     long wrapped = 0;
     for (int partition : store.ledPartitions()) {
-      KeyRange rest = KeyFamily.WEAK_PASSWORD.range();
-      List<byte[]> batch = nextBatch(partition, rest);
+      KeyRange remainingRange = KeyFamily.WEAK_PASSWORD.range();
+      List<byte[]> batch = nextBatch(partition, remainingRange);
       while (!batch.isEmpty()) {
         for (byte[] key : batch) {
           if (System.nanoTime() - end > 0) {
@@ -150,8 +153,8 @@ public final class WeakHashUpgrader implements AutoCloseable {
             wrapped++;
           }
         }
-        rest = rest.after(batch.get(batch.size() - 1));
-        batch = nextBatch(partition, rest);
+        remainingRange = remainingRange.after(batch.get(batch.size() - 1));
+        batch = nextBatch(partition, remainingRange);
       }
     }
     return wrapped;
@@ -179,12 +182,12 @@ public final class WeakHashUpgrader implements AutoCloseable {
         // A login or a password change has already replaced it.
         return false;
       }
-      while (passwords.isBusy()) {
+      while (passwordVerifier.isBusy()) {
         pause(BUSY_BACKOFF);
       }
-      long began = System.nanoTime();
-      PasswordHash wrappedHash = await(passwords.wrap(AccountId.ofKey(address), weak.get()));
-      Duration took = Duration.ofNanos(System.nanoTime() - began);
+      long startNanos = System.nanoTime();
+      PasswordHash wrappedHash = await(passwordVerifier.wrap(AccountId.ofKey(address), weak.get()));
+      Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
       await(
           shards.<AccountCommand, Done>ask(
               account,
@@ -199,7 +202,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
   }
 
   private void pause(Duration time) throws InterruptedException {
-    if (closing.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (stopSignal.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
       throw new InterruptedException("the node is stopping");
     }
   }

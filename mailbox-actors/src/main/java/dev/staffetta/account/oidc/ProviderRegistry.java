@@ -28,40 +28,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which domain has which provider. The domain's settings are the truth. An index of the domains
- * that may have one tells every node whether to advertise OAuth, without reading all domains: an
- * entry is written before the settings, and removed once it has been found to be stale.
- * Thread-safe.
+ * Tells which domain has which OpenID provider. The domain's settings are authoritative. An index
+ * of the domains that may have a provider tells every node whether to advertise OAuth, without
+ * reading all domains: an entry is written before the settings, and removed once it is found to be
+ * stale. Thread-safe.
  */
 public final class ProviderRegistry {
   private static final Logger log = LoggerFactory.getLogger(ProviderRegistry.class);
 
-  private static final int PARTITION = 0;
-  private static final KeyRange INDEX = KeyFamily.OIDC_DOMAIN.range();
+  private static final int INDEX_PARTITION = 0;
+  private static final KeyRange INDEX_RANGE = KeyFamily.OIDC_DOMAIN.range();
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-  /** Until then an entry may belong to a change that is still under way. */
+  /** A younger index entry may belong to a settings change that is still in progress. */
   private static final Duration STALE_AFTER = Duration.ofMinutes(2);
 
-  /** The most entries that are read at once. */
+  /** The maximum number of index entries read at once. */
   private static final int MAX_ENTRIES = 16;
 
   private final Store store;
   private final DomainSettingsStore settings;
-  private final RollingUpgradeGate upgrade;
+  private final RollingUpgradeGate upgradeGate;
   private final Clock clock;
   private final AtomicBoolean isPolling = new AtomicBoolean();
   private volatile boolean isOffered;
 
   public ProviderRegistry(
-      Store store, DomainSettingsStore settings, RollingUpgradeGate upgrade, Clock clock) {
+      Store store, DomainSettingsStore settings, RollingUpgradeGate upgradeGate, Clock clock) {
     this.store = store;
     this.settings = settings;
-    this.upgrade = upgrade;
+    this.upgradeGate = upgradeGate;
     this.clock = clock;
   }
 
-  /** Follows the index until the system ends. */
+  /** Polls the index until the actor system terminates. */
   public void start(ActorSystem<?> system) {
     system
         .scheduler()
@@ -69,7 +69,7 @@ public final class ProviderRegistry {
             Duration.ZERO, POLL_INTERVAL, this::poll, system.executionContext());
   }
 
-  /** The same settings, whose changes keep the index complete. */
+  /** A view of the domain settings that also indexes each domain that gets a provider. */
   public DomainSettingsStore indexedSettings() {
     return new DomainSettingsStore() {
       @Override
@@ -96,12 +96,18 @@ public final class ProviderRegistry {
     return isOffered;
   }
 
-  /** Costs no round trip if an address of the domain has just been resolved. */
+  /**
+   * A domain's provider, from the cached settings. Costs no round trip if an address of the domain
+   * has just been resolved.
+   */
   public CompletionStage<Optional<OidcSettings>> of(String domain) {
     return settings.cached(domain).thenApply(all -> OidcSettings.of(domain, all));
   }
 
-  /** With all acknowledged changes. Repairs the index, should the domain be missing from it. */
+  /**
+   * A domain's provider, reflecting all acknowledged changes. Also adds the domain to the index if
+   * it is missing.
+   */
   public CompletionStage<Optional<OidcSettings>> current(String domain) {
     return settings
         .current(domain)
@@ -113,7 +119,7 @@ public final class ProviderRegistry {
                     : CompletableFuture.completedStage(found));
   }
 
-  /** The domain's key is made when it is first needed, and never changes. */
+  /** The domain's cipher. Its key is generated on first use, and never changes. */
   public CompletionStage<DomainCipher> cipher(String domain) {
     return settings
         .cached(domain)
@@ -128,13 +134,16 @@ public final class ProviderRegistry {
         .thenApply(all -> new DomainCipher(all.get(DomainSettings.OIDC_KEY).orElseThrow()));
   }
 
-  /** The provider of all domains that have one; empty if there are several, or too many to tell. */
+  /**
+   * The one provider that all domains with a provider share; empty if there are several, or too
+   * many domains to tell.
+   */
   CompletionStage<Optional<OidcSettings>> only() {
     if (!isOffered) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return store
-        .scanAtLeader(PARTITION, INDEX, MAX_ENTRIES + 1)
+        .scanAtLeader(INDEX_PARTITION, INDEX_RANGE, MAX_ENTRIES + 1)
         .thenCompose(
             entries ->
                 entries.size() > MAX_ENTRIES
@@ -153,7 +162,7 @@ public final class ProviderRegistry {
         .thenApply(before -> before.with(changes))
         .thenCompose(
             valid ->
-                upgrade.isOpen(Feature.OPENID_PROVIDERS)
+                upgradeGate.isOpen(Feature.OPENID_PROVIDERS)
                     ? index(domain)
                     : CompletableFuture.completedStage(null))
         .thenCompose(indexed -> settings.change(domain, changes))
@@ -167,7 +176,7 @@ public final class ProviderRegistry {
   private CompletionStage<Void> index(String domain) {
     byte[] key = KeyFamily.OIDC_DOMAIN.key().utf8(AccountAddressValidator.domain(domain)).build();
     return store.writeAtLeader(
-        PARTITION, WriteBatch.builder().put(key, Longs.toByteArray(clock.millis())).build());
+        INDEX_PARTITION, WriteBatch.builder().put(key, Longs.toByteArray(clock.millis())).build());
   }
 
   private void poll() {
@@ -189,13 +198,17 @@ public final class ProviderRegistry {
             });
   }
 
-  /** From this node's replica if it has one, so that an idle cluster stays idle. */
+  /**
+   * Reads the first index entries, from this node's replica if it has one, so that an idle cluster
+   * stays idle.
+   */
   private CompletionStage<List<KeyValueScan.Pair>> firstEntries() {
-    if (!store.hasReplica(PARTITION)) {
-      return upgrade.orRefuse(
-          Feature.OPENID_PROVIDERS, () -> store.scanAtLeader(PARTITION, INDEX, MAX_ENTRIES));
+    if (!store.hasReplica(INDEX_PARTITION)) {
+      return upgradeGate.orRefuse(
+          Feature.OPENID_PROVIDERS,
+          () -> store.scanAtLeader(INDEX_PARTITION, INDEX_RANGE, MAX_ENTRIES));
     }
-    return store.read(PARTITION, reader -> reader.first(INDEX, MAX_ENTRIES));
+    return store.read(INDEX_PARTITION, reader -> reader.first(INDEX_RANGE, MAX_ENTRIES));
   }
 
   /** The providers of the first entries that have one. */
@@ -225,7 +238,7 @@ public final class ProviderRegistry {
             .requireEquals(entry.key(), entry.value())
             .delete(entry.key())
             .build();
-    // It fails if another node was quicker, or the domain has a provider again.
-    return store.writeAtLeader(PARTITION, removal).exceptionally(changed -> null);
+    // The write fails if another node removed the entry first, or the domain has a provider again.
+    return store.writeAtLeader(INDEX_PARTITION, removal).exceptionally(changed -> null);
   }
 }
