@@ -15,7 +15,10 @@ import java.time.Instant;
  */
 public record CertificateCheck(Queue queue, Instant due, String domain, int attempts) {
 
-  /** Each has its own share of the work, so that a bulk import delays no renewal. */
+  /**
+   * The queues of checks. Each has its own share of the work, so that a bulk import delays no
+   * renewal.
+   */
   public enum Queue {
     /** The domain has a certificate. */
     RENEWAL(DueIndex.CERTIFICATE_RENEWAL),

@@ -26,15 +26,15 @@ import java.util.stream.Stream;
  */
 public final class DomainCertificateStore {
 
-  private static final String RENEWAL_TIME = "";
+  private static final String RENEWAL_TIME_ENTRY = "";
 
   /**
    * A domain has three host names, and for each at most a certificate, an order and its failures.
    */
-  private static final int MAX_ENTRIES = 16;
+  private static final int MAX_ENTRIES_PER_DOMAIN = 16;
 
-  /** No check is scheduled further ahead. */
-  private static final Duration HORIZON = Duration.ofDays(3);
+  /** No check is scheduled further ahead than this. */
+  private static final Duration SCHEDULING_HORIZON = Duration.ofDays(3);
 
   private final Store store;
 
@@ -46,11 +46,16 @@ public final class DomainCertificateStore {
   public CompletionStage<SortedMap<String, String>> entries(String domain, String prefix) {
     return store
         .scanAtLeader(
-            store.partitionOf(domain), KeyRange.beginningWith(key(domain, prefix)), MAX_ENTRIES)
+            store.partitionOf(domain),
+            KeyRange.beginningWith(key(domain, prefix)),
+            MAX_ENTRIES_PER_DOMAIN)
         .thenApply(pairs -> byName(domain, pairs.iterator()));
   }
 
-  /** The same from this node's replica if it has one, which may lag but needs no quorum. */
+  /**
+   * Like {@link #entries}, but from this node's replica if it has one, which may lag but needs no
+   * quorum.
+   */
   public CompletionStage<SortedMap<String, String>> nearestEntries(String domain, String prefix) {
     int partition = store.partitionOf(domain);
     if (!store.hasReplica(partition)) {
@@ -75,14 +80,14 @@ public final class DomainCertificateStore {
   }
 
   /**
-   * The checks of a queue that are due, the earliest first; then those that a clock that was ahead
-   * has scheduled.
+   * The checks of a queue that are due, earliest first, followed by those that a wrong clock
+   * scheduled too far ahead.
    */
   public CompletionStage<List<CertificateCheck>> due(
       CertificateCheck.Queue queue, Instant now, int limit) {
     return first(queue, queue.index.before(now), limit)
         .thenCombine(
-            first(queue, queue.index.from(now.plus(HORIZON)), limit),
+            first(queue, queue.index.from(now.plus(SCHEDULING_HORIZON)), limit),
             (due, misdated) ->
                 Stream.concat(due.stream(), misdated.stream()).limit(limit).toList());
   }
@@ -112,7 +117,7 @@ public final class DomainCertificateStore {
    */
   public CompletionStage<Void> finish(CertificateCheck done, Optional<CertificateCheck> next) {
     String domain = done.domain();
-    byte[] renewalTime = key(domain, RENEWAL_TIME);
+    byte[] renewalTime = key(domain, RENEWAL_TIME_ENTRY);
     return store
         .getAtLeader(store.partitionOf(domain), List.of(renewalTime))
         .thenCompose(
@@ -150,7 +155,7 @@ public final class DomainCertificateStore {
             entries.put(
                 new String(pair.key(), start, pair.key().length - start, StandardCharsets.UTF_8),
                 new String(pair.value(), StandardCharsets.UTF_8)));
-    entries.remove(RENEWAL_TIME);
+    entries.remove(RENEWAL_TIME_ENTRY);
     return entries;
   }
 
