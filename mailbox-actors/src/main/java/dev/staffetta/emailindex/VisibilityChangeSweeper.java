@@ -28,14 +28,17 @@ final class VisibilityChangeSweeper {
   /** Lets a client resynchronize from a state that is a month old. */
   private static final Duration RETENTION = Duration.ofDays(35);
 
-  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
   private static final int BATCH_SIZE = 1000;
 
   /** Bounds the reads of one sweep. An entry may be deleted some days late, which is harmless. */
   private static final int MAILBOXES_PER_SWEEP = 1000;
 
-  /** In each partition: the key at which the next sweep begins; no value: at the first. */
-  private static final byte[] CURSOR = KeyFamily.VISIBILITY_SWEEP_CURSOR.key().build();
+  /**
+   * The key, in each partition, that stores where the next sweep begins. Without a value it begins
+   * at the start.
+   */
+  private static final byte[] CURSOR_KEY = KeyFamily.VISIBILITY_SWEEP_CURSOR.key().build();
 
   private final Store store;
   private final Clock clock;
@@ -45,11 +48,11 @@ final class VisibilityChangeSweeper {
     this.clock = clock;
   }
 
-  /** Starts to sweep, until the system ends. */
+  /** Sweeps periodically until the actor system terminates. */
   static void start(ActorSystem<?> system, Store store, Clock clock) {
     VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
     new LeaderJob("sweep of old visibility changes", Level.INFO, store, sweeper::sweep)
-        .start(JobTimer.of(system), INTERVAL);
+        .start(JobTimer.of(system), SWEEP_INTERVAL);
   }
 
   /** Resumes where the last sweep stopped, until the end of the log or its limit of mailboxes. */
@@ -74,14 +77,16 @@ final class VisibilityChangeSweeper {
   }
 
   /**
-   * @param mailboxesLeft 0: this sweep ends with the batch
+   * One write of a sweep.
+   *
+   * @param mailboxesLeft 0 if the sweep ends with this batch
    */
   private record Step(WriteBatch.Builder batch, int mailboxesLeft) {}
 
   private Step next(ReplicaReader reader, int maxMailboxes) {
     KeyRange all = KeyFamily.VISIBILITY_CHANGE.range();
 
-    Optional<byte[]> cursor = reader.get(CURSOR);
+    Optional<byte[]> cursor = reader.get(CURSOR_KEY);
     VisibilityChangeLog.Expired expired =
         VisibilityChangeLog.before(
             reader,
@@ -90,21 +95,21 @@ final class VisibilityChangeSweeper {
             BATCH_SIZE,
             maxMailboxes);
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    for (ExpiredEntry old : expired.entries()) {
-      batch.delete(old.key());
-      if (!isReferenced(reader, old)) {
-        batch.delete(StoreKeys.thread(old.account(), old.content()));
+    for (ExpiredEntry entry : expired.entries()) {
+      batch.delete(entry.key());
+      if (!isReferenced(reader, entry)) {
+        batch.delete(StoreKeys.thread(entry.account(), entry.content()));
       }
     }
     if (expired.rest().isPresent()) {
-      return new Step(batch.put(CURSOR, expired.rest().get().from()), expired.mailboxesLeft());
+      return new Step(batch.put(CURSOR_KEY, expired.rest().get().from()), expired.mailboxesLeft());
     }
-    return new Step(cursor.isPresent() ? batch.delete(CURSOR) : batch, 0);
+    return new Step(cursor.isPresent() ? batch.delete(CURSOR_KEY) : batch, 0);
   }
 
-  private static boolean isReferenced(ReplicaReader reader, ExpiredEntry old) {
+  private static boolean isReferenced(ReplicaReader reader, ExpiredEntry entry) {
     try (KeyValueScan scan =
-        reader.scan(KeyRange.beginningWith(StoreKeys.references(old.content())))) {
+        reader.scan(KeyRange.beginningWith(StoreKeys.references(entry.content())))) {
       return scan.hasNext();
     }
   }
