@@ -30,81 +30,95 @@ import java.util.function.Function;
  * every few hours, which also detects deleted messages. Used by one thread, which may block.
  */
 final class PartitionIndexUpdater {
-  /** So many mails wait for a block; until then they are read when somebody searches. */
+  /**
+   * The minimum number of unindexed messages for a new block. Until then, a search reads them
+   * directly.
+   */
   private static final int MIN_BLOCK_MESSAGES = 128;
 
-  /** A block with fewer mails is made anew with others, when there are so many of them. */
+  /**
+   * A block with fewer messages is small. Small blocks are merged once an account has enough of
+   * them.
+   */
   private static final int SMALL_BLOCK_MESSAGES = 1024;
 
-  /** Not one with more bytes: it may have as many words as a block holds. */
-  private static final int SMALL_BYTES = 512 * 1024;
+  /**
+   * A larger block does not count as small, because it may already have the maximum number of
+   * words.
+   */
+  private static final int SMALL_BLOCK_BYTES = 512 * 1024;
 
   private static final int MAX_SMALL_BLOCKS = 8;
 
   private static final Duration FULL_SCAN_INTERVAL = Duration.ofHours(6);
 
-  /** A message may come into a mailbox so long after its content was given an id. */
-  private static final Duration OVERLAP = Duration.ofHours(2);
+  /** How long after its content id was assigned a message may still arrive in a mailbox. */
+  private static final Duration SCAN_OVERLAP = Duration.ofHours(2);
 
-  /** Of a block, so much may be gone: one part in so many. */
+  /** A block is rebuilt once one in this many of its messages is deleted. */
   private static final int DELETED_SHARE_DIVISOR = 10;
 
-  /** And after so long nothing may. */
+  /** A block older than this is rebuilt if any of its messages is deleted. */
   private static final Duration PURGE_DELETED_AFTER = Duration.ofDays(30);
 
   private static final int KEYS_PER_READ = 10_000;
 
-  /** So many mails may wait, of all accounts together: some 16 MB in memory. */
-  private static final int MAX_WAITING = 200_000;
+  /**
+   * The maximum number of unindexed messages tracked for all accounts together: some 16 MB of
+   * memory.
+   */
+  private static final int MAX_UNINDEXED_MESSAGES = 200_000;
 
-  private static final String MAILBOX = ShardedMailboxes.TYPE.name() + "|";
+  private static final String MAILBOX_ID_PREFIX = ShardedMailboxes.TYPE.name() + "|";
 
   private final ReplicaReader replica;
-  private final IndexBlockStore files;
-  private final MessageIndexer maker;
+  private final IndexBlockStore blockStore;
+  private final MessageIndexer indexer;
   private final BooleanSupplier hasRoom;
   private final Function<AccountId, List<ContentId>> contentsOf;
 
-  /** Mails that are in no block, by their accounts. */
-  private final Map<AccountId, TreeSet<ContentId>> waiting = new HashMap<>();
+  /** The messages that are in no block yet, by account. */
+  private final Map<AccountId, TreeSet<ContentId>> unindexed = new HashMap<>();
 
   /** When all messages of each account were last compared with its blocks. */
-  private Map<AccountId, Instant> compared = Map.of();
+  private Map<AccountId, Instant> lastFullScans = Map.of();
 
-  private Instant last = Instant.EPOCH;
+  private Instant lastUpdate = Instant.EPOCH;
 
   /**
-   * @param contentsOf the contents of an account's messages, ascending, each once
+   * Creates an updater.
+   *
+   * @param contentsOf the content ids of an account's messages, ascending and distinct
    * @param hasRoom whether there is room on the disk for another block
    */
   PartitionIndexUpdater(
       ReplicaReader replica,
       Function<AccountId, List<ContentId>> contentsOf,
-      IndexBlockStore files,
-      MessageIndexer maker,
+      IndexBlockStore blockStore,
+      MessageIndexer indexer,
       BooleanSupplier hasRoom) {
     this.replica = replica;
     this.contentsOf = contentsOf;
-    this.files = files;
-    this.maker = maker;
+    this.blockStore = blockStore;
+    this.indexer = indexer;
     this.hasRoom = hasRoom;
   }
 
   /** Indexes the messages of these accounts that are in no block. */
   void update(Set<AccountId> accounts, Instant now) throws InterruptedException {
-    Map<AccountId, Instant> recent = new HashMap<>(compared);
+    Map<AccountId, Instant> recent = new HashMap<>(lastFullScans);
     recent.keySet().retainAll(accounts);
-    // A clock that was put back says nothing of what has come since.
+    // If the clock was set back, the time of the last pass is useless, so scan everything.
     recent
         .values()
-        .removeIf(time -> time.plus(FULL_SCAN_INTERVAL).isBefore(now) || now.isBefore(last));
-    waiting.keySet().retainAll(accounts);
-    // A pass that fails counts for no account.
-    compared = Map.of();
+        .removeIf(time -> time.plus(FULL_SCAN_INTERVAL).isBefore(now) || now.isBefore(lastUpdate));
+    unindexed.keySet().retainAll(accounts);
+    // If the pass fails, every account needs a full scan next time.
+    lastFullScans = Map.of();
     try {
       if (!recent.isEmpty()) {
         Pass pass = new Pass(recent.keySet());
-        pass.scanAll(ContentId.firstOf(last.minus(OVERLAP)));
+        pass.scanAll(ContentId.firstOf(lastUpdate.minus(SCAN_OVERLAP)));
         for (AccountId account : recent.keySet()) {
           pass.finish(account, false, now);
         }
@@ -115,21 +129,22 @@ final class PartitionIndexUpdater {
         }
       }
     } catch (DamagedBlockException e) {
-      // It was whole when it was opened. The next look opens all anew, and takes it away.
-      files.invalidateCache();
+      // The block was intact when it was opened. The next access opens all blocks again and deletes
+      // it.
+      blockStore.invalidateCache();
       throw e;
     }
-    compared = recent;
-    last = now;
+    lastFullScans = recent;
+    lastUpdate = now;
   }
 
   /**
-   * The blocks of an account as a pass began.
+   * An account's blocks at the start of a pass.
    *
-   * @param met which mails of each were met
+   * @param seen for each block, the messages that the pass has seen
    */
   private record AccountBlocks(
-      List<StoredBlock> blocks, IndexedMessageLocator places, List<BitSet> met) {
+      List<StoredBlock> blocks, IndexedMessageLocator locator, List<BitSet> seen) {
     static AccountBlocks of(List<StoredBlock> blocks) {
       return new AccountBlocks(
           blocks,
@@ -138,28 +153,31 @@ final class PartitionIndexUpdater {
     }
   }
 
-  /** One look at what refers to contents. */
+  /** One scan of the references to contents. */
   private final class Pass {
-    private final Map<AccountId, AccountBlocks> shelves = new HashMap<>();
+    private final Map<AccountId, AccountBlocks> blocksByAccount = new HashMap<>();
 
     private final Map<String, AccountId> accounts = new HashMap<>();
     private AccountId lastAccount = new AccountId("nobody@invalid");
-    private ContentId lastMail = new ContentId(0, 0);
+    private ContentId lastContent = new ContentId(0, 0);
 
     Pass(Set<AccountId> wanted) {
       wanted.forEach(account -> accounts.put(account.key(), account));
     }
 
-    /** Meets all messages of one account. Rests as long as it reads: there may be many accounts. */
+    /**
+     * Compares all of an account's messages with its blocks. Pauses as long as it has read, because
+     * there may be many accounts.
+     */
     void compare(AccountId account, Instant now) throws InterruptedException {
       long start = System.nanoTime();
       List<ContentId> contents = contentsOf.apply(account);
       TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
       for (ContentId content : contents) {
-        meet(account, content);
+        visit(account, content);
       }
       finish(account, true, now);
-      writeMost();
+      flushLargestQueues();
     }
 
     void scanAll(ContentId first) throws InterruptedException {
@@ -168,21 +186,24 @@ final class PartitionIndexUpdater {
       while (!keys.isEmpty()) {
         for (byte[] key : keys) {
           String entity = StoreKeys.ownerOf(key);
-          if (entity.startsWith(MAILBOX)) {
+          if (entity.startsWith(MAILBOX_ID_PREFIX)) {
             AccountId account =
-                accounts.get(entity.substring(MAILBOX.length(), entity.lastIndexOf('/')));
+                accounts.get(entity.substring(MAILBOX_ID_PREFIX.length(), entity.lastIndexOf('/')));
             if (account != null) {
-              meet(account, StoreKeys.contentOf(key));
+              visit(account, StoreKeys.contentOf(key));
             }
           }
         }
-        writeMost();
+        flushLargestQueues();
         rest = rest.after(keys.get(keys.size() - 1));
         keys = firstKeys(rest);
       }
     }
 
-    /** Rests as long as it reads: there may be many millions. */
+    /**
+     * Reads the first batch of keys in a range. Pauses as long as it has read, because there may be
+     * many millions.
+     */
     private List<byte[]> firstKeys(KeyRange range) throws InterruptedException {
       long start = System.nanoTime();
       List<byte[]> keys = replica.firstKeys(range, KEYS_PER_READ);
@@ -190,81 +211,97 @@ final class PartitionIndexUpdater {
       return keys;
     }
 
-    /** Who has a mail in several mailboxes is told it several times, one after the other. */
-    private void meet(AccountId account, ContentId mail) throws InterruptedException {
-      if (account.equals(lastAccount) && mail.equals(lastMail)) {
+    /**
+     * Marks a message as seen, or queues it for indexing. A message in several mailboxes is passed
+     * several times in a row.
+     */
+    private void visit(AccountId account, ContentId contentId) throws InterruptedException {
+      if (account.equals(lastAccount) && contentId.equals(lastContent)) {
         return;
       }
       lastAccount = account;
-      lastMail = mail;
-      AccountBlocks shelf = shelf(account);
-      long place = shelf.places().of(mail);
-      if (place >= 0) {
-        shelf.met().get(IndexedMessageLocator.block(place)).set(IndexedMessageLocator.mail(place));
+      lastContent = contentId;
+      AccountBlocks accountBlocks = blocksOf(account);
+      long location = accountBlocks.locator().of(contentId);
+      if (location >= 0) {
+        accountBlocks
+            .seen()
+            .get(IndexedMessageLocator.block(location))
+            .set(IndexedMessageLocator.mail(location));
         return;
       }
-      TreeSet<ContentId> mails = waiting.computeIfAbsent(account, unmet -> new TreeSet<>());
-      mails.add(mail);
-      if (mails.size() >= SearchIndexBlockWriter.MAX_MAILS) {
+      TreeSet<ContentId> messages =
+          unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
+      messages.add(contentId);
+      if (messages.size() >= SearchIndexBlockWriter.MAX_MAILS) {
         write(account, List.of());
       }
     }
 
-    private AccountBlocks shelf(AccountId account) {
-      return shelves.computeIfAbsent(account, unmet -> AccountBlocks.of(files.of(account)));
+    private AccountBlocks blocksOf(AccountId account) {
+      return blocksByAccount.computeIfAbsent(
+          account, absentKey -> AccountBlocks.of(blockStore.of(account)));
     }
 
-    /** Has blocks made: of what waits, and of small ones and those of which much is gone. */
-    void finish(AccountId account, boolean isWhole, Instant now) throws InterruptedException {
-      if (!isWhole && !shelves.containsKey(account)) {
-        return; // It got no mail, and there may be thousands such.
+    /**
+     * Writes blocks for the queued messages, merging in small blocks and those with many deleted
+     * messages.
+     */
+    void finish(AccountId account, boolean isFullScan, Instant now) throws InterruptedException {
+      if (!isFullScan && !blocksByAccount.containsKey(account)) {
+        return; // The account got no mail, and there may be thousands like it.
       }
-      List<StoredBlock> anew = new ArrayList<>();
+      List<StoredBlock> toRebuild = new ArrayList<>();
       List<StoredBlock> small = new ArrayList<>();
-      AccountBlocks shelf = shelf(account);
-      for (int i = 0; i < shelf.blocks().size(); i++) {
-        StoredBlock block = shelf.blocks().get(i);
-        int gone = isWhole ? block.block().size() - shelf.met().get(i).cardinality() : 0;
-        if (gone > 0 && isTooMuch(gone, block, now)) {
-          anew.add(block);
+      AccountBlocks accountBlocks = blocksOf(account);
+      for (int i = 0; i < accountBlocks.blocks().size(); i++) {
+        StoredBlock block = accountBlocks.blocks().get(i);
+        int deletedCount =
+            isFullScan ? block.block().size() - accountBlocks.seen().get(i).cardinality() : 0;
+        if (deletedCount > 0 && needsRebuild(deletedCount, block, now)) {
+          toRebuild.add(block);
         } else if (block.block().size() < SMALL_BLOCK_MESSAGES
-            && block.block().bytes() < SMALL_BYTES) {
+            && block.block().bytes() < SMALL_BLOCK_BYTES) {
           small.add(block);
         }
       }
       if (small.size() >= MAX_SMALL_BLOCKS) {
-        anew.addAll(small);
+        toRebuild.addAll(small);
       }
-      TreeSet<ContentId> mails = waiting.computeIfAbsent(account, unmet -> new TreeSet<>());
-      for (StoredBlock block : anew) {
-        BitSet met = shelf.met().get(shelf.blocks().indexOf(block));
+      TreeSet<ContentId> messages =
+          unindexed.computeIfAbsent(account, absentKey -> new TreeSet<>());
+      for (StoredBlock block : toRebuild) {
+        BitSet seen = accountBlocks.seen().get(accountBlocks.blocks().indexOf(block));
         IndexBlockIds ids = block.block().ids();
         for (int i = 0; i < ids.size(); i++) {
-          if (!isWhole || met.get(i)) {
-            mails.add(ids.id(i));
+          if (!isFullScan || seen.get(i)) {
+            messages.add(ids.id(i));
           }
         }
       }
-      if (!anew.isEmpty() || mails.size() >= MIN_BLOCK_MESSAGES) {
-        write(account, anew);
+      if (!toRebuild.isEmpty() || messages.size() >= MIN_BLOCK_MESSAGES) {
+        write(account, toRebuild);
       }
     }
 
-    /** When a file is from the future, nobody knows how old it is. */
-    private boolean isTooMuch(int gone, StoredBlock block, Instant now) {
-      return gone * DELETED_SHARE_DIVISOR >= block.block().size()
+    /**
+     * Whether a block with deleted messages should be rebuilt. A file dated in the future has an
+     * unknown age, so it is.
+     */
+    private boolean needsRebuild(int deletedCount, StoredBlock block, Instant now) {
+      return deletedCount * DELETED_SHARE_DIVISOR >= block.block().size()
           || block.writtenAt().plus(PURGE_DELETED_AFTER).isBefore(now)
-          || block.writtenAt().minus(OVERLAP).isAfter(now);
+          || block.writtenAt().minus(SCAN_OVERLAP).isAfter(now);
     }
   }
 
-  /** Writes down what waits of those who have most of it, until it is no more than may wait. */
-  private void writeMost() throws InterruptedException {
-    waiting.values().removeIf(Set::isEmpty);
-    while (waiting.values().stream().mapToInt(Set::size).sum() > MAX_WAITING) {
+  /** Indexes the accounts with the most queued messages until the total is within the limit. */
+  private void flushLargestQueues() throws InterruptedException {
+    unindexed.values().removeIf(Set::isEmpty);
+    while (unindexed.values().stream().mapToInt(Set::size).sum() > MAX_UNINDEXED_MESSAGES) {
       write(
           Collections.max(
-                  waiting.entrySet(),
+                  unindexed.entrySet(),
                   Comparator.comparingInt(
                       (Entry<?, ? extends Set<?>> one) -> one.getValue().size()))
               .getKey(),
@@ -273,24 +310,24 @@ final class PartitionIndexUpdater {
   }
 
   /**
-   * Writes all down that waits.
+   * Indexes all queued messages of an account.
    *
-   * @param instead of these blocks, which have nothing else
+   * @param replaced the blocks that the new ones replace
    */
-  private void write(AccountId account, List<StoredBlock> instead) throws InterruptedException {
-    List<ContentId> mails = List.copyOf(waiting.getOrDefault(account, new TreeSet<>()));
+  private void write(AccountId account, List<StoredBlock> replaced) throws InterruptedException {
+    List<ContentId> messages = List.copyOf(unindexed.getOrDefault(account, new TreeSet<>()));
     int done = 0;
-    while (done < mails.size()) {
+    while (done < messages.size()) {
       if (!hasRoom.getAsBoolean()) {
         throw new IllegalStateException("the disk is nearly full");
       }
       SearchIndexBlockWriter block = new SearchIndexBlockWriter();
-      done += maker.index(account, mails.subList(done, mails.size()), block);
+      done += indexer.index(account, messages.subList(done, messages.size()), block);
       if (!block.isEmpty()) {
-        files.add(account, block.toBytes());
+        blockStore.add(account, block.toBytes());
       }
     }
-    files.remove(account, new HashSet<>(instead));
-    waiting.remove(account);
+    blockStore.remove(account, new HashSet<>(replaced));
+    unindexed.remove(account);
   }
 }
