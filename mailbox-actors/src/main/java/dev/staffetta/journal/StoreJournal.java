@@ -30,17 +30,17 @@ import scala.jdk.javaapi.FutureConverters;
  * failure, after which the actor must recover to learn its state.
  */
 public final class StoreJournal extends AsyncWriteJournal {
-  /** Keys of one batch of a deletion. */
+  /** The number of keys deleted in one batch. */
   private static final int DELETE_BATCH_SIZE = 1000;
 
   private final StoreExtension extension;
   private final Store store;
-  private final EventCodec format;
+  private final EventCodec eventCodec;
 
   public StoreJournal() {
     this.extension = StoreExtension.of(context().system());
     this.store = extension.store();
-    this.format =
+    this.eventCodec =
         new EventCodec(
             new PayloadCodec(context().system()), extension.settings().contents().grace());
   }
@@ -58,19 +58,22 @@ public final class StoreJournal extends AsyncWriteJournal {
     return FutureConverters.asScala(all);
   }
 
-  /** Completes with why it was rejected, if it was; fails otherwise. */
+  /**
+   * Writes events atomically. Completes with the cause if they were rejected, and fails on any
+   * other error.
+   */
   private CompletionStage<Optional<Exception>> write(AtomicWrite message) {
     WriteBatch batch;
     Optional<Exception> rejected = Optional.empty();
     try {
-      batch = format.batch(message, store.clock().latest().instant());
+      batch = eventCodec.batch(message, store.clock().latest().instant());
       if (batch.sizeInBytes() > WriteBatch.MAX_BYTES) {
         throw new IllegalArgumentException(
             "events of " + batch.sizeInBytes() + " bytes at once, at most " + WriteBatch.MAX_BYTES);
       }
     } catch (Exception e) {
-      // Whatever a serializer throws, or too much at once.
-      batch = format.rejected(message);
+      // A serializer has thrown, or the batch is too large.
+      batch = eventCodec.rejected(message);
       rejected = Optional.of(e);
     }
     Optional<Exception> outcome = rejected;
@@ -107,7 +110,7 @@ public final class StoreJournal extends AsyncWriteJournal {
     }
     try (KeyValueScan events = reader.scan(StoreKeys.events(persistenceId, from, to))) {
       for (long n = 0; n < max && events.hasNext(); n++) {
-        replay.accept(format.event(persistenceId, events.next()));
+        replay.accept(eventCodec.event(persistenceId, events.next()));
       }
     }
   }
@@ -127,7 +130,7 @@ public final class StoreJournal extends AsyncWriteJournal {
                     store.read(partition, reader -> highestSequenceNumber(reader, persistenceId))));
   }
 
-  /** The sequence number of an entity's last event; 0: it has none. */
+  /** The sequence number of an entity's last event; 0 if it has none. */
   public static long highestSequenceNumber(ReplicaReader reader, String persistenceId) {
     return reader
         .get(StoreKeys.highest(persistenceId))
@@ -136,22 +139,23 @@ public final class StoreJournal extends AsyncWriteJournal {
   }
 
   /**
-   * The entities that have or had events and whose persistence ids begin with a prefix, ascending.
+   * Lists the entities that have or had events and whose persistence ids begin with a prefix.
+   * Returns the ids without the prefix, ascending.
    *
-   * @param after like the results, what follows the prefix; empty: from the start
+   * @param after the id, without the prefix, to continue after; empty to start at the beginning
    */
   public static List<String> idsAfter(
       ReplicaReader reader, String prefix, String after, int limit) {
-    byte[] none = StoreKeys.highest(prefix);
-    int start = none.length - 1;
+    byte[] prefixKey = StoreKeys.highest(prefix);
+    int start = prefixKey.length - 1;
     List<String> ids = new ArrayList<>();
     try (KeyValueScan scan =
         reader.scan(
-            KeyRange.beginningWith(Arrays.copyOf(none, start))
+            KeyRange.beginningWith(Arrays.copyOf(prefixKey, start))
                 .after(StoreKeys.highest(prefix + after)))) {
       while (ids.size() < limit && scan.hasNext()) {
         byte[] key = scan.next().key();
-        ids.add(new String(key, start, key.length - none.length, StandardCharsets.UTF_8));
+        ids.add(new String(key, start, key.length - prefixKey.length, StandardCharsets.UTF_8));
       }
     }
     return ids;
