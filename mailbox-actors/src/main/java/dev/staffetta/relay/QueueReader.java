@@ -25,10 +25,10 @@ import java.util.TreeMap;
 record QueueReader(ReplicaReader reader) {
   private static final int SCAN_BATCH_SIZE = 10_000;
 
-  /** To step over so many keys costs about what it does to search for the one behind them. */
+  /** Skipping this many keys costs about as much as a seek. */
   static final int MAX_SKIPS_BEFORE_SEEK = 32;
 
-  /** What waits for a destination; changed by {@link #counts} only. */
+  /** Totals of the mail waiting for one destination; modified only by {@link #counts}. */
   private static final class DestinationCount {
     long waiting;
     long recipients;
@@ -37,13 +37,14 @@ record QueueReader(ReplicaReader reader) {
   }
 
   /**
-   * Which items of a destination are wanted.
+   * Selects items of a destination.
    *
-   * @param now those that are due then
-   * @param horizon those that are due after it too, since a wrong clock scheduled them
-   * @param after this key; empty: from the first
-   * @param without these
-   * @param isBack those, too, that wait for the destination, whenever they are due
+   * @param now include items due by this time
+   * @param horizon also include items due after this time, since a wrong clock scheduled them
+   * @param after resume after this key; if empty, start at the first
+   * @param without the ids to exclude
+   * @param isBack also include items that wait for the destination to recover, whenever they are
+   *     due
    */
   record DueQuery(
       String destination,
@@ -55,10 +56,10 @@ record QueueReader(ReplicaReader reader) {
       int limit) {}
 
   /**
-   * Some of them.
+   * One page of due items.
    *
-   * @param nextDueMillis of those that were passed over
-   * @param last key that was looked at; empty: there are no more
+   * @param nextDueMillis the earliest due time of the skipped items
+   * @param last the last key examined; empty if there are no more
    */
   record DuePage(List<QueueItem> items, long nextDueMillis, Optional<byte[]> last) {}
 
@@ -67,23 +68,29 @@ record QueueReader(ReplicaReader reader) {
         || reader.get(QueueKeys.finished(id)).isPresent();
   }
 
-  /** What tells of contents that are made from now on; other nodes' clocks may be ahead. */
+  /**
+   * Builds the duplicate filter for content ids from now on; some may exist already, since other
+   * nodes' clocks may be ahead.
+   */
   DuplicateContentFilter duplicateFilter(Instant now) {
     ContentId after = ContentId.firstOf(now);
     ContentId before = ContentId.firstOf(now.plus(DuplicateContentFilter.FUTURE_WINDOW));
-    List<ContentId> had = new ArrayList<>();
+    List<ContentId> offered = new ArrayList<>();
     try (KeyValueScan scan = reader.scan(QueueKeys.ofContents(after, before))) {
       for (int seen = 0; scan.hasNext(); seen++) {
         if (seen >= DuplicateContentFilter.MAX_IDS) {
           return DuplicateContentFilter.unknown();
         }
-        RelayQueueCommand.id(QueueKeys.nameOfMessage(scan.next().key())).ifPresent(had::add);
+        RelayQueueCommand.id(QueueKeys.nameOfMessage(scan.next().key())).ifPresent(offered::add);
       }
     }
-    return new DuplicateContentFilter(after, before, had);
+    return new DuplicateContentFilter(after, before, offered);
   }
 
-  /** When each destination's first item is due. How many wait behind it costs next to nothing. */
+  /**
+   * The earliest due time of each destination. The cost hardly depends on how many more items are
+   * waiting.
+   */
   Map<String, Long> firstDue() {
     Map<String, Long> first = new HashMap<>();
     Optional<KeyRange> rest = Optional.of(QueueKeys.allDue());
@@ -93,16 +100,16 @@ record QueueReader(ReplicaReader reader) {
     return first;
   }
 
-  /** Of one stretch; returns what is left behind it. */
+  /** Scans one batch of a range, and returns the part that remains. */
   private Optional<KeyRange> addFirstDue(KeyRange range, Map<String, Long> first) {
     try (KeyValueScan scan = reader.scan(range)) {
-      int behindFirst = 0;
+      int skipped = 0;
       for (int seen = 0; scan.hasNext(); seen++) {
         byte[] key = scan.next().key();
         String destination = QueueKeys.destinationOfDue(key);
         boolean isFirst = first.putIfAbsent(destination, QueueKeys.millisOfDue(key)) == null;
-        behindFirst = isFirst ? 0 : behindFirst + 1;
-        if (behindFirst >= MAX_SKIPS_BEFORE_SEEK || seen >= SCAN_BATCH_SIZE) {
+        skipped = isFirst ? 0 : skipped + 1;
+        if (skipped >= MAX_SKIPS_BEFORE_SEEK || seen >= SCAN_BATCH_SIZE) {
           return Optional.of(new KeyRange(QueueKeys.allDue(destination).to(), range.to()));
         }
       }
@@ -110,7 +117,9 @@ record QueueReader(ReplicaReader reader) {
     }
   }
 
-  /** By destination; one look at each key, in stretches that hold nothing back for long. */
+  /**
+   * Counts by destination, reading each key once, in batches so that no scan stays open for long.
+   */
   private Map<String, DestinationCount> counts() {
     Map<String, DestinationCount> counts = new TreeMap<>();
     KeyRange range = QueueKeys.allDue();
@@ -140,20 +149,19 @@ record QueueReader(ReplicaReader reader) {
     }
   }
 
-  /** Items of a destination that are due; going on after the last key costs what is left only. */
-  DuePage due(DueQuery wanted) {
-    KeyRange all = QueueKeys.allDue(wanted.destination());
-    return due(
-        wanted, wanted.after().map(all::after).orElse(all), new ArrayList<>(), Long.MAX_VALUE);
+  /** Reads a page of a destination's due items, resuming after the last key without rescanning. */
+  DuePage due(DueQuery query) {
+    KeyRange all = QueueKeys.allDue(query.destination());
+    return due(query, query.after().map(all::after).orElse(all), new ArrayList<>(), Long.MAX_VALUE);
   }
 
-  private DuePage due(DueQuery wanted, KeyRange range, List<QueueItem> items, long nextDueMillis) {
+  private DuePage due(DueQuery query, KeyRange range, List<QueueItem> items, long nextDueMillis) {
     long next = nextDueMillis;
-    long horizon = wanted.horizon().toEpochMilli();
+    long horizon = query.horizon().toEpochMilli();
     byte[] last = new byte[0];
     try (KeyValueScan scan = reader.scan(range)) {
       for (int seen = 0; scan.hasNext(); seen++) {
-        if (items.size() >= wanted.limit() || seen >= SCAN_BATCH_SIZE) {
+        if (items.size() >= query.limit() || seen >= SCAN_BATCH_SIZE) {
           return new DuePage(items, next, Optional.of(last));
         }
         byte[] key = scan.next().key();
@@ -161,14 +169,14 @@ record QueueReader(ReplicaReader reader) {
         if (due == QueueKeys.HELD) {
           break;
         }
-        boolean isDue = due <= wanted.now().toEpochMilli() || due > horizon;
-        if (!isDue && !wanted.isBack()) {
-          byte[] beyond = QueueKeys.due(wanted.destination(), horizon + 1, new ContentId(0, 0));
-          return due(wanted, new KeyRange(beyond, range.to()), items, Math.min(next, due));
+        boolean isDue = due <= query.now().toEpochMilli() || due > horizon;
+        if (!isDue && !query.isBack()) {
+          byte[] beyond = QueueKeys.due(query.destination(), horizon + 1, new ContentId(0, 0));
+          return due(query, new KeyRange(beyond, range.to()), items, Math.min(next, due));
         }
         last = key;
         ContentId id = StoreKeys.idAtEnd(key);
-        if (wanted.without().contains(id)) {
+        if (query.without().contains(id)) {
           continue;
         }
         Optional<QueueItem> item = item(id);
@@ -186,7 +194,7 @@ record QueueReader(ReplicaReader reader) {
     return reader.get(QueueKeys.item(id)).map(QueueItemCodec::read);
   }
 
-  /** How much waits, with the destinations that have most. */
+  /** The queue's totals, and the destinations with the most waiting mail. */
   RelayQueueCommand.Sizes sizes(int limit) {
     List<RelayQueueCommand.DestinationSize> sizes =
         counts().entrySet().stream()
@@ -215,21 +223,23 @@ record QueueReader(ReplicaReader reader) {
   }
 
   /**
-   * Items, ascending by id.
+   * Lists items in ascending id order.
    *
-   * @param domain empty text: all
+   * @param domain an empty string for all destinations
    */
   List<QueueItem> list(String domain, Optional<ContentId> after, int limit) {
     List<QueueItem> items = new ArrayList<>();
-    boolean isOfAll = domain.isEmpty();
-    KeyRange all = isOfAll ? QueueKeys.items() : QueueKeys.ofDestination(domain);
+    boolean isAllDestinations = domain.isEmpty();
+    KeyRange all = isAllDestinations ? QueueKeys.items() : QueueKeys.ofDestination(domain);
     Optional<KeyRange> rest =
         after.map(
-            id -> all.after(isOfAll ? QueueKeys.item(id) : QueueKeys.ofDestination(domain, id)));
+            id ->
+                all.after(
+                    isAllDestinations ? QueueKeys.item(id) : QueueKeys.ofDestination(domain, id)));
     try (KeyValueScan scan = reader.scan(rest.orElse(all))) {
       while (items.size() < limit && scan.hasNext()) {
         KeyValueScan.Pair pair = scan.next();
-        if (isOfAll) {
+        if (isAllDestinations) {
           items.add(QueueItemCodec.read(pair.value()));
         } else {
           item(StoreKeys.idAtEnd(pair.key())).ifPresent(items::add);
@@ -239,13 +249,13 @@ record QueueReader(ReplicaReader reader) {
     return items;
   }
 
-  /** Of a Message-ID, content id or item id, waiting or finished. */
+  /** Finds the waiting and finished items with a Message-ID, content id or item id. */
   List<QueueItem> trace(String name, int limit) {
     Set<ContentId> ids = new LinkedHashSet<>();
     RelayQueueCommand.id(name).ifPresent(ids::add);
-    // A long Message-ID is kept cut; items of earlier versions have all of it.
-    for (String kept : new LinkedHashSet<>(List.of(name, LineTruncator.truncate(name)))) {
-      try (KeyValueScan scan = reader.scan(QueueKeys.ofMessage(kept))) {
+    // A long Message-ID is stored truncated, except in items written by earlier versions.
+    for (String storedName : new LinkedHashSet<>(List.of(name, LineTruncator.truncate(name)))) {
+      try (KeyValueScan scan = reader.scan(QueueKeys.ofMessage(storedName))) {
         while (ids.size() < limit && scan.hasNext()) {
           ids.add(StoreKeys.idAtEnd(scan.next().key()));
         }
