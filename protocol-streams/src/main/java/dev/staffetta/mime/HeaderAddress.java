@@ -1,5 +1,7 @@
 package dev.staffetta.mime;
 
+import dev.staffetta.model.MailAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -38,8 +40,18 @@ public record HeaderAddress(
         Optional.of(host));
   }
 
+  /** The address as text. The components hold one char for each octet of UTF-8 (RFC 6532 3.2). */
+  public MailAddress toMailAddress() {
+    return new MailAddress(decode(mailbox), decode(host));
+  }
+
   /** Whether this is a group start or end marker rather than an address. */
   public boolean isGroupMark() {
     return host.isEmpty();
+  }
+
+  private static String decode(Optional<String> octets) {
+    return new String(
+        octets.orElse("").getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 }

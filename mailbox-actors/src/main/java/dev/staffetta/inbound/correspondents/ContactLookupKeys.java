@@ -64,7 +64,9 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
     return author.mailbox().isEmpty() || author.host().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new MailAddress(author.mailbox().get(), DomainName.normalize(author.host().get())));
+            new MailAddress(
+                author.toMailAddress().localPart(),
+                DomainName.normalize(author.toMailAddress().domain())));
   }
 
   /** A list that writes itself is a list all the same. */

@@ -221,10 +221,7 @@ final class SieveTestCommand implements Callable<Integer> {
 
   private static Optional<MailAddress> first(List<HeaderAddress> addresses) {
     return addresses.stream()
-        .flatMap(
-            each ->
-                SmtpPathSyntax.address(each.mailbox().orElse("") + "@" + each.host().orElse(""))
-                    .stream())
+        .flatMap(each -> SmtpPathSyntax.address(each.toMailAddress().toString()).stream())
         .findFirst();
   }
 }

@@ -88,7 +88,7 @@ record SubmissionRequest(
   }
 
   private static String text(HeaderAddress address) {
-    return new MailAddress(address.mailbox().orElse(""), address.host().orElse("")).toString();
+    return address.toMailAddress().toString();
   }
 
   /**

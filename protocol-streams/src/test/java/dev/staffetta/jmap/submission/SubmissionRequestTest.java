@@ -47,6 +47,13 @@ class SubmissionRequestTest {
   }
 
   @Test
+  void aRecipientFromTheHeaderKeepsItsNonAsciiCharacters() {
+    assertThat(read("{'envelope': null}", "To: jörg@example.com").recipients())
+        .extracting(Object::toString)
+        .containsExactly("jörg@example.com");
+  }
+
+  @Test
   void whoHasNoAddressIsNamed() {
     SetError error =
         error(
