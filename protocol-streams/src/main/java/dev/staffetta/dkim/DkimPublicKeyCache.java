@@ -36,7 +36,7 @@ final class DkimPublicKeyCache {
   /** Bounds the cache, since senders can supply any number of keys. */
   private static final int MAX_CACHED_KEYS = 5_000;
 
-  private final Map<String, PublicKey> keysByBase64 = new ConcurrentHashMap<>();
+  private final Map<String, PublicKey> keys = new ConcurrentHashMap<>();
 
   /**
    * Returns the key for a signature, or throws if there is no usable one.
@@ -64,13 +64,14 @@ final class DkimPublicKeyCache {
     if (base64Key.isEmpty()) {
       throw permError("the key was revoked");
     }
-    PublicKey key = keysByBase64.get(base64Key);
+    String cacheKey = signature.algorithm().keyType() + " " + base64Key;
+    PublicKey key = keys.get(cacheKey);
     if (key == null) {
       key = parse(signature.algorithm(), base64Key);
-      if (keysByBase64.size() >= MAX_CACHED_KEYS) {
-        keysByBase64.clear();
+      if (keys.size() >= MAX_CACHED_KEYS) {
+        keys.clear();
       }
-      keysByBase64.put(base64Key, key);
+      keys.put(cacheKey, key);
     }
     return key;
   }
