@@ -6,11 +6,13 @@ import java.net.UnknownHostException;
 
 /** Parses IP address literals. Never does a DNS lookup. */
 public final class IpAddresses {
+  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|[01]?[0-9]{1,2})";
+
   private IpAddresses() {}
 
   /** Whether the text looks like an IP address rather than a host name. */
   public static boolean isAddress(String text) {
-    return text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")
+    return text.matches(OCTET + "(\\." + OCTET + "){3}")
         || (text.indexOf(':') != text.lastIndexOf(':') && text.matches("[0-9A-Fa-f:.]{2,45}"));
   }
 
