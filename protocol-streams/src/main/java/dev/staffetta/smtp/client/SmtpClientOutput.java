@@ -8,10 +8,10 @@ sealed interface SmtpClientOutput {
    * @param text sent as UTF-8
    */
   record SendCommands(String text) implements SmtpClientOutput {
-    /** Omits the arguments of AUTH, which may contain a password. */
+    /** Omits the text, which may contain a password. */
     @Override
     public String toString() {
-      return text.startsWith("AUTH ") ? "Say[AUTH]" : "Say[" + text + "]";
+      return "SendCommands[" + text.length() + " characters]";
     }
   }
 
