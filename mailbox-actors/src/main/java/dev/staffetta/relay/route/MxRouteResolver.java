@@ -365,6 +365,7 @@ public final class MxRouteResolver implements RouteResolver {
     }
     if (!(cause instanceof TimeoutException)) {
       LOG.error("route lookup for {} failed", subject, cause);
+      return new RemoteReply(0, "4.3.0", "internal error in the route lookup for " + subject);
     }
     return new RemoteReply(0, "4.4.3", "route lookup for " + subject + " timed out");
   }
