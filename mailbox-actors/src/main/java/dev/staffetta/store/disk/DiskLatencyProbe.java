@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
@@ -29,8 +28,8 @@ public final class DiskLatencyProbe implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskLatencyProbe.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** A slow disk counts once it has been slow for this long, so that a burst does not. */
-  private static final Duration WINDOW = Duration.ofSeconds(5);
+  /** A disk counts as slow once most samples of this period are, so that a burst does not. */
+  private static final Duration WINDOW = Duration.ofSeconds(9);
 
   /** After a pause of the process, the window holds only the sample that the pause prolonged. */
   private static final int MIN_SAMPLES = 3;
@@ -68,13 +67,13 @@ public final class DiskLatencyProbe implements AutoCloseable {
     return probe;
   }
 
-  /** The fastest fsync of the last seconds, or the age of one that has stalled or keeps failing. */
+  /** The median fsync of the last seconds, or the age of one that has stalled or keeps failing. */
   public synchronized Duration latency() {
-    Duration fastest =
-        samples.stream().map(Sample::latency).min(Comparator.naturalOrder()).orElseThrow();
+    Duration median =
+        samples.stream().map(Sample::latency).sorted().toList().get((samples.size() - 1) / 2);
     long now = nanoTime.getAsLong();
     Duration pending = Duration.ofNanos(now - pendingSinceNanos.orElse(now));
-    return pending.compareTo(STALL) >= 0 ? Comparators.max(pending, fastest) : fastest;
+    return pending.compareTo(STALL) >= 0 ? Comparators.max(pending, median) : median;
   }
 
   /** Does not wait for a write that hangs. */
@@ -119,7 +118,8 @@ public final class DiskLatencyProbe implements AutoCloseable {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       channel.write(ByteBuffer.allocate(Long.BYTES).putLong(0, System.nanoTime()), 0);
-      channel.force(false);
+      // With metadata: the Raft log grows, so its fsyncs wait for the file system's journal too.
+      channel.force(true);
     }
   }
 }

@@ -22,10 +22,19 @@ class DiskLatencyProbeTest {
     measure(10, FAST);
     measure(3, SLOW);
     assertThat(probe.latency()).isEqualTo(FAST);
-    measure(1, SLOW);
+    measure(2, SLOW);
     assertThat(probe.latency()).isEqualTo(SLOW);
-    measure(1, FAST);
+    measure(4, FAST);
     assertThat(probe.latency()).isEqualTo(FAST);
+  }
+
+  @Test
+  void aDiskThatIsFastNowAndThenIsStillSlow() {
+    for (int i = 0; i < 5; i++) {
+      measure(1, FAST);
+      measure(2, SLOW);
+    }
+    assertThat(probe.latency()).isEqualTo(SLOW);
   }
 
   @Test
