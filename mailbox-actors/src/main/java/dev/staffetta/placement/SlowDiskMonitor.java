@@ -91,15 +91,22 @@ final class SlowDiskMonitor {
     boolean isSlow = policy.isSlow(System.nanoTime());
     if (isSlow != store.monitor().isDiskSlow()) {
       store.monitor().setDiskSlow(isSlow);
-      if (isSlow) {
-        log.warn(
-            "The data disk takes {} ms for an fsync, far longer than on other nodes. This node"
-                + " hands over its leadership and is not ready until the disk recovers",
-            store.monitor().diskLatency().toMillis());
-      } else {
-        log.info("The data disk is no longer slower than on other nodes");
-      }
+      // The log may be on the same disk, and must not hold up the handover.
+      Thread logging = new Thread(() -> logChange(isSlow), "slow-disk-log");
+      logging.setDaemon(true);
+      logging.start();
     }
     return isSlow;
+  }
+
+  private void logChange(boolean isSlow) {
+    if (isSlow) {
+      log.warn(
+          "The data disk takes {} ms for an fsync, far longer than on other nodes. This node"
+              + " hands over its leadership and is not ready until the disk recovers",
+          store.monitor().diskLatency().toMillis());
+    } else {
+      log.info("The data disk is no longer slower than on other nodes");
+    }
   }
 }

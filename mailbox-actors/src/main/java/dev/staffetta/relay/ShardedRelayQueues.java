@@ -14,6 +14,7 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.disk.DiskLatencyProbe;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.jobs.LeaderJob;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -90,7 +91,14 @@ public final class ShardedRelayQueues implements RelayQueues {
       EntityHostFactory entityHosts,
       Metering metering) {
     LocalQueueRegistry localQueues = new LocalQueueRegistry();
-    store.beforeTransfer(partition -> localQueues.drain("#" + partition));
+    // On a hanging disk the results of running deliveries cannot be stored anyway.
+    store
+        .replicas()
+        .beforeTransfer(
+            partition ->
+                store.monitor().diskLatency().compareTo(DiskLatencyProbe.STALL) >= 0
+                    ? CompletableFuture.completedStage(null)
+                    : localQueues.drain("#" + partition));
     OutboundConnectionLimiter limits =
         new OutboundConnectionLimiter(settings.limits(), System::nanoTime);
     RelayMeters meters = new RelayMeters(metering.registry(), metering.destinations());

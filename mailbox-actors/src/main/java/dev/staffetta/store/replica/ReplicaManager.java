@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
@@ -19,7 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,6 +37,16 @@ import java.util.function.Supplier;
 public final class ReplicaManager implements AutoCloseable {
   private static final long OPEN_TIMEOUT_SECONDS = 60;
   private static final long CHANGE_TIMEOUT_SECONDS = 60;
+
+  /** Not the thread that adds and removes replicas, which a hanging disk blocks. Ends when idle. */
+  private final Executor transferThread =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-handover").build());
 
   private final LocalRaftGroups groups;
   private final ReplicaMonitor caretaker;
@@ -240,8 +253,9 @@ public final class ReplicaManager implements AutoCloseable {
   public CompletionStage<Void> transferLeadership(int partition, String node) {
     return beforeTransfer
         .apply(partition)
-        .thenCompose(
-            ready -> ask(() -> groups.membership().transferLeadership(partition(partition), node)));
+        .thenComposeAsync(
+            ready -> groups.membership().transferLeadership(partition(partition), node),
+            transferThread);
   }
 
   /** Sets what a transfer of leadership waits for. It must take seconds at most, and never fail. */
