@@ -67,11 +67,14 @@ final class InFlightRequestTracker {
     CompletableFuture<T> attempt = new CompletableFuture<>();
     Runnable abort =
         () -> attempt.completeExceptionally(new IllegalStateException("the entity moves"));
-    Runnable unregister = onLeaderChange(partition, abort);
+    Runnable unregister =
+        onLeaderChange(
+            partition, abort); // Not on the reply, which never comes if its member system ends.
+    var unusedCleanup = attempt.whenComplete((value, failure) -> unregister.run());
+
     var unused =
         answer.whenComplete(
             (value, failure) -> {
-              unregister.run();
               if (failure == null) {
                 attempt.complete(value);
               } else {

@@ -30,6 +30,9 @@ record ProcessSnapshot(
     List<String> descriptors) {
   private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
+  private static final Pattern ACTOR_SYSTEMS =
+      Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +org.apache.pekko.actor.ActorSystemImpl$");
+
   private interface EntryReader {
     String read(Path entry) throws IOException;
   }
@@ -48,6 +51,12 @@ record ProcessSnapshot(
         histogram,
         list(process.resolve("task"), task -> Files.readString(task.resolve("comm")).strip()),
         list(process.resolve("fd"), link -> Files.readSymbolicLink(link).toString()));
+  }
+
+  /** How many actor systems are on the heap, terminated ones included. */
+  int actorSystems() {
+    Matcher line = ACTOR_SYSTEMS.matcher(histogram);
+    return line.find() ? Integer.parseInt(line.group(1)) : 0;
   }
 
   /** Writes the histogram and both lists to files whose names begin with the prefix. */

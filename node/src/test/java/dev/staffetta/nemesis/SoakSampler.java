@@ -68,6 +68,15 @@ final class SoakSampler {
   SoakTrend.Sample sample(int node, String name, String after) throws IOException {
     ProcessSnapshot process = ProcessSnapshot.take(cluster.process(node).pid());
     process.save(cluster.directory(), "node" + node + "." + name);
+    // The node's own, its member system, and one that a pending timeout may still refer to.
+    if (process.actorSystems() > 3) {
+      context
+          .recorder()
+          .complain(
+              "the operator",
+              "node" + node,
+              process.actorSystems() + " actor systems are on the heap");
+    }
     long now = context.recorder().now();
     TimeSpan always = new TimeSpan(0, now);
     return new SoakTrend.Sample(
