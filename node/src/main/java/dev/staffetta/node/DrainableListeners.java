@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -23,6 +24,8 @@ final class DrainableListeners {
 
   private static final Duration ACCEPT_WHILE_OUTSIDE = Duration.ofSeconds(10);
   private static final Duration KEEP_SESSIONS_WHILE_OUTSIDE = Duration.ofMinutes(3);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   private final Supplier<CompletionStage<Listeners>> listenerFactory;
   private final Duration drainDeadline;
@@ -134,9 +137,18 @@ final class DrainableListeners {
         lastChange.whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                LOG.error("the listeners cannot be opened again", failure);
+                LOG.error("the listeners cannot be opened again; retrying", failure);
+                CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(this::retryOpening);
               }
             });
+  }
+
+  private synchronized void retryOpening() {
+    if (appliedMode == Mode.OPEN) {
+      appliedMode = Mode.NOT_ACCEPTING;
+      apply();
+    }
   }
 
   /** Stops accepting connections; open sessions continue. */
