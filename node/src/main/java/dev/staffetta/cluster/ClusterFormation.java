@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -101,6 +102,30 @@ record ClusterFormation(
       return isTransient ? new Wait(refused.get().why()) : new GiveUp(refused.get().why());
     }
     return cluster.isPresent() ? withData() : withoutData();
+  }
+
+  /**
+   * The next step of a node whose store is running. It stays outside while only one of its two
+   * ports reaches the others: it would join and be marked down again, or form a second cluster.
+   *
+   * @param isStoreHeard whether its store hears from another node
+   * @param isStoreUnreachable whether its store fails to connect to the node of a name
+   */
+  Step next(boolean isStoreHeard, Predicate<String> isStoreUnreachable) {
+    Step step = next();
+    if (step instanceof Join join) {
+      List<String> cutOff =
+          join.welcome().members().keySet().stream().filter(isStoreUnreachable).sorted().toList();
+      return cutOff.isEmpty()
+          ? step
+          : new StayOutside(
+              "until its store can reach " + String.join(", ", cutOff) + "; check store.raft.port");
+    }
+    return isStoreHeard && !others.isEmpty() && silent().size() == others.size()
+        ? new StayOutside(
+            "its store reaches other nodes, but its actors do not; check cluster.actors.port; no answer from "
+                + describe(silent()))
+        : step;
   }
 
   /** A node that joined without a link to some member would only get one of the two marked down. */

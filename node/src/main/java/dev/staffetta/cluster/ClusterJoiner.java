@@ -18,10 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -159,7 +158,7 @@ public final class ClusterJoiner {
    * joins one.
    */
   public BootstrapRole determineRole() throws CannotJoinException, InterruptedException {
-    ClusterFormation.Step step = decide(() -> false, () -> {}, false);
+    ClusterFormation.Step step = decide(LocalStore.NONE, false);
     LOG.info("{} {}", candidate.node(), describe(step));
     if (step instanceof ClusterFormation.Join join
         && !ClusterLineage.of(join.welcome().cluster()).matchesSetting(configuredCluster)) {
@@ -186,17 +185,10 @@ public final class ClusterJoiner {
     joinRequestHandler.tell(new JoinRequestHandler.DataAcquired(candidate, partitions));
   }
 
-  /**
-   * For a node with data: retries until it is up in the actor cluster.
-   *
-   * @param leadsPartitionZero whether it leads partition 0, as a quorum confirms; may block
-   * @param transferLeadership transfers the node's leaderships while it has to stay outside; may
-   *     block
-   */
-  public void join(BooleanSupplier leadsPartitionZero, Runnable transferLeadership)
-      throws CannotJoinException, InterruptedException {
+  /** For a node with data: retries until it is up in the actor cluster. */
+  public void join(LocalStore store) throws CannotJoinException, InterruptedException {
     while (!memberUp.isDone()) {
-      ClusterFormation.Step step = decide(leadsPartitionZero, transferLeadership, true);
+      ClusterFormation.Step step = decide(store, true);
       LOG.debug("{} {}", candidate.node(), describe(step));
       Address address =
           step instanceof ClusterFormation.Join join
@@ -212,25 +204,24 @@ public final class ClusterJoiner {
    *
    * @param leader the leader of partition 0, as far as this node's own replica knows
    * @param onIsolated is called with a reason when the node should leave and rejoin
-   * @param wasHeardWithin whether the named node has been heard from within a duration, other than
-   *     through its actors
    */
   public void watch(
-      Supplier<Optional<String>> leader,
-      Consumer<String> onIsolated,
-      BiPredicate<String, Duration> wasHeardWithin) {
+      Supplier<Optional<String>> leader, Consumer<String> onIsolated, LocalStore store) {
     Duration pause = settings.failures().acceptablePause();
-    WitnessedFailureDetector.registerLivenessCheck(
+    WitnessedFailureDetector.register(
         system,
-        address ->
-            ClusterMembers.nameAt(cluster.state(), address)
-                .filter(node -> wasHeardWithin.test(node, pause))
-                .isPresent());
+        new WitnessedFailureDetector.StoreEvidence(
+            address -> isMember(address, node -> store.hasHeardFrom(node, pause)),
+            address -> isMember(address, store::isUnreachable)));
     Set<NodeAddress> others = others(discovered());
     SplitClusterDetector.start(
         system, candidate, settings.rejoinAfter(), others, leader, onIsolated);
     MemberRecorder.start(system, knownMembers);
-    FastNodeDowner.start(system, candidate, wasHeardWithin);
+    FastNodeDowner.start(system, candidate, store::hasHeardFrom);
+  }
+
+  private boolean isMember(String address, Predicate<String> byName) {
+    return ClusterMembers.nameAt(cluster.state(), address).filter(byName).isPresent();
   }
 
   private Address address(NodeAddress node) {
@@ -262,11 +253,10 @@ public final class ClusterJoiner {
     }
   }
 
-  private ClusterFormation.Step decide(
-      BooleanSupplier leadsPartitionZero, Runnable transferLeadership, boolean hasData)
+  private ClusterFormation.Step decide(LocalStore store, boolean hasData)
       throws CannotJoinException, InterruptedException {
     while (true) {
-      ClusterFormation.Step step = step(leadsPartitionZero, hasData);
+      ClusterFormation.Step step = step(store, hasData);
       if (step instanceof ClusterFormation.GiveUp giveUp) {
         throw new CannotJoinException(giveUp.why());
       }
@@ -275,7 +265,7 @@ public final class ClusterJoiner {
         pause(interruption, RETRY_DELAY);
       } else if (step instanceof ClusterFormation.StayOutside outside) {
         logWaiting(outside.why());
-        transferLeadership.run();
+        store.handOver();
         pause(interruption, RETRY_DELAY);
       } else {
         return step;
@@ -283,7 +273,7 @@ public final class ClusterJoiner {
     }
   }
 
-  private ClusterFormation.Step step(BooleanSupplier leadsPartitionZero, boolean hasData)
+  private ClusterFormation.Step step(LocalStore store, boolean hasData)
       throws CannotJoinException, InterruptedException {
     ClusterFormation.Discovered discovered = discovered();
     Set<NodeAddress> others = others(discovered);
@@ -300,10 +290,10 @@ public final class ClusterJoiner {
                 others,
                 discovered,
                 answers,
-                hasData && leadsPartitionZero.getAsBoolean(),
+                store.leadsFirstPartition(),
                 waited,
                 settings.foundingTimeout())
-            .next();
+            .next(store.hearsOthers(), store::isUnreachable);
     if (next instanceof ClusterFormation.CreateCluster) {
       List<NodeAddress> evidence = new ArrayList<>(knownMembers.addresses());
       evidence.addAll(callers.of(Optional.empty()));

@@ -15,7 +15,7 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Pekko's failure detector, extended with two more sources of evidence.
+ * Pekko's failure detector, extended with three more sources of evidence.
  *
  * <p>A node whose host reports that its process is gone is unreachable from then on. Otherwise a
  * downed member would stay in the cluster until the missing heartbeats had been noticed too.
@@ -23,6 +23,9 @@ import scala.concurrent.duration.FiniteDuration;
  * <p>A node whose store still talks to this node's store counts as reachable for a while, even
  * without heartbeats. Heartbeats arrive late under overload, and marking the node down would move
  * its load to the others. This does not apply to a member that is already down: its store goes on.
+ *
+ * <p>A node whose store cannot be reached is unreachable despite its heartbeats. The store uses
+ * another port, and without it this node cannot write to the partitions that the other leads.
  *
  * <p>Pekko creates one instance per monitored node, by the name of this class in the configuration.
  */
@@ -33,21 +36,24 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
    */
   private static final int MAX_TOLERATED_PAUSES = 5;
 
-  /**
-   * The Pekko addresses whose process has exited. Shared by all nodes in this process, since it is
-   * true for all.
-   */
+  /** For this many acceptable pauses, a new member's store address may not be known yet. */
+  private static final int NEW_MEMBER_PAUSES = 5;
+
+  /** The Pekko addresses whose process has exited; shared by all nodes in this process. */
   private static final Set<String> GONE_ADDRESSES = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Each actor system's check of whether the node at an address is alive, keyed by the system's
-   * event stream.
-   */
-  private static final Map<EventStream, Predicate<String>> LIVENESS_CHECKS =
-      new ConcurrentHashMap<>();
+  /** By the event stream of the system that watches. */
+  private static final Map<EventStream, StoreEvidence> STORE_EVIDENCE = new ConcurrentHashMap<>();
+
+  /** What the store knows of the node at an address, as Pekko writes it. */
+  record StoreEvidence(Predicate<String> isHeard, Predicate<String> isUnreachable) {
+    static final StoreEvidence NONE = new StoreEvidence(address -> false, address -> false);
+  }
 
   private final EventStream events;
   private final long toleranceNanos;
+  private final long newUntilNanos;
+
   private volatile String monitoredAddress = "";
 
   /**
@@ -72,6 +78,10 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
         Option.empty(),
         FailureDetector.defaultClock());
     this.events = events;
+    this.newUntilNanos =
+        System.nanoTime()
+            + NEW_MEMBER_PAUSES * config.getDuration("acceptable-heartbeat-pause").toNanos();
+
     this.toleranceNanos =
         MAX_TOLERATED_PAUSES * config.getDuration("acceptable-heartbeat-pause").toNanos();
   }
@@ -85,15 +95,11 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
     GONE_ADDRESSES.add(monitoredAddress.toString());
   }
 
-  /**
-   * Registers a liveness check for a system's detectors, until the system terminates.
-   *
-   * @param isAlive whether the node at a Pekko address was heard from recently
-   */
-  static void registerLivenessCheck(ActorSystem<?> system, Predicate<String> isAlive) {
+  /** Gives the store's evidence to a system's detectors, until the system ends. */
+  static void register(ActorSystem<?> system, StoreEvidence evidence) {
     EventStream events = Adapter.toClassic(system).eventStream();
-    LIVENESS_CHECKS.put(events, isAlive);
-    system.getWhenTerminated().thenRun(() -> LIVENESS_CHECKS.remove(events));
+    STORE_EVIDENCE.put(events, evidence);
+    system.getWhenTerminated().thenRun(() -> STORE_EVIDENCE.remove(events));
   }
 
   /** Starts monitoring a node. Any earlier exit at this address concerned a previous process. */
@@ -106,7 +112,10 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
 
   @Override
   public boolean isAvailable() {
-    if (GONE_ADDRESSES.contains(monitoredAddress)) {
+    StoreEvidence store = STORE_EVIDENCE.getOrDefault(events, StoreEvidence.NONE);
+    if (GONE_ADDRESSES.contains(monitoredAddress)
+        || (System.nanoTime() - newUntilNanos > 0
+            && store.isUnreachable().test(monitoredAddress))) {
       return false;
     }
     if (super.isAvailable()) {
@@ -118,6 +127,6 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
       isMissing = true;
     }
     return System.nanoTime() - missingSinceNanos < toleranceNanos
-        && LIVENESS_CHECKS.getOrDefault(events, none -> false).test(monitoredAddress);
+        && store.isHeard().test(monitoredAddress);
   }
 }

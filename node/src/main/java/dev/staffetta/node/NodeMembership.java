@@ -4,6 +4,7 @@ import dev.staffetta.cluster.ActorSystemFactory;
 import dev.staffetta.cluster.CannotJoinException;
 import dev.staffetta.cluster.ClusterJoiner;
 import dev.staffetta.cluster.KnownMembersFile;
+import dev.staffetta.cluster.LocalStore;
 import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.membership.ClusterMembership;
@@ -37,6 +38,8 @@ final class NodeMembership {
   private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final Duration RECENT_CONTACT = Duration.ofSeconds(2);
+  private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1500);
 
   private final Settings settings;
@@ -88,11 +91,7 @@ final class NodeMembership {
   void join(Store opened) throws CannotJoinException, InterruptedException {
     store = Optional.of(opened);
     attempt.joiner().markHasData(opened.cluster(), opened.initialPartitions(), opened::partitions);
-    attempt
-        .joiner()
-        .join(
-            () -> leadsFirstPartition(opened),
-            () -> transferLeadership().toCompletableFuture().join());
+    attempt.joiner().join(new OpenStore(opened));
   }
 
   /** Starts to watch the other members, and this node's own place among them. */
@@ -102,7 +101,7 @@ final class NodeMembership {
         .watch(
             this::leaderOfFirstPartition,
             attempt.lost()::complete,
-            store.orElseThrow().replicas()::hasHeardFrom);
+            new OpenStore(store.orElseThrow()));
   }
 
   /** Completes with the reason when the current membership ends. */
@@ -118,10 +117,10 @@ final class NodeMembership {
   /** Replaces a lost membership. Returns when the node is up again, however long that takes. */
   void rejoin() throws CannotJoinException, InterruptedException {
     // Entities run on their partition's leader, which must be a member.
-    transferLeadership();
+    new OpenStore(store.orElseThrow()).startHandover();
     while (true) {
       awaitTermination();
-      attempt = begin();
+      attempt = beginWhenPossible();
       try {
         join(store.orElseThrow());
         ClusterMembership.of(system).replace(attempt.member());
@@ -144,6 +143,21 @@ final class NodeMembership {
   /** Leaves the cluster gracefully, and terminates the member system. */
   CompletionStage<Done> leave() {
     return terminate(attempt.member());
+  }
+
+  /** An outage can also take away this node's own address, or the DNS that resolves it. */
+  private Attempt beginWhenPossible() throws CannotJoinException, InterruptedException {
+    while (true) {
+      try {
+        return begin();
+      } catch (CannotJoinException e) {
+        if (stopRequested.toCompletableFuture().isDone()) {
+          throw e;
+        }
+        LOG.warn("{} cannot rejoin yet: {}", settings.node().name(), e.getMessage());
+        Thread.sleep(BIND_RETRY_DELAY.toMillis());
+      }
+    }
   }
 
   private Attempt begin() throws CannotJoinException {
@@ -206,29 +220,52 @@ final class NodeMembership {
     return CoordinatedShutdown.get(member).runAll(CoordinatedShutdown.actorSystemTerminateReason());
   }
 
-  private CompletionStage<Void> transferLeadership() {
-    return LeadershipHandover.transferAll(store.orElseThrow(), HANDOVER_TIMEOUT);
-  }
-
   private Optional<String> leaderOfFirstPartition() {
     return store
         .flatMap(opened -> opened.status().stream().findFirst())
         .flatMap(partition -> partition.leader());
   }
 
-  /** Whether this node leads partition 0, as just confirmed by a quorum. */
-  private static boolean leadsFirstPartition(Store store) {
-    if (!store.leads(0)) {
-      return false;
+  private record OpenStore(Store store) implements LocalStore {
+    CompletionStage<Void> startHandover() {
+      return LeadershipHandover.transferAll(store, HANDOVER_TIMEOUT);
     }
-    try {
-      store.barrier(0).toCompletableFuture().get(BARRIER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      return store.leads(0);
-    } catch (ExecutionException | TimeoutException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+
+    @Override
+    public void handOver() {
+      startHandover().toCompletableFuture().join();
+    }
+
+    @Override
+    public boolean hearsOthers() {
+      return store.monitor().lastHeard().keySet().stream()
+          .anyMatch(node -> hasHeardFrom(node, RECENT_CONTACT));
+    }
+
+    @Override
+    public boolean hasHeardFrom(String node, Duration within) {
+      return store.replicas().hasHeardFrom(node, within);
+    }
+
+    @Override
+    public boolean isUnreachable(String node) {
+      return store.replicas().routes().isUnreachable(node);
+    }
+
+    @Override
+    public boolean leadsFirstPartition() {
+      if (!store.leads(0)) {
+        return false;
+      }
+      try {
+        store.barrier(0).toCompletableFuture().get(BARRIER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return store.leads(0);
+      } catch (ExecutionException | TimeoutException e) {
+        return false;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
     }
   }
 }

@@ -43,17 +43,45 @@ class ClusterFormationStepsTest {
 
   private static ClusterFormation.Step withData(
       boolean leads, Duration waited, Map<NodeAddress, JoinResponse> answers) {
+    return formation(leads, waited, answers).next();
+  }
+
+  private static ClusterFormation formation(
+      boolean leads, Duration waited, Map<NodeAddress, JoinResponse> answers) {
+
     return new ClusterFormation(
-            A,
-            Optional.of("one"),
-            List.of(A, B, C),
-            List.of(B, C),
-            ClusterFormation.Discovered.NONE,
-            answers,
-            leads,
-            waited,
-            TIMEOUT)
-        .next();
+        A,
+        Optional.of("one"),
+        List.of(A, B, C),
+        List.of(B, C),
+        ClusterFormation.Discovered.NONE,
+        answers,
+        leads,
+        waited,
+        TIMEOUT);
+  }
+
+  @Test
+  void aNodeStaysOutsideUntilItsStoreReachesEveryMember() {
+    ClusterFormation welcomed = formation(false, Duration.ZERO, Map.of(B, WELCOME));
+
+    assertThat(welcomed.next(true, "b"::equals)).isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(welcomed.next(true, node -> false)).isInstanceOf(ClusterFormation.Join.class);
+  }
+
+  @Test
+  void aLeaderThatReachesOtherStoresButNoOtherActorsFormsNoSecondCluster() {
+    ClusterFormation unanswered = formation(true, Duration.ZERO, Map.of());
+    ClusterFormation coldStart =
+        formation(
+            true, Duration.ZERO, Map.of(B, new JoinResponse.RetryLater("b", Optional.of("one"))));
+
+    assertThat(unanswered.next(true, node -> false))
+        .isInstanceOf(ClusterFormation.StayOutside.class);
+    assertThat(unanswered.next(false, node -> false))
+        .isInstanceOf(ClusterFormation.FormActorCluster.class);
+    assertThat(coldStart.next(true, node -> false))
+        .isInstanceOf(ClusterFormation.FormActorCluster.class);
   }
 
   @Test

@@ -129,7 +129,7 @@ class ClusterJoinerTest {
     FutureTask<Void> joining =
         new FutureTask<>(
             () -> {
-              joiner.join(() -> false, () -> {});
+              joiner.join(LocalStore.NONE);
               return null;
             });
     new Thread(joining, "joining").start();

@@ -27,13 +27,15 @@ class WitnessedFailureDetectorTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Set<String> living = ConcurrentHashMap.newKeySet();
+  private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
   private ActorSystem<Void> system;
   private WitnessedFailureDetector detector;
 
   @BeforeEach
   void watch() {
     system = ActorSystem.create(Behaviors.empty(), "watching", TestActorSystemConfig.CONFIG);
-    WitnessedFailureDetector.registerLivenessCheck(system, living::contains);
+    WitnessedFailureDetector.register(
+        system, new WitnessedFailureDetector.StoreEvidence(living::contains, cutOff::contains));
     detector = watching(NODE);
   }
 
@@ -59,6 +61,24 @@ class WitnessedFailureDetectorTest {
   @AfterEach
   void stop() {
     system.terminate();
+  }
+
+  @Test
+  void aMemberWhoseStoreCannotBeReachedIsUnreachableOnceItIsNoLongerNew() {
+    cutOff.add(NODE);
+    living.add(NODE);
+    assertThat(detector.isAvailable()).isTrue();
+
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              detector.heartbeat();
+              return !detector.isAvailable();
+            });
+    cutOff.clear();
+
+    assertThat(detector.isAvailable()).isTrue();
   }
 
   @Test

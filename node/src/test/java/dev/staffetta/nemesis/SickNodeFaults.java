@@ -40,6 +40,8 @@ final class SickNodeFaults {
     LINK,
     /** The same in one direction. */
     ONE_WAY,
+    /** Only the stores of two nodes cannot reach each other. */
+    STORE_LINK,
     /** The link between two nodes loses a fifth of its packets. */
     LOSS,
     /** A node reaches no other. */
@@ -84,6 +86,7 @@ final class SickNodeFaults {
       case EIO -> failDisk(one, length);
       case LINK -> cut(one, List.of(other), true, length);
       case ONE_WAY -> cut(one, List.of(other), false, length);
+      case STORE_LINK -> cutStores(one, other, length);
       case LOSS -> losePackets(one, other, length);
       case ISOLATE -> cut(one, List.of(other, 6 - one - other), true, length);
       case PAUSE -> pause(one);
@@ -156,6 +159,14 @@ final class SickNodeFaults {
     return new Injected(
         "node%d is cut off from %s%s".formatted(node, from, bothWays ? "" : " in one direction"),
         Optional.empty());
+  }
+
+  private Injected cutStores(int one, int other, Duration length) throws InterruptedException {
+    cluster.cutStores(one, other);
+    Thread.sleep(length.toMillis());
+    cluster.healLinks(random.nextBoolean());
+    return new Injected(
+        "the store link between node%d and node%d is cut".formatted(one, other), Optional.empty());
   }
 
   private Injected losePackets(int one, int other, Duration length) throws InterruptedException {

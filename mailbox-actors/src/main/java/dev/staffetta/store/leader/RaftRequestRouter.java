@@ -18,6 +18,8 @@ import org.apache.ratis.server.RaftServer;
 
 /** Sends the requests of all partitions from this node to any other node or to itself. */
 public final class RaftRequestRouter implements AutoCloseable {
+  private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(3);
+
   private final RaftServer server;
   private final PeerLinkPool links;
   private final Supplier<List<RaftPeer>> neighbours;
@@ -36,6 +38,19 @@ public final class RaftRequestRouter implements AutoCloseable {
   /** Whether a node's Raft server has said anything to this one's within this time. */
   public boolean hasHeardFrom(String node, Duration within) {
     return links.hasHeardFrom(node, within);
+  }
+
+  /**
+   * Whether attempts to connect to a node have failed for some seconds. Not while it is heard from:
+   * it may then be too busy to accept connections, or have a new address.
+   */
+  public boolean isUnreachable(String node) {
+    return !hasHeardFrom(node, UNREACHABLE_AFTER)
+        && nodes.stream()
+            .filter(peer -> peer.getId().toString().equals(node))
+            .findFirst()
+            .filter(peer -> links.isUnreachable(peer.getAddress(), UNREACHABLE_AFTER))
+            .isPresent();
   }
 
   /** The nodes to ask for a partition of which nothing is known here. */

@@ -44,6 +44,9 @@ final class PeerLink {
    */
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(1);
 
+  /** Longer than an attempt to connect can take. */
+  private static final long RECENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long REPEATED_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String address;
@@ -57,6 +60,8 @@ final class PeerLink {
   private Optional<Channel> channel = Optional.empty();
   private Optional<ConnectAttempt> connecting = Optional.empty();
   private long failedAtNanos;
+  private long failingSinceNanos;
+
   private String failure = "";
   private volatile boolean isClosed;
   private long loggedAtNanos = System.nanoTime() - REPEATED_LOG_NANOS;
@@ -272,6 +277,9 @@ final class PeerLink {
     synchronized (this) {
       waiting = endOfAttempt(isMeant);
       if (waiting.isPresent()) {
+        if (!hasFailedRecently()) {
+          failingSinceNanos = System.nanoTime();
+        }
         failure = String.valueOf(told.getMessage());
         failedAtNanos = System.nanoTime();
         if (failedAtNanos - loggedAtNanos >= REPEATED_LOG_NANOS) {
@@ -334,6 +342,24 @@ final class PeerLink {
             }
           }
         });
+  }
+
+  synchronized boolean isConnected() {
+    return channel.isPresent();
+  }
+
+  /**
+   * Whether all attempts to connect have failed for this long. If the last one did, tries again.
+   */
+  synchronized boolean hasFailedFor(Duration time) {
+    if (!failure.isEmpty()) {
+      var unused = open();
+    }
+    return hasFailedRecently() && System.nanoTime() - failingSinceNanos >= time.toNanos();
+  }
+
+  private boolean hasFailedRecently() {
+    return !failure.isEmpty() && System.nanoTime() - failedAtNanos < RECENT_FAILURE_NANOS;
   }
 
   /** Whether nothing was asked for so long, and nothing is on its way. */

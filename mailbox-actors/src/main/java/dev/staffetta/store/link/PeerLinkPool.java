@@ -2,11 +2,14 @@ package dev.staffetta.store.link;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
@@ -119,6 +122,17 @@ public final class PeerLinkPool implements AutoCloseable {
   public boolean hasHeardFrom(String node, Duration within) {
     Long at = heard.get(RaftPeerId.valueOf(node));
     return at != null && System.nanoTime() - at < within.toNanos();
+  }
+
+  /**
+   * Whether there is no connection to {@code host:port}, and attempts have failed for this long.
+   * While it is asked regularly, it keeps trying.
+   */
+  public boolean isUnreachable(String address, Duration time) {
+    List<PeerLink> links =
+        Stream.of(ofRaft, ofClients).map(all -> all.get(address)).filter(Objects::nonNull).toList();
+    return links.stream().noneMatch(PeerLink::isConnected)
+        && links.stream().anyMatch(link -> link.hasFailedFor(time));
   }
 
   private PeerLink link(Map<String, PeerLink> links, String address) {

@@ -205,6 +205,23 @@ class PeerLinkPoolTest {
   }
 
   @Test
+  void aNodeIsUnreachableWhileConnectingToItFailsAndIsFoundAgainWithoutRequests() throws Exception {
+    Duration time = Duration.ofMillis(300);
+    assertThat(term(append(1))).isEqualTo(1);
+    assertThat(links.isUnreachable(address, Duration.ZERO)).isFalse();
+    int port = listener.address().getPort();
+    listener.close();
+    Awaitility.await().until(() -> append(2).isCompletedExceptionally());
+
+    Awaitility.await().until(() -> links.isUnreachable(address, time));
+    assertThat(links.isUnreachable(address, LONG)).isFalse();
+    listenAgain(port);
+
+    Awaitility.await().until(() -> !links.isUnreachable(address, time));
+    assertThat(term(append(4))).isEqualTo(4);
+  }
+
+  @Test
   void whoWaitsForAnAnswerWhenTheLinksCloseHearsThatThereIsNone() throws Exception {
     CompletableFuture<ByteString> asked = vote(LONG);
     assertThat(term(append(1))).isEqualTo(1);

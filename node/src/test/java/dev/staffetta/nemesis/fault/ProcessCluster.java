@@ -253,6 +253,12 @@ public final class ProcessCluster implements AutoCloseable {
     links.cut(from, to, ports.get(from - 1));
   }
 
+  /** Cuts the link between two nodes' stores, and leaves that between their actors. */
+  public void cutStores(int one, int other) {
+    cut(one, other, raftPorts);
+    cut(other, one, raftPorts);
+  }
+
   /** Cuts a node's actors off from all others'; its replicas and theirs go on together. */
   public void cutActors(int number) {
     for (int other : numbers()) {
