@@ -15,13 +15,15 @@ import java.util.regex.Pattern;
 /**
  * The parts of an inbound message that are looked up in its recipients' contacts.
  *
- * @param authors as {@link ContactHash}s: those for whom their domain vouches, for anybody can
- *     write under any other name
- * @param answered marks of the mails that it answers
- * @param forwarders domains that vouch for it, and did not write it
+ * @param authors {@link ContactHash}es of the authors whose domain is authenticated, since any
+ *     other name can be forged
+ * @param answered hashes of the Message-IDs that it replies to
+ * @param forwarders authenticated domains that relayed the message and are not the author's
  */
 public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<String> forwarders) {
-  /** A message that has more of them wants to be known. */
+  /**
+   * The maximum number of keys of each kind; a message with more is probably fishing for a match.
+   */
   private static final int MAX_PER_KIND = 5;
 
   private static final Pattern MESSAGE_ID = Pattern.compile("<[^<>\\s]+>");
@@ -36,25 +38,25 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
     forwarders = List.copyOf(forwarders);
   }
 
-  /** Of a message with such a header. */
+  /** Extracts the keys from a message's header and origin. */
   public static ContactLookupKeys of(MessageEnvelope header, MessageOrigin origin) {
     Set<String> verified = origin.verifiedDomains();
-    List<MailAddress> writers =
+    List<MailAddress> authorAddresses =
         header.from().stream()
             .flatMap(author -> address(author).stream())
             .limit(MAX_PER_KIND)
             .toList();
     return new ContactLookupKeys(
-        // Of several authors one may be true, and the others not.
-        writers.size() == 1
-            ? writers.stream()
+        // With several authors, one may be genuine and the others forged.
+        authorAddresses.size() == 1
+            ? authorAddresses.stream()
                 .filter(author -> verified.stream().anyMatch(d -> isIn(author.domain(), d)))
                 .map(ContactLookupKeys::hash)
                 .toList()
             : List.of(),
         messageIdHashes(header.inReplyTo()),
         verified.stream()
-            .filter(domain -> isForwarder(domain, writers, origin.list()))
+            .filter(domain -> isForwarder(domain, authorAddresses, origin.list()))
             .sorted()
             .limit(MAX_PER_KIND)
             .toList());
@@ -69,14 +71,14 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
                 DomainName.normalize(author.toMailAddress().domain())));
   }
 
-  /** A list that writes itself is a list all the same. */
+  /** A mailing list counts as a forwarder even if it is also the author. */
   private static boolean isForwarder(
-      String domain, List<MailAddress> writers, Optional<String> list) {
+      String domain, List<MailAddress> authorAddresses, Optional<String> list) {
     return list.map(LIST_NAME::matcher)
             .filter(Matcher::find)
             .filter(name -> isIn(DomainName.normalize(name.group(1)), domain))
             .isPresent()
-        || writers.stream()
+        || authorAddresses.stream()
             .noneMatch(author -> isIn(author.domain(), domain) || isIn(domain, author.domain()));
   }
 
@@ -88,7 +90,7 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
     return ContactHash.of(address.localPart() + "@" + DomainName.normalize(address.domain()));
   }
 
-  /** Those that a field names. */
+  /** Hashes the Message-IDs in a header field. */
   static List<Long> messageIdHashes(Optional<String> messageIds) {
     return messageIds.stream()
         .flatMap(text -> MESSAGE_ID.matcher(text).results())
@@ -98,17 +100,17 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
         .toList();
   }
 
-  /** Only who passed it on. */
+  /** These keys with only the forwarders. */
   public ContactLookupKeys onlyForwarders() {
     return new ContactLookupKeys(List.of(), List.of(), forwarders);
   }
 
-  /** All but who passed it on. */
+  /** These keys without the forwarders. */
   public ContactLookupKeys withoutForwarders() {
     return new ContactLookupKeys(authors, answered, List.of());
   }
 
-  /** Whether nobody can know anything of it. */
+  /** Whether there is nothing to look up. */
   public boolean isEmpty() {
     return authors.isEmpty() && answered.isEmpty() && forwarders.isEmpty();
   }
