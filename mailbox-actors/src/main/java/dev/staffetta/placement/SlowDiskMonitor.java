@@ -20,41 +20,45 @@ import org.slf4j.LoggerFactory;
  */
 final class SlowDiskMonitor {
   private static final Logger log = LoggerFactory.getLogger(SlowDiskMonitor.class);
-  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
   private static final Duration COMPARISON_INTERVAL = Duration.ofSeconds(1);
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
 
   private final Store store;
-  private final PeerReports peers;
+  private final PeerReports peerReports;
   private final AtomicBoolean isHandingOver = new AtomicBoolean();
 
-  // Guarded by this.
+  // This field and the two after it are guarded by this object's lock.
   private final SlowDiskPolicy policy;
   private boolean wasSuspect;
-  private long comparedNanos = System.nanoTime() - COMPARISON_INTERVAL.toNanos();
+  private long lastComparisonNanos = System.nanoTime() - COMPARISON_INTERVAL.toNanos();
 
-  private SlowDiskMonitor(Store store, Duration threshold, PeerReports peers) {
+  private SlowDiskMonitor(Store store, Duration threshold, PeerReports peerReports) {
     this.store = store;
-    this.peers = peers;
+    this.peerReports = peerReports;
     this.policy = new SlowDiskPolicy(threshold);
   }
 
-  /** Runs until the system ends. */
-  static void start(ActorSystem<?> system, Store store, Duration threshold, PeerReports peers) {
-    SlowDiskMonitor monitor = new SlowDiskMonitor(store, threshold, peers);
-    // A thread of its own: a hanging disk soon holds all threads of the shared pools.
+  /** Starts monitoring, until the actor system terminates. */
+  static void start(
+      ActorSystem<?> system, Store store, Duration threshold, PeerReports peerReports) {
+    SlowDiskMonitor monitor = new SlowDiskMonitor(store, threshold, peerReports);
+    // Use a dedicated thread: a hanging disk soon blocks all threads of the shared pools.
     ScheduledExecutorService thread =
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setDaemon(true).setNameFormat("slow-disk-monitor").build());
     var unused =
         thread.scheduleWithFixedDelay(
-            monitor::check, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            monitor::check,
+            CHECK_INTERVAL.toMillis(),
+            CHECK_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
     system.getWhenTerminated().thenRun(thread::shutdown);
   }
 
   private void check() {
     if (isComparisonDue()) {
-      CompletableFuture.completedStage(peers)
+      CompletableFuture.completedStage(peerReports)
           .thenCompose(PeerReports::sample)
           .thenAccept(this::compare);
     }
@@ -65,14 +69,18 @@ final class SlowDiskMonitor {
     }
   }
 
-  /** Not at the first sign: after a pause of the process, an fsync looks stalled for a moment. */
+  /**
+   * Compares only after two suspect readings in a row: after a pause of the process, an fsync looks
+   * stalled for a moment.
+   */
   private synchronized boolean isComparisonDue() {
     long now = System.nanoTime();
     boolean isSuspect = policy.isSuspect(store.monitor().diskLatency());
-    boolean isDue = isSuspect && wasSuspect && now - comparedNanos >= COMPARISON_INTERVAL.toNanos();
+    boolean isDue =
+        isSuspect && wasSuspect && now - lastComparisonNanos >= COMPARISON_INTERVAL.toNanos();
     wasSuspect = isSuspect;
     if (isDue) {
-      comparedNanos = now;
+      lastComparisonNanos = now;
     }
     return isDue;
   }
