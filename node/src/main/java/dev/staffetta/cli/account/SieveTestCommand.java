@@ -52,7 +52,7 @@ final class SieveTestCommand implements Callable<Integer> {
   private static final MailAddress DEFAULT_RECIPIENT = new MailAddress("user", "example.com");
 
   @Spec private CommandSpec spec;
-  @Mixin private AdminApiOptions access;
+  @Mixin private AdminApiOptions api;
 
   @Parameters(
       index = "0",
@@ -143,9 +143,9 @@ final class SieveTestCommand implements Callable<Integer> {
       throws IOException, CommandFailedException {
     Map<String, String> stored = new HashMap<>();
     if (account.isPresent()) {
-      SieveScriptsClient client = access.client().rules();
-      for (SieveScriptsClient.ScriptSummary each : client.list(account.get())) {
-        stored.put(each.name(), client.show(account.get(), each.name()).text());
+      SieveScriptsClient client = api.client().rules();
+      for (SieveScriptsClient.ScriptSummary item : client.list(account.get())) {
+        stored.put(item.name(), client.show(account.get(), item.name()).text());
       }
     }
     Map<String, Path> files = SieveScriptFiles.list(script.toAbsolutePath().getParent());
@@ -178,7 +178,7 @@ final class SieveTestCommand implements Callable<Integer> {
     }
   }
 
-  /** With CRLF line ends, as a delivered message has them. */
+  /** Reads the message file and converts its line ends to CRLF, as in a delivered message. */
   private ByteString readMessage() throws CommandFailedException {
     try {
       String octets = Files.readString(message, StandardCharsets.ISO_8859_1);
@@ -221,7 +221,7 @@ final class SieveTestCommand implements Callable<Integer> {
 
   private static Optional<MailAddress> first(List<HeaderAddress> addresses) {
     return addresses.stream()
-        .flatMap(each -> SmtpPathSyntax.address(each.toMailAddress().toString()).stream())
+        .flatMap(item -> SmtpPathSyntax.address(item.toMailAddress().toString()).stream())
         .findFirst();
   }
 }
