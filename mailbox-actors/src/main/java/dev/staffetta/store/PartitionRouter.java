@@ -22,16 +22,22 @@ import java.util.stream.Stream;
 /**
  * Keeps requests correct across splits. The caller chose a partition by a layout that may be out of
  * date, so the request's keys are checked against the newest layout that this node knows, and the
- * request carries that layout's count. A partition that has split since refuses it and names its
- * own count; the request is then routed again.
+ * request carries that layout's partition count. A partition that has split since rejects the
+ * request and returns its own count; the request is then routed again.
  */
 final class PartitionRouter {
   private interface Request<T> {
-    /** Sends it with the number of partitions that it was routed by; 0: none has split. */
+    /**
+     * Sends the request with the partition count that it was routed by, or 0 if no partition has
+     * split.
+     */
     CompletionStage<T> send(PartitionClient partition, int partitions);
   }
 
-  /** The partition of each key of a request, as far as the key names one. */
+  /**
+   * Maps a layout to the owning partition of each key of a request; empty for a key that names no
+   * owner.
+   */
   private interface Owners extends Function<PartitionLayout, Stream<OptionalInt>> {}
 
   private final PartitionTable table;
@@ -40,20 +46,23 @@ final class PartitionRouter {
     this.table = table;
   }
 
-  /** Never goes to another partition: the writer was to run on this one's leader. */
+  /**
+   * Writes a batch without ever rerouting it, because the writer must run on the given partition's
+   * leader.
+   */
   CompletionStage<Void> write(int partition, WriteBatch batch) {
     return route(
         partition,
         layout ->
             Stream.concat(Stream.of(OptionalInt.empty()), owners(batch.changedKeys(), layout)),
-        (target, partitions) -> target.write(stamped(batch, partitions)));
+        (target, partitions) -> target.write(withPartitionCount(batch, partitions)));
   }
 
   CompletionStage<Void> writeAtLeader(int partition, WriteBatch batch) {
     return route(
         partition,
         layout -> owners(batch.changedKeys(), layout),
-        (target, partitions) -> target.writeAtLeader(stamped(batch, partitions)));
+        (target, partitions) -> target.writeAtLeader(withPartitionCount(batch, partitions)));
   }
 
   CompletionStage<List<Optional<byte[]>>> get(int partition, List<byte[]> keys) {
@@ -81,13 +90,13 @@ final class PartitionRouter {
 
   /** See {@link Store#retryOnSplit}. */
   <T> CompletionStage<T> retryOnSplit(Supplier<CompletionStage<T>> operation) {
-    int before = table.layout().count();
+    int countBefore = table.layout().count();
     CompletableFuture<T> result = new CompletableFuture<>();
     operation
         .get()
         .whenComplete(
             (value, failure) -> {
-              if (table.layout().count() == before) {
+              if (table.layout().count() == countBefore) {
                 complete(result, value, failure);
               } else {
                 forward(() -> retryOnSplit(operation), result);
@@ -97,31 +106,32 @@ final class PartitionRouter {
   }
 
   /**
-   * A request follows its keys only if all have an owner: the others stay where the caller put
-   * them.
+   * Reroutes a request only if all its keys have an owner; keys without one stay in the partition
+   * that the caller chose.
    */
-  private <T> CompletionStage<T> route(int chosen, Owners owners, Request<T> request) {
+  private <T> CompletionStage<T> route(int chosenPartition, Owners owners, Request<T> request) {
     PartitionLayout layout = table.layout();
     List<Integer> targets =
         layout.isSplit()
-            ? owners.apply(layout).map(owner -> owner.orElse(chosen)).distinct().toList()
+            ? owners.apply(layout).map(owner -> owner.orElse(chosenPartition)).distinct().toList()
             : List.of();
     if (targets.size() > 1) {
       return CompletableFuture.failedStage(
           new Refusal(
-              Refusal.Code.UNAVAILABLE, "partition " + chosen + " has just split, try again"));
+              Refusal.Code.UNAVAILABLE,
+              "partition " + chosenPartition + " has just split, try again"));
     }
     CompletableFuture<T> result = new CompletableFuture<>();
     request
         .send(
-            table.all().get(targets.isEmpty() ? chosen : targets.get(0)).client(),
+            table.all().get(targets.isEmpty() ? chosenPartition : targets.get(0)).client(),
             layout.isSplit() ? layout.count() : 0)
         .whenComplete(
             (value, failure) -> {
               if (failure != null
                   && Throwables.getRootCause(failure) instanceof StaleLayoutException stale) {
                 table.growTo(stale.partitions());
-                forward(() -> route(chosen, owners, request), result);
+                forward(() -> route(chosenPartition, owners, request), result);
               } else {
                 complete(result, value, failure);
               }
@@ -133,7 +143,7 @@ final class PartitionRouter {
     return keys.stream().map(key -> KeyPartitioner.partitionOf(key, layout));
   }
 
-  private static WriteBatch stamped(WriteBatch batch, int partitions) {
+  private static WriteBatch withPartitionCount(WriteBatch batch, int partitions) {
     return partitions == 0 ? batch : batch.routedAmong(partitions);
   }
 
@@ -146,7 +156,7 @@ final class PartitionRouter {
     }
   }
 
-  /** Passes a failure on as it is; a dependent stage would wrap it. */
+  /** Completes the result with the original failure, which a dependent stage would wrap. */
   private static <T> void complete(CompletableFuture<T> result, T value, Throwable failure) {
     if (failure == null) {
       result.complete(value);

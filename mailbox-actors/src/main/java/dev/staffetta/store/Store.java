@@ -56,12 +56,12 @@ public final class Store implements LocalPartitions, AutoCloseable {
   private final StoreIdentity identity;
   private final AtomicBoolean usesVolumes;
   private final long recoveryEpoch;
-  private final ClockGuard clock;
+  private final ClockGuard clockGuard;
   private final ReplicaManager replicas;
-  private final PartitionTable table;
+  private final PartitionTable partitionTable;
   private final List<Partition> partitions;
   private final PartitionRouter router;
-  private final Executor readers;
+  private final Executor readExecutor;
   private final StoreMonitor monitor;
   private volatile boolean acceptsCompressedChunks;
 
@@ -69,28 +69,28 @@ public final class Store implements LocalPartitions, AutoCloseable {
       ReplicaManager.Setup setup,
       StoreIdentity identity,
       AtomicBoolean usesVolumes,
-      ClockGuard clock,
+      ClockGuard clockGuard,
       ReplicaManager replicas) {
     this.directory = setup.directory();
     this.identity = identity;
     this.usesVolumes = usesVolumes;
     this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
-    this.clock = clock;
+    this.clockGuard = clockGuard;
     this.replicas = replicas;
-    this.table = replicas.table();
-    this.partitions = table.all();
-    this.router = new PartitionRouter(table);
-    this.readers = setup.readers();
-    this.monitor = new StoreMonitor(setup, replicas, clock);
+    this.partitionTable = replicas.table();
+    this.partitions = partitionTable.all();
+    this.router = new PartitionRouter(partitionTable);
+    this.readExecutor = setup.readers();
+    this.monitor = new StoreMonitor(setup, replicas, clockGuard);
   }
 
   /**
-   * Starts to open the store of a directory.
+   * Returns a builder that opens the store in a directory.
    *
-   * @param readers where blocking reads run
+   * @param readExecutor runs blocking reads
    */
-  public static StoreBuilder at(Path directory, StoreSettings settings, Executor readers) {
-    return new StoreBuilder(directory, settings, readers);
+  public static StoreBuilder at(Path directory, StoreSettings settings, Executor readExecutor) {
+    return new StoreBuilder(directory, settings, readExecutor);
   }
 
   /** Adds, removes, splits and verifies replicas, and transfers leadership. */
@@ -125,7 +125,7 @@ public final class Store implements LocalPartitions, AutoCloseable {
 
   /** The clock by which stored data expires. */
   public ClockGuard clock() {
-    return clock;
+    return clockGuard;
   }
 
   /** The name of the cluster that the data belongs to. */
@@ -133,7 +133,9 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return identity.cluster();
   }
 
-  /** See {@link ClusterLineage#epoch}; the same on all nodes, and for as long as it is open. */
+  /**
+   * See {@link ClusterLineage#epoch}; the same on all nodes, and constant while the store is open.
+   */
   public long recoveryEpoch() {
     return recoveryEpoch;
   }
@@ -146,13 +148,16 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return identity.directory();
   }
 
-  /** Whether message bodies go to volumes; in a directory of an earlier release, not at first. */
+  /**
+   * Whether message bodies are stored in volumes; initially false in a directory created by an
+   * earlier release.
+   */
   public boolean usesVolumes() {
     return usesVolumes.get();
   }
 
   /**
-   * Has message bodies go to volumes from now on, and moves the existing ones there in the
+   * Stores message bodies in volumes from now on, and moves the existing ones there in the
    * background. Earlier releases cannot open the directory afterwards. Blocks.
    */
   public synchronized void enableVolumes() throws IOException {
@@ -167,9 +172,12 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return acceptsCompressedChunks;
   }
 
-  /** To be true only while no node that has a replica, or may get one, runs an earlier release. */
-  public void setAcceptsCompressedChunks(boolean accepts) {
-    acceptsCompressedChunks = accepts;
+  /**
+   * Must be set to true only while no node that has a replica, or may get one, runs an earlier
+   * release.
+   */
+  public void setAcceptsCompressedChunks(boolean isAccepted) {
+    acceptsCompressedChunks = isAccepted;
   }
 
   /** Where this node's peers reach it. With port 0 it can have no peers. */
@@ -180,43 +188,44 @@ public final class Store implements LocalPartitions, AutoCloseable {
   /** How many partitions there are, as far as this node knows. The number grows with each split. */
   @Override
   public int partitions() {
-    return table.layout().count();
+    return partitionTable.layout().count();
   }
 
-  /** How many the cluster was created with. */
+  /** The number of partitions that the cluster was created with. */
   public int initialPartitions() {
-    return table.layout().initial();
+    return partitionTable.layout().initial();
   }
 
   public PartitionLayout layout() {
-    return table.layout();
+    return partitionTable.layout();
   }
 
   /**
-   * The partition of an account's key, an address or a domain. A split changes it, so ask at each
-   * use. A request with an outdated answer follows its keys or fails temporarily, if the keys name
+   * The partition of an account's key, an address or a domain. A split changes it, so do not cache
+   * it. A request sent to an outdated partition is rerouted or fails temporarily, if its keys name
    * their owner ({@link dev.staffetta.store.keys.KeyFamily}); otherwise see {@link #retryOnSplit}.
    */
   public int partitionOf(String name) {
-    return table.layout().partitionOf(name);
+    return partitionTable.layout().partitionOf(name);
   }
 
   /**
-   * Runs an operation, and again if this node has learned of a split meanwhile. For what reads or
-   * writes contents, or reads several partitions; it must be safe to repeat.
+   * Runs an operation, and repeats it if this node has learned of a split meanwhile. Use it for
+   * operations that read or write contents, or read several partitions; they must be safe to
+   * repeat.
    */
   public <T> CompletionStage<T> retryOnSplit(Supplier<CompletionStage<T>> operation) {
     return router.retryOnSplit(operation);
   }
 
-  /** Learns from another node that there are at least so many partitions. */
+  /** Records that another node has reported at least {@code count} partitions. */
   public void learnPartitions(int count) {
-    table.growTo(count);
+    partitionTable.growTo(count);
   }
 
   /** Calls a listener with the number of each partition that has split. It must not block. */
   public void onSplit(IntConsumer listener) {
-    table.onSplit(listener);
+    partitionTable.onSplit(listener);
   }
 
   /** Whether this node leads a partition, as far as it knows. */
@@ -235,23 +244,21 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return monitor.traffic();
   }
 
-  /** Whether this node has a replica of a partition, and it runs. */
+  /** Whether this node has a running replica of a partition. */
   public boolean hasReplica(int partition) {
     return partition < partitions.size() && partitions.get(partition).hasRunningReplica();
   }
 
   /**
-   * Writes a batch at the node that leads the partition, whichever it is; otherwise as {@link
-   * #write}. For what may be written from anywhere: contents, never an entity's events, except the
-   * first of one that has none.
+   * Like {@link #write}, but forwards the batch to the partition's leader. Use it for data that any
+   * node may write, such as contents; never for an entity's events, except its very first one.
    */
   public CompletionStage<Void> writeAtLeader(int partition, WriteBatch batch) {
     return tooLarge(batch).orElseGet(() -> router.writeAtLeader(partition, batch));
   }
 
   /**
-   * Reads keys at the node that leads the partition: all that was acknowledged before the call is
-   * seen.
+   * Reads keys at the partition's leader, so every write acknowledged before the call is visible.
    *
    * @return the values in the order of the keys; fails with {@link Refusal.Code#UNAVAILABLE}
    */
@@ -292,14 +299,13 @@ public final class Store implements LocalPartitions, AutoCloseable {
   }
 
   /**
-   * Writes a batch. Batches of one partition are applied in the order of the calls; only one that
-   * is larger than a log entry, which is some 1 MB, or one that meets a split may be overtaken by
-   * those that come after it.
+   * Writes a batch. Batches of one partition are applied in call order; only a batch that is larger
+   * than a log entry (about 1 MB), or that races with a split, may be overtaken by later ones.
    *
    * @param batch at most {@link WriteBatch#MAX_BYTES}
-   * @return completes when it is durable; fails with {@link RequirementNotMetException} when it was
-   *     not applied because a requirement does not hold, with {@link Refusal.Code#UNAVAILABLE} when
-   *     it may or may not have been applied
+   * @return completes when the batch is durable; fails with {@link RequirementNotMetException} when
+   *     it was not applied because a requirement does not hold, with {@link
+   *     Refusal.Code#UNAVAILABLE} when it may or may not have been applied
    */
   @Override
   public CompletionStage<Void> write(int partition, WriteBatch batch) {
@@ -323,8 +329,8 @@ public final class Store implements LocalPartitions, AutoCloseable {
   }
 
   /**
-   * Completes when all that was acknowledged by any node before the call can be read here, which
-   * may need a round trip to the leader; fails with {@link Refusal.Code#UNAVAILABLE}.
+   * Completes when every write that any node acknowledged before the call can be read locally,
+   * which may need a round trip to the leader; fails with {@link Refusal.Code#UNAVAILABLE}.
    */
   public CompletionStage<Void> barrier(int partition) {
     return partitions.get(partition).client().barrier();
@@ -355,34 +361,38 @@ public final class Store implements LocalPartitions, AutoCloseable {
     return read(partition, reading)
         .thenApply(value -> Optional.of(new RecentRead<>(value, asOf.getAsLong())))
         .exceptionally(
-            unreadable -> {
-              log.debug("Cannot read the replica of partition {}", partition, unreadable);
+            failure -> {
+              log.debug("Cannot read the replica of partition {}", partition, failure);
               return Optional.empty();
             });
   }
 
-  /** Reads that block the caller; for threads that may be blocked. */
+  /** Returns a blocking reader of the local replica; only for threads that may block. */
   public ReplicaReader reader(int partition) {
     return partitions.get(partition);
   }
 
-  /** This node's replica as it is now, for several scans. It cannot close until the view does. */
+  /**
+   * Returns a point-in-time view of the local replica, for several scans. The replica cannot close
+   * until the view is closed.
+   */
   public ReplicaView view(int partition) {
     return partitions.get(partition).view();
   }
 
-  /** Runs {@code reading} where it may block. */
+  /** Runs {@code reading} against the local replica, on the executor for blocking reads. */
   @Override
   public <T> CompletionStage<T> read(int partition, Function<ReplicaReader, T> reading) {
     try {
-      return CompletableFuture.supplyAsync(() -> reading.apply(partitions.get(partition)), readers);
+      return CompletableFuture.supplyAsync(
+          () -> reading.apply(partitions.get(partition)), readExecutor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
           new Refusal(Refusal.Code.UNAVAILABLE, "the node is stopping"));
     }
   }
 
-  /** Syncs LevelDB and closes. Writes that wait are refused. May be called twice. */
+  /** Syncs LevelDB and closes the store. Pending writes are rejected. Idempotent. */
   @Override
   public void close() {
     monitor.stop();

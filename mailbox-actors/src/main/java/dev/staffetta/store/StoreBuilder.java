@@ -22,60 +22,63 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** All that a store needs to be opened. Get one from {@link Store#at}. */
+/** Collects the options for opening a store. Get one from {@link Store#at}. */
 public final class StoreBuilder {
   private final Path directory;
   private final StoreSettings settings;
-  private String node = "node1";
-  private String cluster;
-  private boolean founds = true;
-  private Optional<TransportSecurity> transport = Optional.empty();
+  private String nodeName = "node1";
+  private String clusterName;
+  private boolean isBootstrap = true;
+  private Optional<TransportSecurity> transportSecurity = Optional.empty();
   private StoreListener listener = reason -> {};
   private LongSupplier freeBytes;
-  private Executor readers;
+  private Executor readExecutor;
   private Clock wallClock = Clock.systemUTC();
 
-  StoreBuilder(Path directory, StoreSettings settings, Executor readers) {
+  StoreBuilder(Path directory, StoreSettings settings, Executor readExecutor) {
     this.directory = directory;
     this.settings = settings;
-    this.cluster = settings.cluster();
-    this.readers = readers;
-    // Finding the file system reads the table of mounts, so it is done once.
+    this.clusterName = settings.cluster();
+    this.readExecutor = readExecutor;
+    // Finding the file system reads the mount table, so it is done only once.
     Supplier<FileStore> disk = Suppliers.memoize(() -> fileStore(directory));
     this.freeBytes = () -> usableSpace(disk.get(), directory);
   }
 
-  /** Names this node; the directory keeps the name for ever. */
+  /** Sets this node's name, which is recorded permanently in the directory. */
   public StoreBuilder node(String name) {
-    this.node = name;
-    return this;
-  }
-
-  /** Names the cluster that the data is of, as a member said that welcomed this node. */
-  public StoreBuilder cluster(String name) {
-    this.cluster = name;
+    this.nodeName = name;
     return this;
   }
 
   /**
-   * Whether this node founds the cluster: then a new directory gets every partition, with this node
-   * as its only peer. Otherwise, and in a directory that was founded once, what is missing stays
-   * missing until {@link ReplicaManager#addReplica}.
+   * Sets the name of the cluster that the data belongs to, as reported by the member that admitted
+   * this node.
+   */
+  public StoreBuilder cluster(String name) {
+    this.clusterName = name;
+    return this;
+  }
+
+  /**
+   * Sets whether this node bootstraps the cluster: a new directory then gets every partition, with
+   * this node as its only peer. Otherwise, and in a directory that was bootstrapped before, a
+   * missing replica stays missing until {@link ReplicaManager#addReplica}.
    */
   public StoreBuilder bootstrap(boolean isFirst) {
-    this.founds = isFirst;
+    this.isBootstrap = isFirst;
     return this;
   }
 
-  /** How nodes prove themselves to each other; without it all is plain. */
+  /** Sets how nodes authenticate each other; without it, connections are plaintext. */
   public StoreBuilder transport(TransportSecurity security) {
-    this.transport = Optional.of(security);
+    this.transportSecurity = Optional.of(security);
     return this;
   }
 
-  /** Who hears of leaders, of the disk and of failures. */
-  public StoreBuilder listener(StoreListener hears) {
-    this.listener = hears;
+  /** Sets the listener for leadership changes, disk state and fatal errors. */
+  public StoreBuilder listener(StoreListener storeListener) {
+    this.listener = storeListener;
     return this;
   }
 
@@ -85,34 +88,36 @@ public final class StoreBuilder {
     return this;
   }
 
-  /** What says how many bytes are free; for tests. */
+  /** Replaces the source of the free disk space in bytes; for tests. */
   StoreBuilder freeBytes(LongSupplier source) {
     this.freeBytes = source;
     return this;
   }
 
   /**
-   * Opens the store: returns when the replicas on this disk run, and when this node leads those
-   * that it is alone with, which is a second or two. With other peers, who leads is seen later.
+   * Opens the store. Returns when the local replicas are running and this node leads the partitions
+   * of which it is the only peer, which takes a second or two. Leaders of other partitions are
+   * elected later.
    *
-   * @throws StoreException when it cannot be, with one line that says why
+   * @throws StoreException if the store cannot be opened, with a one-line reason
    */
   public Store open() {
     try {
       Files.createDirectories(directory);
       requireFreeSpace();
       SingleNodeRecovery.finish(directory);
-      StoreIdentity identity = StoreIdentity.of(directory, cluster, node, settings.partitions());
+      StoreIdentity identity =
+          StoreIdentity.of(directory, clusterName, nodeName, settings.partitions());
       AtomicBoolean usesVolumes = new AtomicBoolean(identity.usesVolumes());
       ClockGuard clock = ClockGuard.open(directory, wallClock, System::nanoTime);
       ReplicaManager.Setup setup =
           new ReplicaManager.Setup(
               directory,
               settings,
-              founds,
-              transport,
+              isBootstrap,
+              transportSecurity,
               freeBytes,
-              readers,
+              readExecutor,
               listener,
               clock.earliest());
       ReplicaManager replicas = ReplicaManager.open(setup, identity, usesVolumes::get);

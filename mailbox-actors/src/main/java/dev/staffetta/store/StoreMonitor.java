@@ -36,8 +36,8 @@ public final class StoreMonitor {
   private final ReplicaManager replicas;
   private final List<Partition> partitions;
   private final StoreListener listener;
-  private final DiskSpaceMonitor disk;
-  private final LastContactTracker lastHeard;
+  private final DiskSpaceMonitor diskSpace;
+  private final LastContactTracker lastContacts;
   private final DiskLatencyProbe diskProbe;
   private final AtomicBoolean hasFailed = new AtomicBoolean();
   private volatile boolean isDiskSlow;
@@ -46,31 +46,35 @@ public final class StoreMonitor {
     this.replicas = replicas;
     this.partitions = replicas.table().all();
     this.listener = setup.listener();
-    this.disk = new DiskSpaceMonitor(setup.settings().disk(), setup.freeBytes(), this::onDisk);
-    this.lastHeard = LastContactTracker.in(setup.directory());
-    guarded("disk space", disk::check).run();
-    replicas.table().onSplit(parent -> setHasRoom(disk.state()));
-    repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::check));
-    repeat(
-        LIVENESS_CHECK_INTERVAL, guarded("partitions", () -> replicas.checkLiveness(this::fail)));
-    repeat(LOG_RELEASE_INTERVAL, guarded("logs", replicas::releaseLogs));
-    repeat(
+    this.diskSpace =
+        new DiskSpaceMonitor(setup.settings().disk(), setup.freeBytes(), this::onDiskState);
+    this.lastContacts = LastContactTracker.in(setup.directory());
+    loggingFailures("disk space", diskSpace::check).run();
+    replicas.table().onSplit(parent -> setHasRoom(diskSpace.state()));
+    schedulePeriodically(
+        setup.settings().disk().checkInterval(), loggingFailures("disk space", diskSpace::check));
+    schedulePeriodically(
+        LIVENESS_CHECK_INTERVAL,
+        loggingFailures("partitions", () -> replicas.checkLiveness(this::fail)));
+    schedulePeriodically(LOG_RELEASE_INTERVAL, loggingFailures("logs", replicas::releaseLogs));
+    schedulePeriodically(
         ADAPTIVE_RATE_INTERVAL,
-        guarded("write latency", () -> replicas.backgroundRate().sample(traffic())));
-    Executor readers = setup.readers();
-    Runnable measure = guarded("sizes", replicas::measureDiskUsage);
+        loggingFailures("write latency", () -> replicas.backgroundRate().sample(traffic())));
+    Executor readExecutor = setup.readers();
+    Runnable measure = loggingFailures("sizes", replicas::measureDiskUsage);
     Runnable recordContacts =
-        guarded("other nodes", () -> lastHeard.update(replicas.routes(), Instant.now()));
-    readers.execute(measure);
-    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(measure));
-    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(recordContacts));
-    repeat(CLOCK_INTERVAL, () -> readers.execute(guarded("the clock", clock::update)));
+        loggingFailures("other nodes", () -> lastContacts.update(replicas.routes(), Instant.now()));
+    readExecutor.execute(measure);
+    schedulePeriodically(DISK_USAGE_INTERVAL, () -> readExecutor.execute(measure));
+    schedulePeriodically(DISK_USAGE_INTERVAL, () -> readExecutor.execute(recordContacts));
+    schedulePeriodically(
+        CLOCK_INTERVAL, () -> readExecutor.execute(loggingFailures("the clock", clock::update)));
     this.diskProbe = DiskLatencyProbe.start(setup.directory());
   }
 
-  /** When each of the other nodes was last heard from, by its name. */
+  /** The time of the last contact with each other node, by node name. */
   public Map<String, Instant> lastHeard() {
-    return lastHeard.times();
+    return lastContacts.times();
   }
 
   /** See {@link DiskLatencyProbe#latency}. */
@@ -88,21 +92,21 @@ public final class StoreMonitor {
   }
 
   DiskState diskState() {
-    return disk.state();
+    return diskSpace.state();
   }
 
   StoreTraffic traffic() {
     return StoreTraffic.sum(partitions.stream().map(PartitionInspector::traffic).toList());
   }
 
-  /** Ends the checks, and refuses all writes from now on. */
+  /** Stops the checks, and rejects all writes from now on. */
   void stop() {
     replicas.timer().shutdownNow();
     diskProbe.close();
     refuseWrites("the node is stopping");
   }
 
-  private void onDisk(DiskState state) {
+  private void onDiskState(DiskState state) {
     listener.onDiskState(state);
     setHasRoom(state);
     switch (state) {
@@ -128,18 +132,18 @@ public final class StoreMonitor {
     partitions.forEach(partition -> partition.client().refuseWrites(reason));
   }
 
-  private void repeat(Duration interval, Runnable check) {
+  private void schedulePeriodically(Duration interval, Runnable check) {
     long millis = interval.toMillis();
     var unused =
         replicas.timer().scheduleWithFixedDelay(check, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  private static Runnable guarded(String what, Runnable check) {
+  private static Runnable loggingFailures(String checkName, Runnable check) {
     return () -> {
       try {
         check.run();
       } catch (RuntimeException e) {
-        log.error("Cannot check {}", what, e);
+        log.error("Cannot check {}", checkName, e);
       }
     };
   }

@@ -20,9 +20,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.event.Level;
 
 /**
- * Runs a task for each account that has a note of a given name, on the node that leads its
- * partition. The task starts once both the note and the leadership are there, and stops when either
- * is gone.
+ * Runs a task for each account that has a note of a given name, on the leader of the account's
+ * partition. The task starts when the note exists and this node is the leader, and stops when
+ * either is no longer true.
  */
 final class NoteTaskSupervisor {
 
@@ -35,7 +35,7 @@ final class NoteTaskSupervisor {
   private final Map<String, Function<AccountId, Runnable>> starters = new ConcurrentHashMap<>();
 
   /** The tasks that run on this node, each with the action that stops it. */
-  private final Map<TaskKey, Runnable> running = new ConcurrentHashMap<>();
+  private final Map<TaskKey, Runnable> runningTasks = new ConcurrentHashMap<>();
 
   NoteTaskSupervisor(Store store) {
     this.store = store;
@@ -48,8 +48,8 @@ final class NoteTaskSupervisor {
     job.start(timer, INTERVAL);
   }
 
-  void whileThere(String name, Function<AccountId, Runnable> begin) {
-    starters.put(name, begin);
+  void whileThere(String name, Function<AccountId, Runnable> starter) {
+    starters.put(name, starter);
   }
 
   private CompletionStage<?> scan(int partition) {
@@ -77,13 +77,15 @@ final class NoteTaskSupervisor {
                 && partitionOf(task) == partition
                 && !accounts.contains(task.account()));
     for (AccountId account : accounts) {
-      running.computeIfAbsent(
+      runningTasks.computeIfAbsent(
           new TaskKey(name, account), task -> starters.get(name).apply(account));
     }
   }
 
   private synchronized void stop(Predicate<TaskKey> isObsolete) {
-    running.keySet().stream().filter(isObsolete).forEach(task -> running.remove(task).run());
+    runningTasks.keySet().stream()
+        .filter(isObsolete)
+        .forEach(task -> runningTasks.remove(task).run());
   }
 
   private int partitionOf(TaskKey task) {

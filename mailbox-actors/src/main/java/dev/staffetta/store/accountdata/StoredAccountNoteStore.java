@@ -38,33 +38,37 @@ public final class StoredAccountNoteStore implements AccountDataStore {
     Runnable subscribe(AccountId account, Runnable listener);
   }
 
-  /** Of the rows that are read at once. */
+  /** Size limit for the rows that are read in one page. */
   private static final int MAX_PAGE_BYTES = WriteBatch.MAX_BYTES / 4;
 
   private static final int MAX_PAGE_ROWS = 1000;
 
-  /** Of those who change the same note at the same moment, all but one try again. */
-  private static final int ATTEMPTS = 20;
+  /**
+   * Limit on compare-and-set attempts: when several writers change the same note concurrently, all
+   * but one retry.
+   */
+  private static final int MAX_ATTEMPTS = 20;
 
   private final Store store;
   private final IntPredicate hasFeatureLevel;
   private final Broadcast broadcast;
-  private final Map<String, Function<AccountId, CompletionStage<Void>>> looks =
+  private final Map<String, Function<AccountId, CompletionStage<Void>>> dueHandlersByType =
       new ConcurrentHashMap<>();
 
-  private final NoteTaskSupervisor standing;
+  private final NoteTaskSupervisor taskSupervisor;
 
   private StoredAccountNoteStore(Store store, IntPredicate hasFeatureLevel, Broadcast broadcast) {
     this.hasFeatureLevel = hasFeatureLevel;
     this.broadcast = broadcast;
     this.store = store;
-    this.standing = new NoteTaskSupervisor(store);
+    this.taskSupervisor = new NoteTaskSupervisor(store);
   }
 
   /**
-   * Also starts the timers and tasks, which run until the system ends.
+   * Creates the note store and starts its timers and tasks, which run until the actor system
+   * terminates.
    *
-   * @param hasFeatureLevel whether all nodes have a level
+   * @param hasFeatureLevel whether all nodes support a given feature level
    */
   public static StoredAccountNoteStore start(
       ActorSystem<?> system,
@@ -73,12 +77,13 @@ public final class StoredAccountNoteStore implements AccountDataStore {
       IntPredicate hasFeatureLevel,
       Broadcast broadcast) {
     StoredAccountNoteStore notes = new StoredAccountNoteStore(store, hasFeatureLevel, broadcast);
-    new DueNoteScheduler(store, store.clock().earliest(clock), notes.looks).start(system);
-    notes.standing.start(system);
+    new DueNoteScheduler(store, store.clock().earliest(clock), notes.dueHandlersByType)
+        .start(system);
+    notes.taskSupervisor.start(system);
     return notes;
   }
 
-  /** Erases all data of an account, whose key may then be used again. May be repeated. */
+  /** Erases all data of an account, whose key may then be reused. Idempotent. */
   public CompletionStage<Void> purge(AccountId account) {
     WriteBatch.Builder values = WriteBatch.builder().markFreesSpace();
     CompletionStage<Void> done = CompletableFuture.completedStage(null);
@@ -93,7 +98,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
   }
 
   private CompletionStage<Void> purgeRows(AccountId account, AccountDataType type) {
-    return page(account, type, AccountDataKeys.rows(account, type))
+    return readPage(account, type, AccountDataKeys.rows(account, type))
         .thenCompose(
             rows -> {
               if (rows.isEmpty()) {
@@ -124,7 +129,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
       AccountId account, AccountDataCodec<T> codec, String afterId) {
     AccountDataType type = codec.type();
     KeyRange all = AccountDataKeys.rows(account, type);
-    return page(
+    return readPage(
             account,
             type,
             afterId.isEmpty() ? all : all.after(AccountDataKeys.of(account, codec.row(afterId))))
@@ -139,7 +144,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
                     .toList());
   }
 
-  private CompletionStage<List<KeyValueScan.Pair>> page(
+  private CompletionStage<List<KeyValueScan.Pair>> readPage(
       AccountId account, AccountDataType type, KeyRange range) {
     int limit = Math.min(MAX_PAGE_ROWS, Math.max(1, MAX_PAGE_BYTES / type.maxSizeInBytes()));
     return store.scanAtLeader(partition(account), range, limit);
@@ -148,7 +153,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
   @Override
   public <T, R> CompletionStage<R> change(
       AccountId account, AccountDataCodec<T> codec, Function<T, Change<T, R>> change) {
-    return CompareAndSet.retry(ATTEMPTS, () -> tryChange(account, codec, change))
+    return CompareAndSet.retry(MAX_ATTEMPTS, () -> tryChange(account, codec, change))
         .thenApply(
             result -> {
               broadcast.announce(account);
@@ -198,15 +203,17 @@ public final class StoredAccountNoteStore implements AccountDataStore {
         batch.put(index, new byte[0]);
       }
     }
-    // Callers use the wall clock. Were it ahead, their time would stay in the future after its
-    // correction.
+    // Callers use the wall clock. If it is ahead, an uncorrected due time would stay in the future
+    // after the clock is fixed.
     due.map(time -> time.minus(clockLead()))
         .ifPresent(
-            time -> batch.put(StoreKeys.dueNote(time, account.key(), type.name()), unique()));
+            time ->
+                batch.put(
+                    StoreKeys.dueNote(time, account.key(), type.name()), randomMarkerValue()));
     return batch.build();
   }
 
-  private static byte[] unique() {
+  private static byte[] randomMarkerValue() {
     return ByteBuffer.allocate(Long.BYTES).putLong(ThreadLocalRandom.current().nextLong()).array();
   }
 
@@ -215,7 +222,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
     if (type.purge() != AccountDataType.Purge.ERASE_EXCEPT_TIMER) {
       throw new IllegalArgumentException(type + " has timers, which its purge policy must declare");
     }
-    looks.put(type.name(), handler);
+    dueHandlersByType.put(type.name(), handler);
   }
 
   @Override
@@ -225,7 +232,7 @@ public final class StoredAccountNoteStore implements AccountDataStore {
 
   @Override
   public void runWhilePresent(AccountDataType type, Function<AccountId, Runnable> start) {
-    standing.whileThere(type.name(), start);
+    taskSupervisor.whileThere(type.name(), start);
   }
 
   @Override

@@ -2,10 +2,10 @@ package dev.staffetta.store.api;
 
 /** The free disk space relative to the configured thresholds. */
 public enum DiskState {
-  /** Enough. */
+  /** Free space is above both thresholds. */
   ROOMY,
-  /** Below the first mark: only what makes room is written. */
+  /** Below the first threshold: only writes that free space are accepted. */
   NEARLY_FULL,
-  /** Below the second: the node must stop. */
+  /** Below the second threshold: the node must stop. */
   FULL
 }

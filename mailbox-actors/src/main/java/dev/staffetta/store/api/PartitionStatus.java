@@ -6,24 +6,25 @@ import java.util.Optional;
 /**
  * The status of a partition's replica on this node.
  *
- * @param hasReplica whether there is one that runs
- * @param ailment what keeps a replica that is on the disk here from running
- * @param peers the nodes that have replicas, as far as this one knows; none: it does not know
- * @param leader the node that leads, as far as this one knows
- * @param leads whether this node leads and is ready to write
- * @param followers how far the others are; only on the leader
- * @param term Raft's
- * @param appliedIndex of the last entry in LevelDB
- * @param committedIndex of the last entry that a majority has
- * @param diskBytes of the replica's files, looked at now and then
+ * @param hasReplica whether a replica is running here
+ * @param ailment why a replica that exists on the local disk is not running
+ * @param peers the nodes that have replicas, as far as this node knows; empty if unknown
+ * @param leader the leader, as far as this node knows
+ * @param leads whether this node is the leader and ready to write
+ * @param followers replication progress of the followers; only on the leader
+ * @param term the current Raft term
+ * @param appliedIndex index of the last entry applied to LevelDB
+ * @param committedIndex index of the last entry that a quorum has
+ * @param diskBytes size of the replica's files, measured periodically
  * @param transfer the snapshot that is being received
- * @param entries that this node put into the log since it started
- * @param batches of writes in these entries
- * @param bytes in these entries
- * @param queuedBytes of writes that wait
- * @param verification empty: there is no replica, or its release does not verify
- * @param isCleaningUp whether the replica still has keys that a split gave to another partition
- * @param awaitsSplit whether there is no replica yet because the parent's has not reached the split
+ * @param entries log entries that this node has appended since it started
+ * @param batches write batches in these entries
+ * @param bytes total size of these entries
+ * @param queuedBytes size of the queued writes
+ * @param verification empty if there is no replica, or its release does not verify
+ * @param isCleaningUp whether the replica still has keys that a split moved to another partition
+ * @param awaitsSplit whether there is no replica yet because the parent's replica has not reached
+ *     the split
  */
 public record PartitionStatus(
     int partition,
@@ -46,34 +47,34 @@ public record PartitionStatus(
     boolean isCleaningUp,
     boolean awaitsSplit) {
   /**
-   * How far a follower is.
+   * The replication progress of a follower.
    *
-   * @param matchIndex of the last entry that it surely has on its disk
-   * @param lag entries of the leader's log that it has not confirmed yet
-   * @param inSync whether it has all that the leader had a few seconds ago; empty: the leader is of
-   *     a release that does not say
+   * @param matchIndex index of the last entry known to be on the follower's disk
+   * @param lag number of entries of the leader's log that it has not acknowledged yet
+   * @param inSync whether it has everything that the leader had a few seconds ago; empty if the
+   *     leader's release does not report this
    */
   public record Follower(String node, long matchIndex, long lag, Optional<Boolean> inSync) {}
 
   /**
-   * A snapshot on its way.
+   * The progress of a snapshot transfer.
    *
    * @param bytes received so far
-   * @param ofBytes in all; 0: not known yet
+   * @param ofBytes total size, or 0 if not known yet
    */
   public record Transfer(long bytes, long ofBytes) {}
 
   /**
-   * What the scrubber has found.
+   * The results of the scrubber.
    *
-   * @param round of the last verification that finished; 0: none has
-   * @param finishedAtMillis when that was
-   * @param isRunning whether a later one is in progress
-   * @param isCompared whether the last one could compare the data with another replica's
-   * @param differs whether it differed, and no majority confirmed this replica
-   * @param repairedChunks replaced by another replica's copy, in the life of this one
-   * @param damagedChunks that no other replica could supply so far
-   * @param isMetadataDamaged whether the last one ended at damage in LevelDB
+   * @param round number of the last finished verification, or 0 if none has finished
+   * @param finishedAtMillis when that verification finished
+   * @param isRunning whether a later verification is in progress
+   * @param isCompared whether the last verification could compare the data with another replica's
+   * @param differs whether the data differed, and no quorum confirmed this replica
+   * @param repairedChunks chunks replaced by another replica's copy during this replica's lifetime
+   * @param damagedChunks damaged chunks that no other replica could supply so far
+   * @param isMetadataDamaged whether the last verification stopped at corruption in LevelDB
    */
   public record Verification(
       long round,

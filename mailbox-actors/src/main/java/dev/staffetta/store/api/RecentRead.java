@@ -3,12 +3,12 @@ package dev.staffetta.store.api;
 import java.time.Duration;
 
 /**
- * What was read from this node's replica without asking the leader.
+ * A value read from the local replica without contacting the leader.
  *
- * @param asOfNanos by {@link System#nanoTime}: the value includes all that was acknowledged before
- *     then
+ * @param asOfNanos a {@link System#nanoTime} reading; the value includes every write acknowledged
+ *     before then
  */
 public record RecentRead<T>(T value, long asOfNanos) {
-  /** The most that such a value lags behind when the read begins. */
+  /** The maximum staleness of a recent read at the time it begins. */
   public static final Duration MAX_AGE = Duration.ofSeconds(2);
 }

@@ -7,19 +7,19 @@ import java.util.Optional;
  * per partition; must not block.
  */
 public interface StoreListener {
-  /** This node leads the partition from now on and is ready to write it. */
+  /** Called when this node has become the partition's leader and is ready to write. */
   default void onLeader(int partition, long term) {}
 
-  /** This node does not lead the partition (any more). */
+  /** Called when this node is not, or is no longer, the partition's leader. */
   default void onFollower(int partition, Optional<String> leader) {}
 
-  /** There is more or less room on the disk than before. */
+  /** Called when the free disk space has crossed a threshold. */
   default void onDiskState(DiskState state) {}
 
   /**
-   * The store cannot go on: a log could not be written, a replica has died that no other node has,
-   * the disk is full. Nothing acknowledged is lost, but the process has to stop and start again.
-   * Called once or more.
+   * Reports a fatal error: a log could not be written, a partition's only replica has died, or the
+   * disk is full. No acknowledged write is lost, but the process must restart. May be called more
+   * than once.
    *
    * @param reason one line for the operator
    */

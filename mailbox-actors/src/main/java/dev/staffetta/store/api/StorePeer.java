@@ -5,12 +5,12 @@ import org.apache.ratis.protocol.RaftPeer;
 /**
  * A node that has replicas.
  *
- * @param node its name
- * @param host where its Raft server is reached
- * @param port 0: it need not be reached, there is no other
+ * @param node the node's name
+ * @param host the host of its Raft server
+ * @param port the port of its Raft server, or 0 for a single node that need not be reachable
  */
 public record StorePeer(String node, String host, int port) {
-  /** As Ratis takes it. */
+  /** The address as {@code host:port}, in the form that Ratis expects. */
   public String address() {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
   }

@@ -5,9 +5,9 @@ import java.util.Collection;
 /**
  * Counters of a node's store activity since it was opened. They only increase.
  *
- * @param answeredEntries of the log that this node wrote and has heard of
- * @param nanosToAnswer from an entry's way into the log to its answer, of all of them
- * @param appliedBytes of entries that were applied to the replicas here, whoever wrote them
+ * @param answeredEntries log entries that this node submitted and got a reply for
+ * @param nanosToAnswer total latency of those entries, from submission to reply
+ * @param appliedBytes size of the entries applied to the local replicas, whichever node wrote them
  */
 public record StoreTraffic(long answeredEntries, long nanosToAnswer, long appliedBytes) {
   public static StoreTraffic sum(Collection<StoreTraffic> all) {

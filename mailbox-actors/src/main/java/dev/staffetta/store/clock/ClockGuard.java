@@ -33,49 +33,60 @@ public final class ClockGuard {
 
   private static final Logger log = LoggerFactory.getLogger(ClockGuard.class);
 
-  /** No clock tells for how long the node was stopped. Up to this much is believed. */
+  /**
+   * No clock measures how long the node was stopped. A downtime up to this long is accepted as
+   * real.
+   */
   private static final Duration MAX_DOWNTIME = Duration.ofDays(1);
 
-  /** The monotonic clock is a single clock too, and is believed this far between two updates. */
+  /**
+   * The monotonic clock can be wrong too, so at most this much elapsed time is accepted between two
+   * updates.
+   */
   private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(10);
 
   /**
-   * What was known at one reading of the monotonic clock.
+   * The expected time at one reading of the monotonic clock.
    *
-   * @param ownMillis the time if this node's wall clock had not jumped
-   * @param jumpAgeMillis for how long it has been ahead of that; negative: behind it
+   * @param expectedMillis the time if this node's wall clock had not jumped
+   * @param jumpAgeMillis for how long the wall clock has been ahead of that time; negative if
+   *     behind
    * @param majorityMillis the time of the other nodes, while they outvote this one
    */
   private record State(
-      long nanos, long ownMillis, long jumpAgeMillis, Optional<Long> majorityMillis) {
+      long nanos, long expectedMillis, long jumpAgeMillis, Optional<Long> majorityMillis) {
     State after(long elapsedMillis, long nowNanos) {
       return new State(
           nowNanos,
-          ownMillis + elapsedMillis,
+          expectedMillis + elapsedMillis,
           jumpAgeMillis,
           majorityMillis.map(time -> time + elapsedMillis));
     }
 
-    /** The age of a jump of this size; that of an earlier one in the other direction is void. */
+    /**
+     * The age of the given jump; 0 if the recorded age belongs to an earlier jump in the other
+     * direction.
+     */
     long ageOf(long jump) {
       return Math.max(0, Long.signum(jump) * jumpAgeMillis);
     }
 
     ClockReading read(long wallMillis) {
-      long jump = wallMillis - ownMillis;
+      long jump = wallMillis - expectedMillis;
       long unconfirmed = Math.max(0, Math.abs(jump) - ageOf(jump));
       boolean hasJumped = !isTolerable(unconfirmed);
-      // Expiry catches up gradually. Periods start at the full expected time until the end.
-      long own = !hasJumped ? 0 : jump > 0 ? unconfirmed : jump;
-      long offset = majorityMillis.map(time -> wallMillis - time).orElse(own);
+      // After a forward jump, expiry catches up gradually. After a backward jump, retention periods
+      // start at the full expected time until the jump ends.
+      long localOffset = !hasJumped ? 0 : jump > 0 ? unconfirmed : jump;
+      long offset = majorityMillis.map(time -> wallMillis - time).orElse(localOffset);
       return new ClockReading(wallMillis, isTolerable(offset) ? 0 : offset, hasJumped);
     }
   }
 
-  private final Path file;
-  private final Clock wall;
+  private final Path stateFile;
+  private final Clock wallClock;
   private final LongSupplier nanoTime;
 
   /** Changed only under this object's lock. */
@@ -84,45 +95,46 @@ public final class ClockGuard {
   /** Guarded by this. */
   private boolean hasWarned;
 
-  /** Guarded by {@link #file}. */
+  /** Guarded by {@link #stateFile}. */
   private long savedMillis;
 
-  private ClockGuard(Path file, Clock wall, LongSupplier nanoTime) {
-    this.file = file;
-    this.wall = wall;
+  private ClockGuard(Path stateFile, Clock wallClock, LongSupplier nanoTime) {
+    this.stateFile = stateFile;
+    this.wallClock = wallClock;
     this.nanoTime = nanoTime;
-    long now = wall.millis();
+    long now = wallClock.millis();
     this.state =
         load()
             .filter(
                 saved ->
-                    now < saved.ownMillis() || now - saved.ownMillis() > MAX_DOWNTIME.toMillis())
-            .orElseGet(() -> trusting(now));
+                    now < saved.expectedMillis()
+                        || now - saved.expectedMillis() > MAX_DOWNTIME.toMillis())
+            .orElseGet(() -> trustedState(now));
   }
 
   /** Continues from the time that is saved in a directory, if there is one. Blocks. */
-  public static ClockGuard open(Path directory, Clock wall, LongSupplier nanoTime) {
-    ClockGuard guard = new ClockGuard(directory.resolve("clock"), wall, nanoTime);
+  public static ClockGuard open(Path directory, Clock wallClock, LongSupplier nanoTime) {
+    ClockGuard guard = new ClockGuard(directory.resolve("clock"), wallClock, nanoTime);
     guard.update();
     return guard;
   }
 
-  /** For deciding that something has expired: no later than the true time. */
+  /** The clock for deciding that something has expired: never later than the true time. */
   public Clock earliest() {
-    return earliest(wall);
+    return earliest(wallClock);
   }
 
-  /** Another wall clock, set back by the {@link #lead}. */
+  /** Returns {@code base} set back by the {@link #lead}. */
   public Clock earliest(Clock base) {
     return new ShiftedClock(base, () -> lead().negated());
   }
 
-  /** For the start of a retention period: no earlier than the true time. */
+  /** The clock for the start of a retention period: never earlier than the true time. */
   public Clock latest() {
-    return latest(wall);
+    return latest(wallClock);
   }
 
-  /** Another wall clock, set forward by the {@link #lag}. */
+  /** Returns {@code base} set forward by the {@link #lag}. */
   public Clock latest(Clock base) {
     return new ShiftedClock(base, this::lag);
   }
@@ -138,68 +150,71 @@ public final class ClockGuard {
   }
 
   public ClockReading reading() {
-    return current().read(wall.millis());
+    return current().read(wallClock.millis());
   }
 
-  /** To be called every few seconds. Blocks. */
+  /** Advances the expected time and saves it periodically. Call it every few seconds. Blocks. */
   public void update() {
     advance();
-    synchronized (file) {
-      if (Math.abs(state.ownMillis() - savedMillis) >= SAVE_INTERVAL.toMillis()) {
+    synchronized (stateFile) {
+      if (Math.abs(state.expectedMillis() - savedMillis) >= SAVE_INTERVAL.toMillis()) {
         save();
       }
     }
   }
 
   /**
-   * Holds a vote among the clocks that have not jumped. A tie goes against this node. To confirm a
+   * Holds a vote among the clocks that have not jumped. A tie goes against this node. Confirming a
    * jump takes half of the other nodes, so that one new node cannot confirm a whole cluster.
    *
-   * @param others just received
+   * @param others fresh readings of the other nodes' clocks
    */
   public synchronized void compareWith(List<ClockReading> others) {
     State now = current();
-    ClockReading own = now.read(wall.millis());
+    ClockReading localReading = now.read(wallClock.millis());
     List<Long> voters =
         others.stream().filter(other -> !other.hasJumped()).map(ClockReading::millis).toList();
-    List<Long> against =
-        voters.stream().filter(time -> !isTolerable(time - own.millis())).sorted().toList();
-    int agreeing = voters.size() - against.size();
+    List<Long> dissenting =
+        voters.stream()
+            .filter(time -> !isTolerable(time - localReading.millis()))
+            .sorted()
+            .toList();
+    int agreeing = voters.size() - dissenting.size();
     boolean wins =
-        own.hasJumped()
-            ? agreeing > against.size() && 2 * agreeing >= others.size()
-            : agreeing >= against.size();
+        localReading.hasJumped()
+            ? agreeing > dissenting.size() && 2 * agreeing >= others.size()
+            : agreeing >= dissenting.size();
     if (wins && !others.isEmpty()) {
-      set(trusting(own.millis()));
-    } else if (!against.isEmpty()) {
-      set(
+      setState(trustedState(localReading.millis()));
+    } else if (!dissenting.isEmpty()) {
+      setState(
           new State(
               now.nanos(),
-              now.ownMillis(),
+              now.expectedMillis(),
               now.jumpAgeMillis(),
-              Optional.of(against.get(against.size() / 2))));
+              Optional.of(dissenting.get(dissenting.size() / 2))));
     }
   }
 
   /** Accepts the wall clock as correct, and returns its time. Blocks. */
   public Instant confirm() {
-    Instant now = wall.instant();
-    set(trusting(now.toEpochMilli()));
-    synchronized (file) {
+    Instant now = wallClock.instant();
+    setState(trustedState(now.toEpochMilli()));
+    synchronized (stateFile) {
       save();
     }
     return now;
   }
 
   private synchronized void advance() {
-    long before = state.ownMillis();
+    long before = state.expectedMillis();
     State now = current();
-    ClockReading reading = now.read(wall.millis());
-    long jump = reading.millis() - now.ownMillis();
-    long age = Long.signum(jump) * (now.ageOf(jump) + now.ownMillis() - before);
-    set(
+    ClockReading reading = now.read(wallClock.millis());
+    long jump = reading.millis() - now.expectedMillis();
+    long age = Long.signum(jump) * (now.ageOf(jump) + now.expectedMillis() - before);
+    setState(
         reading.hasJumped()
-            ? new State(now.nanos(), now.ownMillis(), age, now.majorityMillis())
+            ? new State(now.nanos(), now.expectedMillis(), age, now.majorityMillis())
             : new State(now.nanos(), reading.millis(), 0, now.majorityMillis()));
   }
 
@@ -209,11 +224,11 @@ public final class ClockGuard {
     return last.after(Math.min((nanos - last.nanos()) / 1_000_000, MAX_PAUSE.toMillis()), nanos);
   }
 
-  private State trusting(long millis) {
+  private State trustedState(long millis) {
     return new State(nanoTime.getAsLong(), millis, 0, Optional.empty());
   }
 
-  private synchronized void set(State next) {
+  private synchronized void setState(State next) {
     state = next;
     ClockReading now = reading();
     boolean isTrusted = now.offsetMillis() == 0;
@@ -236,21 +251,21 @@ public final class ClockGuard {
     return Math.abs(offsetMillis) <= TOLERANCE.toMillis();
   }
 
-  /** One line: the expected time, and the age of a jump in milliseconds. */
+  /** Writes one line to the file: the expected time, and the age of a jump in milliseconds. */
   private void save() {
     State now = state;
-    savedMillis = now.ownMillis();
+    savedMillis = now.expectedMillis();
     try {
       DurableFile.write(
-          file, Instant.ofEpochMilli(now.ownMillis()) + " " + now.jumpAgeMillis() + "\n");
+          stateFile, Instant.ofEpochMilli(now.expectedMillis()) + " " + now.jumpAgeMillis() + "\n");
     } catch (IOException e) {
-      log.warn("Cannot save the time to {}: {}", file, e.toString());
+      log.warn("Cannot save the time to {}: {}", stateFile, e.toString());
     }
   }
 
   private Optional<State> load() {
     try {
-      String[] words = Files.readString(file).strip().split(" ", 2);
+      String[] words = Files.readString(stateFile).strip().split(" ", 2);
       return Optional.of(
           new State(
               nanoTime.getAsLong(),
@@ -260,7 +275,8 @@ public final class ClockGuard {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException | DateTimeParseException | ArithmeticException | NumberFormatException e) {
-      log.warn("Cannot read the time from {}, so the clock is trusted: {}", file, e.toString());
+      log.warn(
+          "Cannot read the time from {}, so the clock is trusted: {}", stateFile, e.toString());
       return Optional.empty();
     }
   }

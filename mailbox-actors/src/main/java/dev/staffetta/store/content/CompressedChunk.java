@@ -7,11 +7,11 @@ import dev.staffetta.store.volume.ChunkCompression;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A chunk of a content, in the form that it keeps between nodes, in the Raft log and in volumes.
+ * A chunk of a content, in the form used between nodes, in the Raft log and in volumes.
  *
- * @param length of the plain bytes
- * @param crc their CRC-32C
- * @param payload the plain bytes if compression gains nothing
+ * @param length the uncompressed size in bytes
+ * @param crc the CRC-32C of the uncompressed bytes
+ * @param payload the compressed bytes, or the uncompressed ones if compression gains nothing
  */
 public record CompressedChunk(int length, int crc, ByteString payload) {
   static CompressedChunk of(byte[] plain, int from, int to) {

@@ -18,29 +18,31 @@ import org.apache.pekko.util.ByteString;
  * content that does not exist; a content that is no longer referenced is marked for a later sweep.
  */
 public final class ContentBatchWriter {
-  /** Size of a chunk: what a reader holds, and a small part of a log entry. */
+  /**
+   * The size of a chunk: the unit that a reader holds in memory, and a small part of a log entry.
+   */
   static final int CHUNK_BYTES = 64 << 10;
 
-  /** Headers are seldom longer; what is, is read from the first chunk. */
+  /** Headers are seldom longer than this; a longer header is read from the first chunk instead. */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /** A shorter content is read whole for about what its header costs. */
+  /** Reading a shorter content whole costs about as much as reading its header alone. */
   private static final int MIN_BYTES_FOR_SEPARATE_HEADER = 2 << 10;
 
   private final WriteBatch.Builder batch;
   private final Instant now;
-  private final Duration grace;
-  private final Set<ContentId> there = new HashSet<>();
+  private final Duration gracePeriod;
+  private final Set<ContentId> knownContents = new HashSet<>();
 
   /**
-   * Changes to go into {@code batch}.
+   * Creates a writer that adds its changes to {@code batch}.
    *
-   * @param grace how long a content is kept after the last reference to it
+   * @param gracePeriod how long a content is kept after its last reference is released
    */
-  public ContentBatchWriter(WriteBatch.Builder batch, Instant now, Duration grace) {
+  public ContentBatchWriter(WriteBatch.Builder batch, Instant now, Duration gracePeriod) {
     this.batch = batch;
     this.now = now;
-    this.grace = grace;
+    this.gracePeriod = gracePeriod;
   }
 
   /** Writes a whole content. */
@@ -50,10 +52,10 @@ public final class ContentBatchWriter {
             ? writeCompressed(compressed)
             : writePlain((SmallContent) content);
     finish(content.id(), size, content.summary().toBytes());
-    there.add(content.id());
+    knownContents.add(content.id());
   }
 
-  /** Returns the plain size. */
+  /** Writes the chunks and the header, and returns the uncompressed size. */
   private long writeCompressed(CompressedContent content) {
     long size = 0;
     for (int i = 0; i < content.chunks().size(); i++) {
@@ -77,16 +79,16 @@ public final class ContentBatchWriter {
     return size;
   }
 
-  /** Starts a reference. */
+  /** Adds a reference to a content; the batch fails if the content does not exist. */
   public void addReference(ContentReference reference, String persistenceId) {
-    if (there.add(reference.content())) {
+    if (knownContents.add(reference.content())) {
       batch.requirePresent(StoreKeys.content(reference.content()));
     }
     batch.put(
         StoreKeys.reference(reference.content(), persistenceId, reference.number()), new byte[0]);
   }
 
-  /** Ends a reference. */
+  /** Removes a reference, and schedules a sweep of its content. */
   public void release(ContentReference reference, String persistenceId) {
     batch.delete(StoreKeys.reference(reference.content(), persistenceId, reference.number()));
     scheduleSweep(reference.content());
@@ -109,13 +111,13 @@ public final class ContentBatchWriter {
   }
 
   /**
-   * Writes the header apart, where the rest is longer: who lists a folder reads the headers of all
-   * its messages, and nothing else of them.
+   * Stores the header separately if the body is longer than it, because listing a mailbox reads the
+   * headers of all its messages and nothing else.
    *
-   * @param beginning of the content, its first chunk at least
+   * @param leadingBytes the start of the content, at least its first chunk
    */
-  void writeHeader(ContentId content, MessageSummary summary, ByteString beginning) {
-    writeHeader(content, separateHeader(summary, beginning));
+  void writeHeader(ContentId content, MessageSummary summary, ByteString leadingBytes) {
+    writeHeader(content, separateHeader(summary, leadingBytes));
   }
 
   private void writeHeader(ContentId content, ByteString header) {
@@ -124,17 +126,17 @@ public final class ContentBatchWriter {
     }
   }
 
-  /** The header if it is to be stored separately, else nothing. */
-  static ByteString separateHeader(MessageSummary summary, ByteString beginning) {
+  /** Returns the header if it is to be stored separately, otherwise an empty string. */
+  static ByteString separateHeader(MessageSummary summary, ByteString leadingBytes) {
     long length = summary.headerSize();
     boolean isSeparate =
         length <= MAX_HEADER_BYTES
             && summary.size() >= MIN_BYTES_FOR_SEPARATE_HEADER
             && summary.size() > 2 * length;
-    return isSeparate ? beginning.take((int) length) : ByteString.emptyByteString();
+    return isSeparate ? leadingBytes.take((int) length) : ByteString.emptyByteString();
   }
 
-  /** Says that all chunks of a content are written. */
+  /** Writes the content's metadata, which marks all its chunks as written. */
   void finish(ContentId content, long size, byte[] summary) {
     batch.put(
         StoreKeys.content(content),
@@ -146,14 +148,14 @@ public final class ContentBatchWriter {
             .toByteArray());
   }
 
-  /** Has a content looked at after the grace time. */
+  /** Schedules the sweeper to check a content after the grace period. */
   public void scheduleSweep(ContentId content) {
-    Instant due = now.plus(grace);
+    Instant due = now.plus(gracePeriod);
     batch.put(StoreKeys.sweep(due, content), new byte[0]);
     batch.put(StoreKeys.newestSweep(content), time(due));
   }
 
-  /** As {@link StoreKeys#newestSweep} has it. */
+  /** Encodes a due time as the value of {@link StoreKeys#newestSweep}. */
   static byte[] time(Instant due) {
     return ByteBuffer.wrap(new byte[Long.BYTES]).putLong(due.toEpochMilli()).array();
   }

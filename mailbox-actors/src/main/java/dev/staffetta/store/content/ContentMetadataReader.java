@@ -29,7 +29,7 @@ final class ContentMetadataReader {
     return summaries;
   }
 
-  /** Summaries of the first contents, no more than are answered at once. */
+  /** Returns the summaries of as many leading contents as fit into one response. */
   static List<Optional<MessageSummary>> first(
       List<ContentId> contents, Function<ContentId, Optional<StoredContent>> head) {
     List<Optional<MessageSummary>> summaries = new ArrayList<>(contents.size());
@@ -55,7 +55,7 @@ final class ContentMetadataReader {
 
   static StoredContent parsed(ContentId content, byte[] stored) {
     try {
-      // Nobody changes what was read: the summary need not be copied out of it.
+      // The stored array is never modified, so the summary can alias it instead of being copied.
       CodedInputStream in = UnsafeByteOperations.unsafeWrap(stored).newCodedInput();
       in.enableAliasing(true);
       return StoredContent.parseFrom(in);
@@ -64,7 +64,7 @@ final class ContentMetadataReader {
     }
   }
 
-  static Refusal missing(String what) {
-    return new Refusal(Refusal.Code.NONEXISTENT, what + " is not here");
+  static Refusal missing(String description) {
+    return new Refusal(Refusal.Code.NONEXISTENT, description + " is not here");
   }
 }

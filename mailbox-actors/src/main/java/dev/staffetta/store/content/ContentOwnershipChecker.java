@@ -12,45 +12,52 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Decides whether a content belongs to an account. The accounts of a partition share one key space
- * of contents, so that a content exists proves nothing.
+ * of contents, so a content's existence does not prove ownership.
  *
- * <p>An account owns what one of its mailboxes refers to. It also owns what it uploaded or
- * expunged, until the sweep after the grace time: clients build the next version of a draft from
+ * <p>An account owns the contents that its mailboxes refer to. It also owns those it uploaded or
+ * expunged, until the sweep after the grace period: clients build the next version of a draft from
  * the parts of the version that they have just destroyed.
  */
 final class ContentOwnershipChecker {
-  /** A mailbox's persistence id is this, its account, a slash and its number. */
-  private static final String MAILBOX = "Mailbox|";
+  /**
+   * A mailbox's persistence id consists of this prefix, its account key, a slash and its number.
+   */
+  private static final String MAILBOX_ID_PREFIX = "Mailbox|";
 
   private final Store store;
-  private final ContentValueReader values;
+  private final ContentValueReader valueReader;
 
-  ContentOwnershipChecker(Store store, ContentValueReader values) {
+  ContentOwnershipChecker(Store store, ContentValueReader valueReader) {
     this.store = store;
-    this.values = values;
+    this.valueReader = valueReader;
   }
 
   /** The account of a mailbox; empty for any other entity. */
   static Optional<String> accountOf(String persistenceId) {
-    return persistenceId.startsWith(MAILBOX)
-        ? Optional.of(persistenceId.substring(MAILBOX.length(), persistenceId.lastIndexOf('/')))
+    return persistenceId.startsWith(MAILBOX_ID_PREFIX)
+        ? Optional.of(
+            persistenceId.substring(MAILBOX_ID_PREFIX.length(), persistenceId.lastIndexOf('/')))
         : Optional.empty();
   }
 
-  /** The local replica may say yes; it may lag, so only the leader says no. */
+  /**
+   * Checks ownership. A positive result from the local replica is trusted; a negative one is
+   * checked at the leader, because the replica may lag.
+   */
   CompletionStage<Boolean> isOwner(int partition, AccountId account, ContentId content) {
-    // In this order: an expunge replaces the first key with the second.
+    // The order matters: an expunge replaces the reference key with the holder key.
     List<byte[]> prefixes =
         List.of(
-            StoreKeys.references(content, MAILBOX + account.key() + "/"),
+            StoreKeys.references(content, MAILBOX_ID_PREFIX + account.key() + "/"),
             StoreKeys.holder(content, account.key()));
-    return values
+    return valueReader
         .readLocal(partition, reader -> firstKeys(reader, prefixes))
         .thenCompose(
             local ->
-                local.filter(keys -> proves(keys, account)).isPresent()
+                local.filter(keys -> provesOwnership(keys, account)).isPresent()
                     ? CompletableFuture.completedStage(true)
-                    : currentKeys(partition, prefixes).thenApply(keys -> proves(keys, account)));
+                    : currentKeys(partition, prefixes)
+                        .thenApply(keys -> provesOwnership(keys, account)));
   }
 
   private CompletionStage<List<Optional<byte[]>>> currentKeys(
@@ -64,7 +71,10 @@ final class ContentOwnershipChecker {
                     : CompletableFuture.completedStage(keys));
   }
 
-  /** During an upgrade, when the leader cannot answer the query. */
+  /**
+   * Reads the local replica after a barrier: the fallback during an upgrade, when the leader does
+   * not support the query.
+   */
   private CompletionStage<List<Optional<byte[]>>> afterBarrier(
       int partition, List<byte[]> prefixes) {
     return store
@@ -76,7 +86,7 @@ final class ContentOwnershipChecker {
     return prefixes.stream().map(reader::firstKey).toList();
   }
 
-  private static boolean proves(List<Optional<byte[]>> keys, AccountId account) {
+  private static boolean provesOwnership(List<Optional<byte[]>> keys, AccountId account) {
     Optional<String> referrer =
         keys.get(0).map(StoreKeys::ownerOf).flatMap(ContentOwnershipChecker::accountOf);
     return referrer.equals(Optional.of(account.key())) || keys.get(1).isPresent();

@@ -22,31 +22,34 @@ import org.apache.pekko.util.ByteString;
 final class ContentRangeReader {
   private ContentRangeReader() {}
 
-  /** The chunks that a stretch lies in; none, where it is had without them. */
-  static Stream<byte[]> chunkKeys(ReplicaReader reader, SmallRange stretch) {
-    boolean isThere = reader.get(StoreKeys.content(stretch.content())).isPresent();
-    boolean isHadWithout =
-        stretch.isOfHeader() && reader.get(StoreKeys.header(stretch.content())).isPresent();
-    if (!isThere || isHadWithout) {
+  /**
+   * The keys of the chunks that a range spans; none if the content is missing or the separately
+   * stored header covers the range.
+   */
+  static Stream<byte[]> chunkKeys(ReplicaReader reader, SmallRange range) {
+    boolean exists = reader.get(StoreKeys.content(range.content())).isPresent();
+    boolean isInSeparateHeader =
+        range.isOfHeader() && reader.get(StoreKeys.header(range.content())).isPresent();
+    if (!exists || isInSeparateHeader) {
       return Stream.empty();
     }
-    StoredContent head = ContentMetadataReader.head(reader, stretch.content());
-    long from = Math.max(0, stretch.offset());
+    StoredContent head = ContentMetadataReader.head(reader, range.content());
+    long from = Math.max(0, range.offset());
     long to =
-        Math.min(head.getSize(), from + Math.min(stretch.length(), ContentStore.MAX_SMALL_BYTES));
+        Math.min(head.getSize(), from + Math.min(range.length(), ContentStore.MAX_SMALL_BYTES));
     if (from >= to) {
       return Stream.empty();
     }
     int chunkBytes = head.getChunkBytes();
     return IntStream.rangeClosed((int) (from / chunkBytes), (int) ((to - 1) / chunkBytes))
-        .mapToObj(number -> StoreKeys.chunk(stretch.content(), number));
+        .mapToObj(number -> StoreKeys.chunk(range.content(), number));
   }
 
-  /** A stretch; empty where the content does not exist. */
-  static Optional<ByteString> existing(ReplicaReader reader, SmallRange stretch) {
+  /** Reads a range; empty if the content does not exist. */
+  static Optional<ByteString> existing(ReplicaReader reader, SmallRange range) {
     try {
-      return inHeader(ContentRangeScanner.unread(reader, StoreKeys::header), stretch)
-          .or(() -> Optional.of(small(reader, stretch)));
+      return inHeader(ContentRangeScanner.unread(reader, StoreKeys::header), range)
+          .or(() -> Optional.of(small(reader, range)));
     } catch (Refusal refusal) {
       if (refusal.code() == Refusal.Code.NONEXISTENT) {
         return Optional.empty();
@@ -55,25 +58,25 @@ final class ContentRangeReader {
     }
   }
 
-  /** Stretches of contents that came one after the other, mostly. */
-  static List<ByteString> small(ReplicaReader reader, List<SmallRange> stretches) {
+  /** Reads several ranges, optimized for contents that arrived consecutively. */
+  static List<ByteString> small(ReplicaReader reader, List<SmallRange> ranges) {
     ContentRangeScanner headers =
-        ContentRangeScanner.read(reader, ofHeaders(stretches), StoreKeys::header);
-    List<Optional<ByteString>> inHeaders = new ArrayList<>(stretches.size());
-    List<ContentId> others = new ArrayList<>();
-    for (SmallRange stretch : stretches) {
-      Optional<ByteString> inHeader = inHeader(headers, stretch);
+        ContentRangeScanner.read(reader, ofHeaders(ranges), StoreKeys::header);
+    List<Optional<ByteString>> inHeaders = new ArrayList<>(ranges.size());
+    List<ContentId> firstChunkContents = new ArrayList<>();
+    for (SmallRange range : ranges) {
+      Optional<ByteString> inHeader = inHeader(headers, range);
       inHeaders.add(inHeader);
-      if (inHeader.isEmpty() && isInFirstChunk(stretch)) {
-        others.add(stretch.content());
+      if (inHeader.isEmpty() && isInFirstChunk(range)) {
+        firstChunkContents.add(range.content());
       }
     }
-    ContentRangeScanner beginnings =
-        ContentRangeScanner.read(reader, others, ContentRangeReader::firstChunk);
-    List<ByteString> read = new ArrayList<>(stretches.size());
-    for (int i = 0; i < stretches.size(); i++) {
+    ContentRangeScanner firstChunks =
+        ContentRangeScanner.read(reader, firstChunkContents, ContentRangeReader::firstChunk);
+    List<ByteString> read = new ArrayList<>(ranges.size());
+    for (int i = 0; i < ranges.size(); i++) {
       Optional<ByteString> inHeader = inHeaders.get(i);
-      read.add(inHeader.isPresent() ? inHeader.get() : small(reader, beginnings, stretches.get(i)));
+      read.add(inHeader.isPresent() ? inHeader.get() : small(reader, firstChunks, ranges.get(i)));
     }
     return read;
   }
@@ -82,71 +85,76 @@ final class ContentRangeReader {
     return StoreKeys.chunk(content, 0);
   }
 
-  private static ContentRangeScanner unread(ReplicaReader reader) {
+  private static ContentRangeScanner firstChunkLookup(ReplicaReader reader) {
     return ContentRangeScanner.unread(reader, ContentRangeReader::firstChunk);
   }
 
-  private static boolean isInFirstChunk(SmallRange stretch) {
-    return stretch.offset() >= 0
-        && stretch.offset() + stretch.length() <= ContentBatchWriter.CHUNK_BYTES;
+  private static boolean isInFirstChunk(SmallRange range) {
+    return range.offset() >= 0 && range.offset() + range.length() <= ContentBatchWriter.CHUNK_BYTES;
   }
 
-  /** The contents of stretches that are of headers. */
-  static List<ContentId> ofHeaders(List<SmallRange> stretches) {
-    return stretches.stream().filter(SmallRange::isOfHeader).map(SmallRange::content).toList();
+  /** The content ids of the ranges that refer to headers. */
+  static List<ContentId> ofHeaders(List<SmallRange> ranges) {
+    return ranges.stream().filter(SmallRange::isOfHeader).map(SmallRange::content).toList();
   }
 
-  /** A stretch from the header that is stored apart; empty if it is not there. */
-  private static Optional<ByteString> inHeader(ContentRangeScanner headers, SmallRange stretch) {
-    long end = stretch.offset() + stretch.length();
-    return (stretch.isOfHeader() ? headers.get(stretch.content()) : Optional.<byte[]>empty())
-        .filter(header -> stretch.offset() >= 0 && end <= header.length)
-        .map(header -> part(header, (int) stretch.offset(), (int) end));
+  /**
+   * Reads a range from the separately stored header; empty if there is none or it does not cover
+   * the range.
+   */
+  private static Optional<ByteString> inHeader(ContentRangeScanner headers, SmallRange range) {
+    long end = range.offset() + range.length();
+    return (range.isOfHeader() ? headers.get(range.content()) : Optional.<byte[]>empty())
+        .filter(header -> range.offset() >= 0 && end <= header.length)
+        .map(header -> part(header, (int) range.offset(), (int) end));
   }
 
-  /** A stretch that may lie anywhere. */
-  static ByteString small(ReplicaReader reader, SmallRange stretch) {
-    return small(reader, unread(reader), stretch);
+  /** Reads a range at any offset of a content. */
+  static ByteString small(ReplicaReader reader, SmallRange range) {
+    return small(reader, firstChunkLookup(reader), range);
   }
 
   private static ByteString small(
-      ReplicaReader reader, ContentRangeScanner beginnings, SmallRange stretch) {
-    // Most messages are one chunk: when that has all of it, nothing else needs to be read.
-    if (isInFirstChunk(stretch)) {
-      int end = (int) stretch.offset() + stretch.length();
-      Optional<byte[]> first = beginnings.get(stretch.content());
+      ReplicaReader reader, ContentRangeScanner firstChunks, SmallRange range) {
+    // Most messages are one chunk: if the first chunk covers the range, nothing else needs to be
+    // read.
+    if (isInFirstChunk(range)) {
+      int end = (int) range.offset() + range.length();
+      Optional<byte[]> first = firstChunks.get(range.content());
       if (first.isPresent() && first.get().length >= end) {
-        return part(first.get(), (int) stretch.offset(), end);
+        return part(first.get(), (int) range.offset(), end);
       }
     }
-    StoredContent head = ContentMetadataReader.head(reader, stretch.content());
-    long from = Math.max(0, stretch.offset());
+    StoredContent head = ContentMetadataReader.head(reader, range.content());
+    long from = Math.max(0, range.offset());
     long to =
-        Math.min(head.getSize(), from + Math.min(stretch.length(), ContentStore.MAX_SMALL_BYTES));
+        Math.min(head.getSize(), from + Math.min(range.length(), ContentStore.MAX_SMALL_BYTES));
     ByteString bytes = ByteString.emptyByteString();
     while (from < to) {
       int number = (int) (from / head.getChunkBytes());
-      ByteString some = slice(chunk(reader, stretch.content(), number), number, head, from, to);
-      bytes = bytes.concat(some);
-      from += some.size();
+      ByteString part = slice(chunk(reader, range.content(), number), number, head, from, to);
+      bytes = bytes.concat(part);
+      from += part.size();
     }
     return bytes;
   }
 
-  /** Part of a chunk; if it is a small one, the rest does not stay in memory with it. */
+  /**
+   * Returns part of a chunk. A small part is copied, so that it does not keep the whole chunk in
+   * memory.
+   */
   private static ByteString part(byte[] chunk, int from, int to) {
     return to - from < chunk.length / 2
         ? ByteString.fromArrayUnsafe(Arrays.copyOfRange(chunk, from, to))
         : ByteString.fromArrayUnsafe(chunk, from, to - from);
   }
 
-  /** What of a chunk lies in the stretch between two offsets of the content. */
+  /** Returns the part of a chunk that lies between two offsets of the content. */
   static ByteString slice(ByteString chunk, int number, StoredContent head, long from, long to) {
     long start = (long) number * head.getChunkBytes();
     return chunk.slice((int) Math.max(0, from - start), (int) Math.min(chunk.size(), to - start));
   }
 
-  /** A whole chunk. */
   static ByteString chunk(ReplicaReader reader, ContentId content, int number) {
     return ByteString.fromArrayUnsafe(
         reader

@@ -20,66 +20,67 @@ import java.util.function.Function;
  * are adjacent, and a step of a scan costs a fraction of a lookup by key.
  */
 final class ContentRangeScanner {
-  /** So many others more than wanted ones may be met before the scan is given up. */
+  /** The scan is abandoned when it has met this many more unwanted keys than wanted ones. */
   private static final int MAX_EXCESS_KEYS = 8;
 
   private final ReplicaReader reader;
-  private final Function<ContentId, byte[]> key;
-  private final Map<ContentId, byte[]> found = new HashMap<>();
+  private final Function<ContentId, byte[]> keyOfContent;
+  private final Map<ContentId, byte[]> prefetchedValues = new HashMap<>();
 
-  /** Whether all that there is was found, so that nothing needs to be searched for. */
-  private boolean isAllFound;
+  /** Whether the scan reached the end of the range, so that no lookup by key is needed. */
+  private boolean isScanComplete;
 
-  private ContentRangeScanner(ReplicaReader reader, Function<ContentId, byte[]> key) {
+  private ContentRangeScanner(ReplicaReader reader, Function<ContentId, byte[]> keyOfContent) {
     this.reader = reader;
-    this.key = key;
+    this.keyOfContent = keyOfContent;
   }
 
-  /** All are searched for by their keys. */
-  static ContentRangeScanner unread(ReplicaReader reader, Function<ContentId, byte[]> key) {
-    return new ContentRangeScanner(reader, key);
+  /** Returns an instance that does not scan, and looks up every content by its key. */
+  static ContentRangeScanner unread(
+      ReplicaReader reader, Function<ContentId, byte[]> keyOfContent) {
+    return new ContentRangeScanner(reader, keyOfContent);
   }
 
   /**
-   * Reads those that one scan finds cheaply. Blocks on the disk.
+   * Prefetches the values that one scan finds cheaply. Blocks on the disk.
    *
-   * @param key of a content, in whose order the contents are
+   * @param keyOfContent maps a content to its key; keys must sort in the order of the content ids
    */
   static ContentRangeScanner read(
-      ReplicaReader reader, List<ContentId> contents, Function<ContentId, byte[]> key) {
-    ContentRangeScanner neighbours = new ContentRangeScanner(reader, key);
+      ReplicaReader reader, List<ContentId> contents, Function<ContentId, byte[]> keyOfContent) {
+    ContentRangeScanner scanner = new ContentRangeScanner(reader, keyOfContent);
     if (contents.size() > 1) {
-      neighbours.scan(contents);
+      scanner.scan(contents);
     }
-    return neighbours;
+    return scanner;
   }
 
   private void scan(List<ContentId> contents) {
     Set<ContentId> wanted = new HashSet<>(contents);
     KeyRange range =
         new KeyRange(
-            key.apply(Collections.min(contents)),
-            KeyRange.beginningWith(key.apply(Collections.max(contents))).to());
+            keyOfContent.apply(Collections.min(contents)),
+            KeyRange.beginningWith(keyOfContent.apply(Collections.max(contents))).to());
     int unwanted = 0;
     try (KeyValueScan scan = reader.scan(range)) {
-      while (unwanted < found.size() + MAX_EXCESS_KEYS && scan.hasNext()) {
+      while (unwanted < prefetchedValues.size() + MAX_EXCESS_KEYS && scan.hasNext()) {
         KeyValueScan.Pair pair = scan.next();
         ContentId content = StoreKeys.contentOf(pair.key());
-        if (wanted.contains(content) && Arrays.equals(pair.key(), key.apply(content))) {
-          found.put(content, pair.value());
+        if (wanted.contains(content) && Arrays.equals(pair.key(), keyOfContent.apply(content))) {
+          prefetchedValues.put(content, pair.value());
         } else {
           unwanted++;
         }
       }
-      isAllFound = !scan.hasNext();
+      isScanComplete = !scan.hasNext();
     }
   }
 
-  /** What is kept for one of the contents that were to be read. May block on the disk. */
+  /** Returns the value for one of the requested contents. May block on the disk. */
   Optional<byte[]> get(ContentId content) {
-    byte[] value = found.get(content);
-    return value != null || isAllFound
+    byte[] value = prefetchedValues.get(content);
+    return value != null || isScanComplete
         ? Optional.ofNullable(value)
-        : reader.get(key.apply(content));
+        : reader.get(keyOfContent.apply(content));
   }
 }

@@ -5,6 +5,7 @@ import dev.staffetta.model.ContentId;
 /**
  * A reference from an entity to a content; the content is kept while the reference exists.
  *
- * @param number what of the entity: a mailbox's message by its UID, a queue's item by its number
+ * @param number identifies the referrer within the entity: the UID of a mailbox's message, or the
+ *     number of a queue item
  */
 public record ContentReference(ContentId content, long number) {}

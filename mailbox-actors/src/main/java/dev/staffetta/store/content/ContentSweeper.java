@@ -41,35 +41,35 @@ public final class ContentSweeper implements AutoCloseable {
   /** Keeps the partition's write queue short. */
   private static final int MAX_CONCURRENT_SWEEPS = 64;
 
-  /** The clean-up after a split works for this long at a time, and then pauses for as long. */
-  private static final Duration CLEANUP_TURN = Duration.ofMillis(500);
+  /** The clean-up after a split alternates between working and pausing, each for this long. */
+  private static final Duration CLEANUP_TIME_SLICE = Duration.ofMillis(500);
 
   private final Store store;
   private final Clock clock;
-  private final JobThread thread = new JobThread("content-sweeper");
+  private final JobThread executor = new JobThread("content-sweeper");
 
   private ContentSweeper(Store store, Clock clock) {
     this.store = store;
     this.clock = clock;
   }
 
-  /** Starts to sweep at the interval of the settings. */
+  /** Starts sweeping at the configured interval. */
   public static ContentSweeper start(Store store, StoreSettings.Contents settings, Clock clock) {
     ContentSweeper sweeper = new ContentSweeper(store, clock);
     LeaderJob job = new LeaderJob("content sweep", Level.WARN, store, sweeper::sweepDue);
-    sweeper.thread.every(settings.sweepInterval(), job::runSequentially);
-    sweeper.thread.every(CLEANUP_TURN, sweeper::cleanUpSplits);
+    sweeper.executor.every(settings.sweepInterval(), job::runSequentially);
+    sweeper.executor.every(CLEANUP_TIME_SLICE, sweeper::cleanUpSplits);
     return sweeper;
   }
 
   /** Waits for the running sweep. Call this before the store is closed. */
   @Override
   public void close() {
-    thread.close();
+    executor.close();
   }
 
   private void cleanUpSplits() {
-    long end = System.nanoTime() + CLEANUP_TURN.toNanos();
+    long end = System.nanoTime() + CLEANUP_TIME_SLICE.toNanos();
     boolean hasMore = store.layout().isSplit();
     while (hasMore && System.nanoTime() - end < 0) {
       hasMore = false;
@@ -79,14 +79,14 @@ public final class ContentSweeper implements AutoCloseable {
     }
   }
 
-  /** Returns whether there was something to do, and it was done. */
+  /** Runs one clean-up step, and returns whether there was one and it succeeded. */
   private boolean cleanUpSome(int partition) {
     try {
       Instant due = clock.instant();
       Optional<CompletionStage<Void>> step = store.cleanUpSome(partition, due);
       if (step.isPresent()) {
         step.get().toCompletableFuture().join();
-        // Only its own marks: before them lie the tombstones of all earlier steps.
+        // Sweep only this step's markers: the tombstones of all earlier steps precede them.
         sweep(partition, DueIndex.CONTENT_SWEEP.key(due).range());
       }
       return step.isPresent();
@@ -103,28 +103,28 @@ public final class ContentSweeper implements AutoCloseable {
     return Stages.done();
   }
 
-  /** Sweeps the contents of a range of marks, as long as this node leads. */
+  /** Sweeps the contents whose markers are in a range, as long as this node is the leader. */
   private void sweep(int partition, KeyRange range) {
     ReplicaReader reader = store.reader(partition);
     KeyRange due = range;
-    List<byte[]> marks = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
-    while (!marks.isEmpty() && store.leads(partition)) {
-      Stages.map(marks, mark -> sweep(partition, reader, mark)).toCompletableFuture().join();
-      due = due.after(marks.get(marks.size() - 1));
-      marks = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
+    List<byte[]> markers = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
+    while (!markers.isEmpty() && store.leads(partition)) {
+      Stages.map(markers, marker -> sweep(partition, reader, marker)).toCompletableFuture().join();
+      due = due.after(markers.get(markers.size() - 1));
+      markers = reader.firstKeys(due, MAX_CONCURRENT_SWEEPS);
     }
   }
 
-  private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] mark) {
-    ContentId content = StoreKeys.idAtEnd(mark);
+  private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] marker) {
+    ContentId content = StoreKeys.idAtEnd(marker);
     byte[] newest = StoreKeys.newestSweep(content);
-    byte[] due = Arrays.copyOfRange(mark, 1, 1 + Long.BYTES);
+    byte[] due = Arrays.copyOfRange(marker, 1, 1 + Long.BYTES);
     Optional<byte[]> newestDue = reader.get(newest);
     if (newestDue.isPresent() && !Arrays.equals(newestDue.get(), due)) {
       // A later mark supersedes this one.
-      return store.write(partition, unmark(mark).build());
+      return store.write(partition, deleteMarker(marker).build());
     }
-    WriteBatch.Builder batch = unmark(mark).delete(newest);
+    WriteBatch.Builder batch = deleteMarker(marker).delete(newest);
     if (newestDue.isPresent()) {
       batch.requireEquals(newest, due);
     }
@@ -134,13 +134,13 @@ public final class ContentSweeper implements AutoCloseable {
       batch.delete(StoreKeys.content(content)).delete(StoreKeys.header(content));
       chunks(reader, content).forEach(batch::delete);
     }
-    // A reference or a mark that came in between leaves the content for the next sweep.
+    // If a reference or a marker was added concurrently, the content is left for the next sweep.
     return CompareAndSet.isApplied(store.write(partition, batch.build()))
         .thenAccept(isApplied -> {});
   }
 
-  private static WriteBatch.Builder unmark(byte[] mark) {
-    return WriteBatch.builder().markFreesSpace().delete(mark);
+  private static WriteBatch.Builder deleteMarker(byte[] marker) {
+    return WriteBatch.builder().markFreesSpace().delete(marker);
   }
 
   private static List<byte[]> chunks(ReplicaReader reader, ContentId content) {

@@ -16,18 +16,19 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Writes one large content to the partition's leader, in as few batches as it takes. The first
- * marks it for sweeping, so that the remains of a crash are removed; the last makes it visible once
- * all others are durable, unless it was swept in between. No batch changes a visible content.
+ * Writes one large content to the partition's leader, in as few batches as possible. The first
+ * batch marks it for sweeping, so that the remains of a crash are removed; the last makes it
+ * visible once all others are durable, unless it was swept in between. No batch changes a visible
+ * content.
  *
- * <p>For one run.
+ * <p>An instance is used only once.
  */
 final class ContentUpload {
   /** How much an upload has in flight in the partition's log, where later writes wait behind it. */
   enum Window {
     /**
-     * A batch is half a log entry at most, so that others find room in it. One is compressed while
-     * the other is written.
+     * A batch fills at most half a log entry, which leaves room for other writes. One batch is
+     * compressed while the other is written.
      */
     FULL(8, 2),
 
@@ -44,20 +45,20 @@ final class ContentUpload {
   }
 
   /** The index of the requirement that the content does not exist yet. */
-  private static final int NOT_YET_STORED = 0;
+  private static final int CONTENT_ABSENT_REQUIREMENT = 0;
 
   private final Store store;
   private final int partition;
   private final SpooledMessage message;
-  private final Duration grace;
+  private final Duration gracePeriod;
   private final Optional<AccountId> holder;
   private final Window window;
 
-  // What the stream has put into batches so far.
-  private int chunks;
-  private long bytes;
-  private CompletionStage<Void> firstWritten = CompletableFuture.completedStage(null);
-  private CompletionStage<Void> allWritten = firstWritten;
+  // The number of chunks added to batches so far.
+  private int chunkCount;
+  private long batchedBytes;
+  private CompletionStage<Void> firstBatchWritten = CompletableFuture.completedStage(null);
+  private CompletionStage<Void> allBatchesWritten = firstBatchWritten;
 
   /**
    * Prepares the upload.
@@ -68,7 +69,7 @@ final class ContentUpload {
       Store store,
       int partition,
       SpooledMessage message,
-      Duration grace,
+      Duration gracePeriod,
       Optional<AccountId> holder,
       Window window) {
     this.holder = holder;
@@ -76,17 +77,17 @@ final class ContentUpload {
     this.store = store;
     this.partition = partition;
     this.message = message;
-    this.grace = grace;
+    this.gracePeriod = gracePeriod;
   }
 
   /**
-   * Stores the content, or keeps the one that has its id.
+   * Stores the content, or keeps an existing content with the same id.
    *
-   * @param isLikelyStored which of the two is tried first
+   * @param isLikelyStored whether to try keeping an existing content before writing
    */
   CompletionStage<Void> run(boolean isLikelyStored, Materializer materializer) {
     return isLikelyStored
-        ? keep()
+        ? keepExisting()
             .exceptionallyCompose(
                 failure ->
                     CompareAndSet.unmetRequirement(failure).isPresent()
@@ -95,13 +96,16 @@ final class ContentUpload {
         : write(materializer);
   }
 
-  /** It is a retry, or for another recipient: have it stay a while longer. */
-  private CompletionStage<Void> keep() {
+  /**
+   * Postpones the sweep of a content that is already stored, as on a retry or for another
+   * recipient.
+   */
+  private CompletionStage<Void> keepExisting() {
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.requirePresent(StoreKeys.content(message.content()));
-    ContentBatchWriter changes = changes(batch);
-    changes.scheduleSweep(message.content());
-    hold(changes);
+    ContentBatchWriter writer = writerFor(batch);
+    writer.scheduleSweep(message.content());
+    addHolder(writer);
     return store.writeAtLeader(partition, batch.build());
   }
 
@@ -115,53 +119,54 @@ final class ContentUpload {
         .thenAccept(this::requireSize)
         .exceptionallyCompose(
             failure -> {
-              if (CompareAndSet.unmetRequirement(failure).equals(Optional.of(NOT_YET_STORED))) {
-                return keep();
+              if (CompareAndSet.unmetRequirement(failure)
+                  .equals(Optional.of(CONTENT_ABSENT_REQUIREMENT))) {
+                return keepExisting();
               }
               sweepRemains();
               return CompletableFuture.failedStage(failure);
             });
   }
 
-  /** Returns how many bytes they were. */
-  private CompletionStage<Long> writeBatch(List<ByteString> next) {
-    boolean isFirst = chunks == 0;
+  /** Writes chunks in one batch, and returns their size in bytes. */
+  private CompletionStage<Long> writeBatch(List<ByteString> nextChunks) {
+    boolean isFirst = chunkCount == 0;
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.requireAbsent(StoreKeys.content(message.content()));
-    ContentBatchWriter changes = changes(batch);
-    long before = bytes;
-    next.forEach(chunk -> addChunk(changes, chunk.toArrayUnsafe()));
-    long size = bytes - before;
+    ContentBatchWriter writer = writerFor(batch);
+    long before = batchedBytes;
+    nextChunks.forEach(chunk -> addChunk(writer, chunk.toArrayUnsafe()));
+    long size = batchedBytes - before;
     if (isFirst) {
-      changes.scheduleSweep(message.content());
-      changes.writeHeader(message.content(), message.summary(), next.get(0));
+      writer.scheduleSweep(message.content());
+      writer.writeHeader(message.content(), message.summary(), nextChunks.get(0));
     }
-    boolean isLast = bytes >= message.size();
+    boolean isLast = batchedBytes >= message.size();
     if (isLast) {
-      requireSize(bytes);
+      requireSize(batchedBytes);
       if (!isFirst) {
         batch.requirePresent(StoreKeys.newestSweep(message.content()));
       }
-      changes.finish(message.content(), bytes, message.summary().toBytes());
-      hold(changes);
+      writer.finish(message.content(), batchedBytes, message.summary().toBytes());
+      addHolder(writer);
     }
     WriteBatch built = batch.build();
     CompletionStage<Void> written =
-        (isLast ? allWritten : firstWritten)
+        (isLast ? allBatchesWritten : firstBatchWritten)
             .thenCompose(done -> store.writeAtLeader(partition, built));
-    firstWritten = isFirst ? written : firstWritten;
-    allWritten = allWritten.thenCompose(done -> written);
+    firstBatchWritten = isFirst ? written : firstBatchWritten;
+    allBatchesWritten = allBatchesWritten.thenCompose(done -> written);
     return written.thenApply(done -> size);
   }
 
-  private void addChunk(ContentBatchWriter changes, byte[] plain) {
+  private void addChunk(ContentBatchWriter writer, byte[] plain) {
     if (store.acceptsCompressedChunks()) {
-      changes.writeChunk(message.content(), chunks, CompressedChunk.of(plain, 0, plain.length));
+      writer.writeChunk(message.content(), chunkCount, CompressedChunk.of(plain, 0, plain.length));
     } else {
-      changes.writeChunk(message.content(), chunks, plain);
+      writer.writeChunk(message.content(), chunkCount, plain);
     }
-    chunks++;
-    bytes += plain.length;
+    chunkCount++;
+    batchedBytes += plain.length;
   }
 
   private void requireSize(long size) {
@@ -171,18 +176,21 @@ final class ContentUpload {
     }
   }
 
-  /** Its mark may be gone, if the sweeper's clock is ahead: chunks may have come since. */
+  /**
+   * Schedules a new sweep after a failed upload. If the sweeper's clock is ahead, the first marker
+   * may be gone, and chunks may have been written since.
+   */
   private void sweepRemains() {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    changes(batch).scheduleSweep(message.content());
+    writerFor(batch).scheduleSweep(message.content());
     var unused = store.writeAtLeader(partition, batch.build());
   }
 
-  private void hold(ContentBatchWriter changes) {
-    holder.ifPresent(account -> changes.hold(message.content(), account.key()));
+  private void addHolder(ContentBatchWriter writer) {
+    holder.ifPresent(account -> writer.hold(message.content(), account.key()));
   }
 
-  private ContentBatchWriter changes(WriteBatch.Builder batch) {
-    return new ContentBatchWriter(batch, store.clock().latest().instant(), grace);
+  private ContentBatchWriter writerFor(WriteBatch.Builder batch) {
+    return new ContentBatchWriter(batch, store.clock().latest().instant(), gracePeriod);
   }
 }

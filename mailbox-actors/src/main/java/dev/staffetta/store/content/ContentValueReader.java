@@ -23,13 +23,13 @@ import java.util.function.Function;
  * partition's leader, which has everything that was acknowledged.
  */
 final class ContentValueReader {
-  /** Heads in one question to the leader: some KB each. */
+  /** Content metadata records per request to the leader; each is a few KB. */
   static final int HEADS_PER_REQUEST = 64;
 
-  /** Headers in one question to the leader: half a megabyte at most. */
+  /** Headers per request to the leader: half a megabyte at most. */
   static final int HEADERS_PER_REQUEST = 32;
 
-  /** Chunks in one question to the leader: half a megabyte. */
+  /** Chunks per request to the leader: half a megabyte. */
   static final int CHUNKS_PER_REQUEST = 8;
 
   private final Store store;
@@ -41,7 +41,7 @@ final class ContentValueReader {
   /**
    * Reads from this node's replica, if there is one.
    *
-   * @return the result; empty when the replica lacks something of it, or cannot be read now
+   * @return the result; empty if the replica lacks some of the data, or cannot be read now
    */
   <T> CompletionStage<Optional<T>> readLocal(int partition, Function<ReplicaReader, T> reading) {
     if (!store.hasReplica(partition)) {
@@ -52,14 +52,17 @@ final class ContentValueReader {
         .exceptionallyCompose(
             failure -> {
               Throwable cause = Stages.cause(failure);
-              return isNotHere(cause)
+              return isLocallyUnavailable(cause)
                   ? CompletableFuture.completedFuture(Optional.empty())
                   : CompletableFuture.failedFuture(cause);
             });
   }
 
-  /** Closing, being put into its place, behind, not there: another replica may do. */
-  private static boolean isNotHere(Throwable cause) {
+  /**
+   * Whether the local replica is closing, being installed, lagging or absent, so that another
+   * replica may succeed.
+   */
+  private static boolean isLocallyUnavailable(Throwable cause) {
     return cause instanceof StoreException
         || (cause instanceof Refusal refusal
             && (refusal.code() == Refusal.Code.NONEXISTENT
@@ -67,13 +70,13 @@ final class ContentValueReader {
   }
 
   /**
-   * Collects the values of keys from here and from the leader; a key that has none anywhere is left
-   * out.
+   * Collects the values of keys from the local replica, then from the leader; keys without a value
+   * are omitted.
    *
-   * @param atOnce in one question to the leader
+   * @param keysPerRequest keys per request to the leader
    */
   CompletionStage<CollectedValues> collect(
-      int partition, List<byte[]> keys, int atOnce, CollectedValues into) {
+      int partition, List<byte[]> keys, int keysPerRequest, CollectedValues collected) {
     return readLocal(partition, reader -> keys.stream().map(reader::get).toList())
         .thenCompose(
             found -> {
@@ -81,35 +84,38 @@ final class ContentValueReader {
               for (int i = 0; i < keys.size(); i++) {
                 Optional<byte[]> value = found.isPresent() ? found.get().get(i) : Optional.empty();
                 if (value.isPresent()) {
-                  into.put(keys.get(i), value.get());
+                  collected.put(keys.get(i), value.get());
                 } else {
                   missing.add(keys.get(i));
                 }
               }
-              return collectAtLeader(partition, missing, atOnce, into);
+              return collectAtLeader(partition, missing, keysPerRequest, collected);
             });
   }
 
   private CompletionStage<CollectedValues> collectAtLeader(
-      int partition, List<byte[]> keys, int atOnce, CollectedValues into) {
+      int partition, List<byte[]> keys, int keysPerRequest, CollectedValues collected) {
     if (keys.isEmpty()) {
-      return CompletableFuture.completedFuture(into);
+      return CompletableFuture.completedFuture(collected);
     }
-    List<byte[]> now = keys.subList(0, Math.min(atOnce, keys.size()));
+    List<byte[]> requestedKeys = keys.subList(0, Math.min(keysPerRequest, keys.size()));
     return store
-        .getAtLeader(partition, now)
+        .getAtLeader(partition, requestedKeys)
         .thenCompose(
             values -> {
-              for (int i = 0; i < now.size(); i++) {
-                byte[] key = now.get(i);
-                values.get(i).ifPresent(value -> into.put(key, value));
+              for (int i = 0; i < requestedKeys.size(); i++) {
+                byte[] key = requestedKeys.get(i);
+                values.get(i).ifPresent(value -> collected.put(key, value));
               }
               return collectAtLeader(
-                  partition, keys.subList(now.size(), keys.size()), atOnce, into);
+                  partition,
+                  keys.subList(requestedKeys.size(), keys.size()),
+                  keysPerRequest,
+                  collected);
             });
   }
 
-  /** Values that came together, to be read as from a replica. Of one thread at a time. */
+  /** Collected values, readable like a replica. Not thread-safe. */
   static final class CollectedValues implements ReplicaReader {
     private final Map<ByteBuffer, byte[]> values = new HashMap<>();
 

@@ -10,17 +10,14 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Regroups byte strings of any size into chunks of exactly {@code size} bytes; the last may be
- * shorter.
- */
+/** Regroups byte strings of any size into chunks of a fixed size; the last may be shorter. */
 final class FixedSizeChunker extends GraphStage<FlowShape<ByteString, ByteString>> {
-  private final int size;
+  private final int chunkSizeInBytes;
   private final Inlet<ByteString> in = Inlet.create("Rechunk.in");
   private final Outlet<ByteString> out = Outlet.create("Rechunk.out");
 
-  FixedSizeChunker(int size) {
-    this.size = size;
+  FixedSizeChunker(int chunkSizeInBytes) {
+    this.chunkSizeInBytes = chunkSizeInBytes;
   }
 
   @Override
@@ -31,7 +28,7 @@ final class FixedSizeChunker extends GraphStage<FlowShape<ByteString, ByteString
   @Override
   public GraphStageLogic createLogic(Attributes inheritedAttributes) {
     return new GraphStageLogic(shape()) {
-      private ByteString held = ByteString.emptyByteString();
+      private ByteString buffer = ByteString.emptyByteString();
 
       {
         setHandler(
@@ -39,16 +36,16 @@ final class FixedSizeChunker extends GraphStage<FlowShape<ByteString, ByteString
             new AbstractInHandler() {
               @Override
               public void onPush() {
-                held = held.concat(grab(in));
-                serve();
+                buffer = buffer.concat(grab(in));
+                pushOrPull();
               }
 
               @Override
               public void onUpstreamFinish() {
-                if (held.isEmpty()) {
+                if (buffer.isEmpty()) {
                   completeStage();
                 } else if (isAvailable(out)) {
-                  serve();
+                  pushOrPull();
                 }
               }
             });
@@ -57,16 +54,16 @@ final class FixedSizeChunker extends GraphStage<FlowShape<ByteString, ByteString
             new AbstractOutHandler() {
               @Override
               public void onPull() {
-                serve();
+                pushOrPull();
               }
             });
       }
 
-      private void serve() {
-        if (held.size() >= size || isClosed(in)) {
-          push(out, held.take(size).compact());
-          held = held.drop(size);
-          if (held.isEmpty() && isClosed(in)) {
+      private void pushOrPull() {
+        if (buffer.size() >= chunkSizeInBytes || isClosed(in)) {
+          push(out, buffer.take(chunkSizeInBytes).compact());
+          buffer = buffer.drop(chunkSizeInBytes);
+          if (buffer.isEmpty() && isClosed(in)) {
             completeStage();
           }
         } else {

@@ -9,6 +9,6 @@ public sealed interface InlineContent permits SmallContent, CompressedContent {
 
   MessageSummary summary();
 
-  /** About how much memory it takes. */
+  /** The approximate memory footprint of the content. */
   int weightInBytes();
 }

@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
 public final class RestoredContent {
   private final ContentId id;
   private final byte[] summary;
-  private long written;
+  private long writtenBytes;
 
   /** The summary is in the form of {@link MessageSummary#toBytes}. */
   public RestoredContent(ContentId id, byte[] summary) {
@@ -26,20 +26,20 @@ public final class RestoredContent {
     while (bytes.hasRemaining()) {
       byte[] chunk = new byte[Math.min(ContentBatchWriter.CHUNK_BYTES, bytes.remaining())];
       bytes.get(chunk);
-      if (written == 0) {
+      if (writtenBytes == 0) {
         writer.writeHeader(
             id, MessageSummary.fromBytes(summary), ByteString.fromArrayUnsafe(chunk));
       }
-      writer.writeChunk(id, (int) (written / ContentBatchWriter.CHUNK_BYTES), chunk);
-      written += chunk.length;
+      writer.writeChunk(id, (int) (writtenBytes / ContentBatchWriter.CHUNK_BYTES), chunk);
+      writtenBytes += chunk.length;
     }
   }
 
   public void finish(WriteBatch.Builder batch) {
-    writer(batch).finish(id, written, summary);
+    writer(batch).finish(id, writtenBytes, summary);
   }
 
-  /** Has the content swept at a time, unless something refers to it then. */
+  /** Schedules the content to be swept at {@code due}, unless it is referenced by then. */
   public static void scheduleSweep(WriteBatch.Builder batch, ContentId id, Instant due) {
     new ContentBatchWriter(batch, due, Duration.ZERO).scheduleSweep(id);
   }

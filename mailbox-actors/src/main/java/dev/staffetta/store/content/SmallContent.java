@@ -4,11 +4,7 @@ import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import org.apache.pekko.util.ByteString;
 
-/**
- * An {@link InlineContent} with its plain bytes.
- *
- * @param bytes all of it
- */
+/** An {@link InlineContent} with all its bytes, uncompressed. */
 public record SmallContent(ContentId id, MessageSummary summary, ByteString bytes)
     implements InlineContent {
   @Override

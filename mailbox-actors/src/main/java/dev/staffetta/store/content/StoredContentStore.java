@@ -43,10 +43,13 @@ import org.apache.pekko.util.ByteString;
  * back in chunks, from this node's replica where it has them.
  */
 public final class StoredContentStore implements ContentStore {
-  /** Chunks read ahead of a reader. */
-  private static final int READ_AHEAD = 2;
+  /** The number of chunks to read ahead of the consumer. */
+  private static final int READ_AHEAD_CHUNKS = 2;
 
-  /** What {@link #keep} promises, whatever the settings say. */
+  /**
+   * The minimum time for which {@link #keep} retains an upload, regardless of the configured grace
+   * period.
+   */
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
 
   private static final int CACHE_HEAP_DIVISOR = 8;
@@ -56,9 +59,9 @@ public final class StoredContentStore implements ContentStore {
 
   private record Upload(int partition, ContentId content) {}
 
-  private final Map<Upload, CompletableFuture<Void>> uploads = new ConcurrentHashMap<>();
+  private final Map<Upload, CompletableFuture<Void>> runningUploads = new ConcurrentHashMap<>();
 
-  /** The latest, so that further recipients of a message do not send it again. */
+  /** Recently finished uploads, so that a message is not uploaded again for further recipients. */
   private final Set<Upload> finishedUploads =
       Collections.newSetFromMap(
           CacheBuilder.newBuilder()
@@ -67,8 +70,8 @@ public final class StoredContentStore implements ContentStore {
               .asMap());
 
   private final Store store;
-  private final ContentValueReader values;
-  private final ContentOwnershipChecker owners;
+  private final ContentValueReader valueReader;
+  private final ContentOwnershipChecker ownershipChecker;
   private final StoreSettings.Contents settings;
   private final Materializer materializer;
   private final HeaderCache headerCache;
@@ -81,11 +84,12 @@ public final class StoredContentStore implements ContentStore {
       Materializer materializer) {
     this.store = store;
     this.admission = admission;
-    this.values = new ContentValueReader(store);
-    this.owners = new ContentOwnershipChecker(store, values);
+    this.valueReader = new ContentValueReader(store);
+    this.ownershipChecker = new ContentOwnershipChecker(store, valueReader);
     this.settings = settings;
     this.materializer = materializer;
-    // The store keeps an expunged message for the grace time, so the cache never outlasts it.
+    // The store keeps an expunged message for the grace period, so a cache entry never outlives its
+    // message.
     HeaderCache cache =
         new HeaderCache(
             Math.min(
@@ -103,7 +107,10 @@ public final class StoredContentStore implements ContentStore {
             materializer.executionContext());
   }
 
-  /** Reads and uploads pass it here; the caller of {@link #write} must pass it itself. */
+  /**
+   * The admission control that reads and uploads go through here; callers of {@link #write} must go
+   * through it themselves.
+   */
   public AdmissionControl admission() {
     return admission;
   }
@@ -115,15 +122,15 @@ public final class StoredContentStore implements ContentStore {
   }
 
   /**
-   * Makes a message ready to be referred to by an event of an entity of {@code account}.
+   * Prepares a message to be referenced by an event of an entity of {@code account}.
    *
-   * @return the content, when it is small enough to go into that event's batch; empty when it is
-   *     stored now, and stays for the grace time at least. Fails with {@link
+   * @return the content, if it is small enough to go into that event's batch; empty if it has been
+   *     stored, and stays for at least the grace period. Fails with {@link
    *     Refusal.Code#UNAVAILABLE}
    */
   public CompletionStage<Optional<SmallContent>> write(AccountId account, SpooledMessage message) {
     if (isInline(message)) {
-      return whole(message)
+      return readAllBytes(message)
           .thenApply(
               bytes ->
                   Optional.of(
@@ -134,8 +141,9 @@ public final class StoredContentStore implements ContentStore {
   }
 
   /**
-   * Ends the grace time of a content that {@link #write} has stored for nobody else: the next sweep
-   * deletes it, unless an event refers to it by then. If this fails, the grace time holds.
+   * Ends the grace period of a content that {@link #write} has stored for this caller only: the
+   * next sweep deletes it, unless an event refers to it by then. If this write fails, the grace
+   * period still applies.
    */
   public void sweepSoon(AccountId account, ContentId content) {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
@@ -150,34 +158,38 @@ public final class StoredContentStore implements ContentStore {
     return message.size() <= settings.inlineBytes();
   }
 
-  /** Empty during a rolling upgrade, when each replica compresses for itself. */
+  /**
+   * Compresses a content; empty during a rolling upgrade, when each replica compresses for itself.
+   */
   public Optional<CompressedContent> compress(SmallContent content) {
     return store.acceptsCompressedChunks()
         ? Optional.of(CompressedContent.of(content))
         : Optional.empty();
   }
 
-  /** Recipients in one partition that are served at the same time share one upload. */
+  /**
+   * Uploads a message; concurrent deliveries to recipients in the same partition share one upload.
+   */
   private CompletionStage<Void> uploadOnce(int partition, SpooledMessage message) {
     Upload key = new Upload(partition, message.content());
-    CompletableFuture<Void> own = new CompletableFuture<>();
-    CompletableFuture<Void> running = uploads.putIfAbsent(key, own);
+    CompletableFuture<Void> newUpload = new CompletableFuture<>();
+    CompletableFuture<Void> running = runningUploads.putIfAbsent(key, newUpload);
     if (running != null) {
       return running;
     }
     var unused =
         CompletableFuture.completedStage(message)
-            .thenCompose(same -> upload(partition, same, settings.grace(), Optional.empty()))
+            .thenCompose(spooled -> upload(partition, spooled, settings.grace(), Optional.empty()))
             .whenComplete(
                 (done, failure) -> {
-                  uploads.remove(key);
+                  runningUploads.remove(key);
                   if (failure == null) {
-                    own.complete(null);
+                    newUpload.complete(null);
                   } else {
-                    own.completeExceptionally(failure);
+                    newUpload.completeExceptionally(failure);
                   }
                 });
-    return own;
+    return newUpload;
   }
 
   @Override
@@ -185,7 +197,7 @@ public final class StoredContentStore implements ContentStore {
     return headerCache;
   }
 
-  /** Nothing: what is known stands beside each replica. */
+  /** Returns an empty index, because the text index is kept locally beside each replica. */
   @Override
   public TextIndex texts() {
     return TextIndex.EMPTY;
@@ -200,7 +212,7 @@ public final class StoredContentStore implements ContentStore {
     Duration grace =
         settings.grace().compareTo(MIN_RETENTION) < 0 ? MIN_RETENTION : settings.grace();
     if (upload.size() <= settings.inlineBytes()) {
-      return whole(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
+      return readAllBytes(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
     }
     return inPartition(
         account, partition -> upload(partition, upload, grace, Optional.of(account)));
@@ -216,20 +228,20 @@ public final class StoredContentStore implements ContentStore {
         .thenRun(() -> finishedUploads.add(key));
   }
 
-  /** In one write, as it would be with an event. */
+  /** Stores a small upload in a single batch. */
   private CompletionStage<Void> keepSmall(
       AccountId account, SpooledMessage upload, ByteString bytes, Duration grace) {
     WriteBatch.Builder batch = WriteBatch.builder();
-    ContentBatchWriter changes =
+    ContentBatchWriter writer =
         new ContentBatchWriter(batch, store.clock().latest().instant(), grace);
-    changes.scheduleSweep(upload.content());
-    changes.hold(upload.content(), account.key());
-    changes.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
+    writer.scheduleSweep(upload.content());
+    writer.hold(upload.content(), account.key());
+    writer.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
     WriteBatch built = batch.build();
     return inPartition(account, partition -> store.writeAtLeader(partition, built));
   }
 
-  private CompletionStage<ByteString> whole(SpooledMessage message) {
+  private CompletionStage<ByteString> readAllBytes(SpooledMessage message) {
     return message
         .inMemory()
         .<CompletionStage<ByteString>>map(CompletableFuture::completedStage)
@@ -248,102 +260,109 @@ public final class StoredContentStore implements ContentStore {
             read(
                 account,
                 reader -> ContentMetadataReader.head(reader, content),
-                partition -> heads(partition, List.of(content))))
+                partition -> collectMetadata(partition, List.of(content))))
         .flatMapConcat(head -> chunks(account, content, head, offset, length));
   }
 
   @Override
   public CompletionStage<ByteString> readSmall(
       AccountId account, ContentId content, long offset, int length) {
-    SmallRange stretch = new SmallRange(content, offset, length);
+    SmallRange range = new SmallRange(content, offset, length);
     return read(
         account,
-        reader -> ContentRangeReader.small(reader, stretch),
-        partition -> smallChunks(partition, List.of(stretch)));
+        reader -> ContentRangeReader.small(reader, range),
+        partition -> collectRanges(partition, List.of(range)));
   }
 
   @Override
   public CompletionStage<List<Optional<ByteString>>> readSmall(
-      AccountId account, List<SmallRange> stretches) {
-    return readInTurn(account, partition -> readSmall(partition, stretches));
+      AccountId account, List<SmallRange> ranges) {
+    return readAdmitted(account, partition -> readSmall(partition, ranges));
   }
 
   private CompletionStage<List<Optional<ByteString>>> readSmall(
-      int partition, List<SmallRange> stretches) {
-    return values
-        .readLocal(partition, reader -> ContentRangeReader.small(reader, stretches))
+      int partition, List<SmallRange> ranges) {
+    return valueReader
+        .readLocal(partition, reader -> ContentRangeReader.small(reader, ranges))
         .thenCompose(
-            here ->
-                here.isPresent()
+            local ->
+                local.isPresent()
                     ? CompletableFuture.completedFuture(
-                        here.get().stream().map(Optional::of).toList())
-                    : smallChunks(partition, stretches)
+                        local.get().stream().map(Optional::of).toList())
+                    : collectRanges(partition, ranges)
                         .thenApply(
-                            there ->
-                                stretches.stream()
-                                    .map(s -> ContentRangeReader.existing(there, s))
+                            fetched ->
+                                ranges.stream()
+                                    .map(s -> ContentRangeReader.existing(fetched, s))
                                     .toList()));
   }
 
-  /** From the replica here, or none. */
+  /**
+   * Reads separately stored headers from the local replica only; all results are empty if it cannot
+   * be read.
+   */
   @Override
   public CompletionStage<List<Optional<ByteString>>> headers(
-      AccountId account, List<ContentId> some) {
-    return readInTurn(account, partition -> headers(partition, some));
+      AccountId account, List<ContentId> contents) {
+    return readAdmitted(account, partition -> headers(partition, contents));
   }
 
-  private CompletionStage<List<Optional<ByteString>>> headers(int partition, List<ContentId> some) {
-    return values
+  private CompletionStage<List<Optional<ByteString>>> headers(
+      int partition, List<ContentId> contents) {
+    return valueReader
         .readLocal(
             partition,
             reader -> {
               ContentRangeScanner headers =
-                  ContentRangeScanner.read(reader, some, StoreKeys::header);
-              return some.stream().map(headers::get).map(StoredContentStore::bytes).toList();
+                  ContentRangeScanner.read(reader, contents, StoreKeys::header);
+              return contents.stream().map(headers::get).map(StoredContentStore::bytes).toList();
             })
         .thenApply(
-            here -> here.orElseGet(() -> Collections.nCopies(some.size(), Optional.empty())));
+            local -> local.orElseGet(() -> Collections.nCopies(contents.size(), Optional.empty())));
   }
 
   private static Optional<ByteString> bytes(Optional<byte[]> read) {
     return read.map(ByteString::fromArrayUnsafe);
   }
 
-  /** Reads here, and if that cannot be, from what {@code collecting} brings together. */
+  /**
+   * Reads from the local replica or, if that is not possible, from the values that {@code
+   * collecting} fetches.
+   */
   private <T> CompletionStage<T> read(
       AccountId account,
       Function<ReplicaReader, T> reading,
       IntFunction<CompletionStage<ContentValueReader.CollectedValues>> collecting) {
-    return readInTurn(
+    return readAdmitted(
         account,
         partition ->
-            values
+            valueReader
                 .readLocal(partition, reading)
                 .thenCompose(
-                    here ->
-                        here.isPresent()
-                            ? CompletableFuture.completedFuture(here.get())
+                    local ->
+                        local.isPresent()
+                            ? CompletableFuture.completedFuture(local.get())
                             : collecting.apply(partition).thenApply(reading)));
   }
 
-  private CompletionStage<ContentValueReader.CollectedValues> heads(
+  private CompletionStage<ContentValueReader.CollectedValues> collectMetadata(
       int partition, List<ContentId> contents) {
-    return values.collect(
+    return valueReader.collect(
         partition,
         contents.stream().distinct().map(StoreKeys::content).toList(),
         ContentValueReader.HEADS_PER_REQUEST,
         new ContentValueReader.CollectedValues());
   }
 
-  /** The heads of contents, and the headers or chunks that the stretches lie in. */
-  private CompletionStage<ContentValueReader.CollectedValues> smallChunks(
-      int partition, List<SmallRange> stretches) {
-    return heads(partition, stretches.stream().map(SmallRange::content).toList())
+  /** Collects the metadata of the contents, and the headers or chunks that the ranges span. */
+  private CompletionStage<ContentValueReader.CollectedValues> collectRanges(
+      int partition, List<SmallRange> ranges) {
+    return collectMetadata(partition, ranges.stream().map(SmallRange::content).toList())
         .thenCompose(
             collected ->
-                values.collect(
+                valueReader.collect(
                     partition,
-                    ContentRangeReader.ofHeaders(stretches).stream()
+                    ContentRangeReader.ofHeaders(ranges).stream()
                         .distinct()
                         .map(StoreKeys::header)
                         .toList(),
@@ -351,10 +370,10 @@ public final class StoredContentStore implements ContentStore {
                     collected))
         .thenCompose(
             collected ->
-                values.collect(
+                valueReader.collect(
                     partition,
-                    stretches.stream()
-                        .flatMap(stretch -> ContentRangeReader.chunkKeys(collected, stretch))
+                    ranges.stream()
+                        .flatMap(range -> ContentRangeReader.chunkKeys(collected, range))
                         .map(ByteBuffer::wrap)
                         .distinct()
                         .map(ByteBuffer::array)
@@ -366,37 +385,37 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public CompletionStage<List<MessageSummary>> summaries(
       AccountId account, List<ContentId> contents) {
-    return readInTurn(account, partition -> summaries(partition, contents));
+    return readAdmitted(account, partition -> summaries(partition, contents));
   }
 
   private CompletionStage<List<MessageSummary>> summaries(int partition, List<ContentId> contents) {
-    return values
+    return valueReader
         .readLocal(
             partition,
             reader ->
                 ContentMetadataReader.summaries(
                     ContentRangeScanner.read(reader, contents, StoreKeys::content), contents))
         .thenCompose(
-            here ->
-                here.isPresent()
-                    ? CompletableFuture.completedFuture(here.get())
-                    : heads(partition, contents)
+            local ->
+                local.isPresent()
+                    ? CompletableFuture.completedFuture(local.get())
+                    : collectMetadata(partition, contents)
                         .thenApply(
-                            there ->
+                            fetched ->
                                 ContentMetadataReader.summaries(
-                                    ContentRangeScanner.unread(there, StoreKeys::content),
+                                    ContentRangeScanner.unread(fetched, StoreKeys::content),
                                     contents)));
   }
 
   @Override
   public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
       AccountId account, List<ContentId> contents) {
-    return readInTurn(account, partition -> summariesOfExisting(partition, contents));
+    return readAdmitted(account, partition -> summariesOfExisting(partition, contents));
   }
 
   private CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
       int partition, List<ContentId> contents) {
-    return values
+    return valueReader
         .readLocal(
             partition,
             reader -> {
@@ -408,16 +427,16 @@ public final class StoredContentStore implements ContentStore {
                       Optional.of(ContentMetadataReader.existing(content, heads.get(content))));
             })
         .thenCompose(
-            here ->
-                here.isPresent()
-                    ? CompletableFuture.completedFuture(here.get())
-                    : heads(partition, contents)
+            local ->
+                local.isPresent()
+                    ? CompletableFuture.completedFuture(local.get())
+                    : collectMetadata(partition, contents)
                         .thenApply(
-                            there ->
+                            fetched ->
                                 ContentMetadataReader.first(
                                     contents,
                                     content ->
-                                        there
+                                        fetched
                                             .get(StoreKeys.content(content))
                                             .map(
                                                 stored ->
@@ -428,7 +447,7 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
       AccountId account, ContentId content) {
-    return inPartition(account, partition -> owners.isOwner(partition, account, content))
+    return inPartition(account, partition -> ownershipChecker.isOwner(partition, account, content))
         .thenCompose(
             isOwner ->
                 isOwner
@@ -447,26 +466,27 @@ public final class StoredContentStore implements ContentStore {
     int chunkBytes = head.getChunkBytes();
     return Source.range((int) (from / chunkBytes), (int) ((to - 1) / chunkBytes))
         .mapAsync(
-            READ_AHEAD,
+            READ_AHEAD_CHUNKS,
             number ->
                 read(
                         account,
                         reader -> ContentRangeReader.chunk(reader, content, number),
                         partition ->
-                            values.collect(
+                            valueReader.collect(
                                 partition,
                                 List.of(StoreKeys.chunk(content, number)),
                                 ContentValueReader.CHUNKS_PER_REQUEST,
                                 new ContentValueReader.CollectedValues()))
                     .thenApply(bytes -> ContentRangeReader.slice(bytes, number, head, from, to))
-                    .handle(StoredContentStore::outcome))
+                    .handle(StoredContentStore::deferFailure))
         .map(Supplier::get);
   }
 
   /**
-   * Defers a failure until its turn, so that a chunk that was read ahead cannot fail earlier ones.
+   * Defers a failure until its chunk is consumed, so that a chunk that was read ahead cannot fail
+   * earlier ones.
    */
-  private static Supplier<ByteString> outcome(ByteString bytes, Throwable failure) {
+  private static Supplier<ByteString> deferFailure(ByteString bytes, Throwable failure) {
     return () -> {
       if (failure == null) {
         return bytes;
@@ -477,21 +497,30 @@ public final class StoredContentStore implements ContentStore {
     };
   }
 
-  /** A relay queue is no account, and its connections are limited already. */
-  private <T> CompletionStage<T> readInTurn(
+  /**
+   * Runs a read under admission control. A relay queue bypasses it: it is not an account, and its
+   * connections are already limited.
+   */
+  private <T> CompletionStage<T> readAdmitted(
       AccountId account, IntFunction<CompletionStage<T>> read) {
     return isQueue(account)
         ? inPartition(account, read)
         : admission.read(account, () -> inPartition(account, read));
   }
 
-  /** The keys of contents name no account, so the store cannot tell that a split has moved one. */
+  /**
+   * Runs an operation in the account's partition, and repeats it after a split. Content keys name
+   * no account, so the store cannot reroute them itself.
+   */
   private <T> CompletionStage<T> inPartition(
       AccountId account, IntFunction<CompletionStage<T>> operation) {
     return store.retryOnSplit(() -> operation.apply(partition(account)));
   }
 
-  /** {@code queue@#3}, which no account can be called, owns contents of the third partition. */
+  /**
+   * The partition of an account. The pseudo-account {@code queue@#3}, which is not a valid address,
+   * owns the relay queue's contents in partition 3.
+   */
   private int partition(AccountId account) {
     return isQueue(account)
         ? Integer.parseInt(account.domain().substring(1))

@@ -17,22 +17,22 @@ import java.util.List;
 
 /**
  * The record of a deleted message. It holds a reference to the content, which keeps the bytes but,
- * not being a mailbox's, gives nobody access to them.
+ * unlike a mailbox's reference, grants no access to them.
  *
- * @param mailbox the number of the mailbox that it was in
- * @param message as it was there, without {@code \Deleted}
+ * @param mailbox the number of the mailbox that the message was in
+ * @param message the message as it was in that mailbox, without {@code \Deleted}
  */
 public record DeletedMessage(long mailbox, Message message, Cause cause, Retention retention) {
   /** Keywords beyond this many bytes are not kept, so that a large expunge still fits one batch. */
   private static final int MAX_KEYWORD_BYTES = 2048;
 
-  /** What a record's keys cost, so that empty messages count against the limit too. */
+  /** The storage cost of a record's keys, so that empty messages count against the limit too. */
   private static final int OVERHEAD_BYTES = 256;
 
-  private static final String REFERRER = "Deleted|";
+  private static final String REFERRER_PREFIX = "Deleted|";
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Why it is gone. */
+  /** Why the message was deleted. */
   public enum Cause {
     EXPUNGED,
     /** Expunged just after a newer message came into the mailbox, as when a draft is saved. */
@@ -67,19 +67,18 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
     new DueTask(
             retention.expiresAt(), account.key(), DueTask.Kind.ERASE_MESSAGES, first.deletionId())
         .writeTo(batch);
-    // With the UID, since the batches of one large expunge have the same time.
+    // The task's argument includes the UID, because the batches of one large expunge share the same
+    // time.
     new DueTask(retention.deletedAt(), account.key(), DueTask.Kind.CHECK_ACCOUNT, first.id())
         .writeTo(batch);
   }
 
   /** The prefix of the references to a content by an account's records, the newest first. */
   public static byte[] references(AccountId account, ContentId content) {
-    return StoreKeys.references(content, REFERRER + account.key() + "/");
+    return StoreKeys.references(content, REFERRER_PREFIX + account.key() + "/");
   }
 
-  /**
-   * The ids of the messages that were deleted at a time begin with this; earlier ones sort after.
-   */
+  /** The id prefix of the messages deleted at a given time; earlier deletions sort later. */
   public static String idPrefix(Instant deletedAt) {
     return HEX.toHexDigits(Long.MAX_VALUE - deletedAt.toEpochMilli());
   }
@@ -114,10 +113,10 @@ public record DeletedMessage(long mailbox, Message message, Cause cause, Retenti
 
   /** The key that keeps its content from being swept. */
   public byte[] reference(AccountId account) {
-    return StoreKeys.reference(message.content(), REFERRER + account.key() + "/" + id(), 0);
+    return StoreKeys.reference(message.content(), REFERRER_PREFIX + account.key() + "/" + id(), 0);
   }
 
-  /** What it counts for in the account's limit on deleted mail. */
+  /** The size that this record counts for in the account's limit on deleted mail. */
   public long weightInBytes() {
     return message.size()
         + OVERHEAD_BYTES

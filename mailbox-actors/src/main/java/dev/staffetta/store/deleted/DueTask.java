@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param argument depends on the kind
  */
 public record DueTask(Instant due, String name, Kind kind, String argument) {
-  /** What is to be done. The code is stored. */
+  /** The action of a task. Its code is persisted in the key. */
   public enum Kind {
     /** Erases the deleted messages whose ids begin with the argument. */
     ERASE_MESSAGES('m'),
@@ -38,7 +38,7 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
     }
   }
 
-  /** All messages of a mailbox up to a UID had arrived in it at a time. */
+  /** States that all messages up to a UID had arrived in a mailbox by a given time. */
   public record Arrival(long mailbox, long uid, Instant time) {
     /** The argument of a task of the kind {@link Kind#EXPIRE_FOLDER}. */
     public static Arrival of(DueTask task) {
@@ -76,7 +76,7 @@ public record DueTask(Instant due, String name, Kind kind, String argument) {
     return DueIndex.UNDELETE_TASK.key(due).text(name).utf8(kind.code + argument).build();
   }
 
-  /** Schedules it in a batch of the partition of its name. */
+  /** Schedules the task in a batch, which must go to the partition of the task's name. */
   public void writeTo(WriteBatch.Builder batch) {
     batch.put(key(), new byte[0]);
   }

@@ -10,7 +10,7 @@ public record Retention(Instant deletedAt, Instant expiresAt) {
     expiresAt = expiresAt.truncatedTo(ChronoUnit.MILLIS);
   }
 
-  /** From stored times. */
+  /** Creates a retention from times in milliseconds since the epoch. */
   public static Retention ofMillis(long deletedAt, long expiresAt) {
     return new Retention(Instant.ofEpochMilli(deletedAt), Instant.ofEpochMilli(expiresAt));
   }

@@ -17,7 +17,7 @@ public final class StoredValues {
     }
   }
 
-  /** The value of a key that is added to; an absent one is 0. */
+  /** Decodes the value of a counter key; an absent key counts as 0. */
   public static long counter(Optional<byte[]> value) {
     return value.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
   }

@@ -58,7 +58,9 @@ public final class UndeleteKeys {
     return of(account, 5);
   }
 
-  /** The key of a deleted message, or the prefix of all whose ids begin so. */
+  /**
+   * The key of a deleted message or, for a partial id, the prefix of all ids that begin with it.
+   */
   public static byte[] message(AccountId account, byte[] id) {
     return Bytes.concat(messages(account), id);
   }
@@ -72,7 +74,7 @@ public final class UndeleteKeys {
     return KeyFamily.REMOVED_ACCOUNT.key().text(account.address()).text(account.key()).build();
   }
 
-  /** The account of a key that {@link #removedAccount} gave. */
+  /** Extracts the account from a key built by {@link #removedAccount}. */
   public static AccountId removedAccountOf(byte[] key) {
     String[] names = new String(key, 1, key.length - 2, StandardCharsets.UTF_8).split("\0", -1);
     return new AccountId(names[0], names[1]);
@@ -82,12 +84,12 @@ public final class UndeleteKeys {
     return history(domain).build();
   }
 
-  /** Says that a restore from a backup has created a domain. */
+  /** The key that records that a restore from a backup has created a domain. */
   public static byte[] restoredDomain(String domain) {
     return history(domain).tag(1).build();
   }
 
-  /** Lists the old members of an alias that a restore or an undelete has created. */
+  /** The key that lists the old members of an alias that a restore or an undelete has created. */
   public static byte[] restoredAlias(MailAddress alias) {
     return history(alias.domain()).tag(2).text(alias.localPart()).build();
   }

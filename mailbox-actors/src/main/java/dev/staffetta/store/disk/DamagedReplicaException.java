@@ -21,7 +21,7 @@ public final class DamagedReplicaException extends StoreException {
     super(message, cause);
   }
 
-  /** Whether a replica that could not be opened for this reason is damaged. */
+  /** Whether a failure to open a replica means that the replica is damaged. */
   public static boolean indicatesDamage(Throwable failure) {
     for (Throwable e = failure; e != null; e = e.getCause()) {
       if (e instanceof DamagedReplicaException
@@ -35,8 +35,8 @@ public final class DamagedReplicaException extends StoreException {
   }
 
   /**
-   * Whether this is how LevelDB says that a file is damaged or gone: its libraries have only words
-   * for it. Too many open files, say, is nothing of the kind.
+   * Whether a failure is LevelDB's report of a damaged or missing file, as opposed to, for example,
+   * too many open files. Its libraries tell these apart only by the message text.
    */
   public static boolean isLevelDbCorruption(Throwable failure) {
     for (Throwable e = failure; e != null; e = e.getCause()) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * recovered. Thread-safe; only its own thread waits for the disk.
  */
 public final class DiskLatencyProbe implements AutoCloseable {
-  /** An fsync that is outstanding for this long counts at once. */
+  /** An fsync that has been outstanding for this long is reported as latency immediately. */
   public static final Duration STALL = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(DiskLatencyProbe.class);
@@ -31,7 +31,10 @@ public final class DiskLatencyProbe implements AutoCloseable {
   /** A disk counts as slow once most samples of this period are, so that a burst does not. */
   private static final Duration WINDOW = Duration.ofSeconds(9);
 
-  /** After a pause of the process, the window holds only the sample that the pause prolonged. */
+  /**
+   * The minimum number of samples kept. Otherwise, after a process pause, the window would hold
+   * only the sample that the pause prolonged.
+   */
   private static final int MIN_SAMPLES = 3;
 
   /** One write with its fsync. */
@@ -41,23 +44,26 @@ public final class DiskLatencyProbe implements AutoCloseable {
 
   private record Sample(long endedNanos, Duration latency) {}
 
-  private final SyncedWrite write;
+  private final SyncedWrite syncedWrite;
   private final LongSupplier nanoTime;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final CountDownLatch closeSignal = new CountDownLatch(1);
 
   /** Guarded by this. */
   private final Deque<Sample> samples = new ArrayDeque<>();
 
-  /** Since when no write has succeeded, while one is under way or the last one failed. */
+  /**
+   * When the first write since the last success began; present while a write is in progress or the
+   * last one failed.
+   */
   private volatile OptionalLong pendingSinceNanos = OptionalLong.empty();
 
-  DiskLatencyProbe(SyncedWrite write, LongSupplier nanoTime) {
-    this.write = write;
+  DiskLatencyProbe(SyncedWrite syncedWrite, LongSupplier nanoTime) {
+    this.syncedWrite = syncedWrite;
     this.nanoTime = nanoTime;
     samples.add(new Sample(nanoTime.getAsLong(), Duration.ZERO));
   }
 
-  /** Probes the disk of a directory until it is closed. */
+  /** Starts probing the disk of a directory, until the probe is closed. */
   public static DiskLatencyProbe start(Path directory) {
     Path file = directory.resolve("disk-probe");
     DiskLatencyProbe probe = new DiskLatencyProbe(() -> rewrite(file), System::nanoTime);
@@ -76,40 +82,40 @@ public final class DiskLatencyProbe implements AutoCloseable {
     return pending.compareTo(STALL) >= 0 ? Comparators.max(pending, median) : median;
   }
 
-  /** Does not wait for a write that hangs. */
+  /** Stops the probe without waiting for a hung write. */
   @Override
   public void close() {
-    closed.countDown();
+    closeSignal.countDown();
   }
 
-  /** Blocks. */
+  /** Times one synced write. Blocks. */
   void measure() {
-    long began = nanoTime.getAsLong();
+    long startNanos = nanoTime.getAsLong();
     boolean wasFailing = pendingSinceNanos.isPresent();
     if (!wasFailing) {
-      pendingSinceNanos = OptionalLong.of(began);
+      pendingSinceNanos = OptionalLong.of(startNanos);
     }
     try {
-      write.run();
-      record(began, nanoTime.getAsLong());
+      syncedWrite.run();
+      record(startNanos, nanoTime.getAsLong());
     } catch (IOException e) {
-      if (!wasFailing && closed.getCount() > 0) {
+      if (!wasFailing && closeSignal.getCount() > 0) {
         log.warn("A test write to the data disk failed: {}", e.toString());
       }
     }
   }
 
-  private synchronized void record(long began, long ended) {
+  private synchronized void record(long startNanos, long endNanos) {
     pendingSinceNanos = OptionalLong.empty();
-    samples.add(new Sample(ended, Duration.ofNanos(ended - began)));
+    samples.add(new Sample(endNanos, Duration.ofNanos(endNanos - startNanos)));
     while (samples.size() > MIN_SAMPLES
-        && ended - samples.getFirst().endedNanos() > WINDOW.toNanos()) {
+        && endNanos - samples.getFirst().endedNanos() > WINDOW.toNanos()) {
       samples.removeFirst();
     }
   }
 
   private void run() {
-    while (!Uninterruptibles.awaitUninterruptibly(closed, INTERVAL)) {
+    while (!Uninterruptibles.awaitUninterruptibly(closeSignal, INTERVAL)) {
       measure();
     }
   }

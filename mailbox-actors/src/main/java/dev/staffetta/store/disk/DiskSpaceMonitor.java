@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
 public final class DiskSpaceMonitor {
   private static final Logger log = LoggerFactory.getLogger(DiskSpaceMonitor.class);
 
-  private final StoreSettings.Disk marks;
+  private final StoreSettings.Disk thresholds;
   private final LongSupplier freeBytes;
   private final Consumer<DiskState> onChange;
   private volatile DiskState state = DiskState.ROOMY;
 
   public DiskSpaceMonitor(
-      StoreSettings.Disk marks, LongSupplier freeBytes, Consumer<DiskState> onChange) {
-    this.marks = marks;
+      StoreSettings.Disk thresholds, LongSupplier freeBytes, Consumer<DiskState> onChange) {
+    this.thresholds = thresholds;
     this.freeBytes = freeBytes;
     this.onChange = onChange;
   }
@@ -33,43 +33,43 @@ public final class DiskSpaceMonitor {
     return state;
   }
 
-  /** Looks, and tells if the state is another one than before. */
+  /** Checks the free space, and notifies the listener if the state has changed. */
   public void check() {
     long free = freeBytes.getAsLong();
-    DiskState before = state;
-    DiskState now = judge(free, before);
-    if (now == before) {
+    DiskState previousState = state;
+    DiskState newState = stateFor(free, previousState);
+    if (newState == previousState) {
       return;
     }
-    state = now;
-    switch (now) {
+    state = newState;
+    switch (newState) {
       case ROOMY -> log.info("{} of disk space free: accepting new mail again", mebibytes(free));
       case NEARLY_FULL ->
           log.warn(
               "Only {} of disk space free, less than disk.refuse-below-bytes ({}): new mail is"
                   + " refused until there is more",
               mebibytes(free),
-              mebibytes(marks.refuseBelowBytes()));
+              mebibytes(thresholds.refuseBelowBytes()));
       case FULL ->
           log.error(
               "Only {} of disk space free, less than disk.stop-below-bytes ({}): stopping",
               mebibytes(free),
-              mebibytes(marks.stopBelowBytes()));
+              mebibytes(thresholds.stopBelowBytes()));
     }
-    onChange.accept(now);
+    onChange.accept(newState);
   }
 
-  private DiskState judge(long free, DiskState before) {
-    if (free < withSlack(marks.stopBelowBytes(), before == DiskState.FULL)) {
+  private DiskState stateFor(long free, DiskState previousState) {
+    if (free < withHysteresis(thresholds.stopBelowBytes(), previousState == DiskState.FULL)) {
       return DiskState.FULL;
     }
-    return free < withSlack(marks.refuseBelowBytes(), before != DiskState.ROOMY)
+    return free < withHysteresis(thresholds.refuseBelowBytes(), previousState != DiskState.ROOMY)
         ? DiskState.NEARLY_FULL
         : DiskState.ROOMY;
   }
 
-  private static long withSlack(long mark, boolean wasBelow) {
-    return wasBelow ? mark + mark / 10 : mark;
+  private static long withHysteresis(long threshold, boolean wasBelow) {
+    return wasBelow ? threshold + threshold / 10 : threshold;
   }
 
   public static String mebibytes(long bytes) {

@@ -17,12 +17,12 @@ import java.nio.file.StandardOpenOption;
 public final class DurableFile {
   private DurableFile() {}
 
-  /** Replaces a file's text; on the disk when it returns. */
+  /** Replaces a file's text, which is durable when the method returns. */
   public static void write(Path file, String text) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The same for what is no text. */
+  /** Replaces a file's bytes, which are durable when the method returns. */
   public static void write(Path file, byte[] bytes) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.write(temporary, bytes);
@@ -32,8 +32,8 @@ public final class DurableFile {
   }
 
   /**
-   * Gives a file that no longer changes a second name. Where hard links are not supported, that is
-   * a copy. The caller forces the directory.
+   * Hard-links an immutable file, or copies it where hard links are not supported. The caller must
+   * fsync the directory.
    *
    * @throws NoSuchFileException if there is no such file
    */
@@ -48,13 +48,13 @@ public final class DurableFile {
     }
   }
 
-  /** Brings to the disk which files a directory has, and their names. */
+  /** Fsyncs a directory, which makes its entries durable. */
   public static void forceDirectory(Path directory) throws IOException {
     force(directory, StandardOpenOption.READ);
   }
 
-  private static void force(Path path, StandardOpenOption how) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, how)) {
+  private static void force(Path path, StandardOpenOption openOption) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, openOption)) {
       channel.force(true);
     }
   }

@@ -27,32 +27,32 @@ import org.slf4j.LoggerFactory;
 public record RaftGroupDirectory(Path root, String partition) {
   private static final Logger log = LoggerFactory.getLogger(RaftGroupDirectory.class);
 
-  /** The term and the vote. */
-  private static final String META = "raft-meta";
+  /** The file in which Ratis stores the term and the vote. */
+  private static final String META_FILE = "raft-meta";
 
-  /** The peers, as an entry of the log with its term. */
-  private static final String PEERS = META + ".conf";
+  /** The file in which Ratis stores the peers, as a log entry with its term. */
+  private static final String PEERS_FILE = META_FILE + ".conf";
 
   /**
-   * How far above the last known term a lone peer begins again. A term is an election, and nearly
-   * every one is noted: none in the log can be as high.
+   * How far above the last known term a sole peer restarts after losing its term. Nearly every
+   * election is recorded, so no term in the log can be that high.
    */
-  private static final long TERMS_AHEAD = 1_000;
+  private static final long LOST_TERM_INCREMENT = 1_000;
 
   public boolean exists() {
     return Files.isDirectory(root);
   }
 
   /**
-   * Puts right what can be put right. A group that was being removed goes. A group without a term
-   * and without a log was never finished: nothing was ever promised in it, and it is made anew. A
-   * group whose term is lost may have voted for another peer and must not go on as if it had not;
-   * if it has no other peers, it can.
+   * Repairs what can be repaired. An interrupted removal is completed. A group with neither a term
+   * nor a log was never fully created and has acknowledged nothing, so it is deleted, to be
+   * recreated. A group that has lost its term may have voted for another peer, so it may continue
+   * only if it has no other peers.
    *
-   * @return why it must not be started; empty: it may, if it still exists
+   * @return why the group must not be started; empty if it may be, provided it still exists
    */
   public Optional<String> inspectAndRepair(String node) throws IOException {
-    if (Files.exists(removal())) {
+    if (Files.exists(removalMarker())) {
       log.warn("{} was being removed, resuming the removal", partition);
       remove();
       return Optional.empty();
@@ -60,10 +60,10 @@ public record RaftGroupDirectory(Path root, String partition) {
     if (!exists()) {
       return Optional.empty();
     }
-    if (Files.exists(damage())) {
-      return Optional.of(partition + ": " + Files.readString(damage()).strip());
+    if (Files.exists(damageMarker())) {
+      return Optional.of(partition + ": " + Files.readString(damageMarker()).strip());
     }
-    Path meta = current().resolve(META);
+    Path meta = current().resolve(META_FILE);
     if (!Files.exists(meta)) {
       if (hasLog()) {
         return Optional.of(partition + " has a log but no term: " + meta + " is missing");
@@ -75,38 +75,38 @@ public record RaftGroupDirectory(Path root, String partition) {
     return Files.size(meta) == 0 ? restoreTerm(meta, node) : Optional.empty();
   }
 
-  /** The nodes that have replicas, as the directory says; none: it does not. */
+  /** The names of the peers recorded in the directory; empty if none are recorded. */
   public List<String> peers() {
     return configuration().getConfigurationEntry().getPeersList().stream()
         .map(peer -> peer.getId().toStringUtf8())
         .toList();
   }
 
-  /** The nodes that have replicas, with their addresses; none: the directory does not say. */
+  /** The peers recorded in the directory, with their addresses; empty if none are recorded. */
   public List<RaftPeer> raftPeers() {
     return configuration().getConfigurationEntry().getPeersList().stream()
         .map(ProtoUtils::toRaftPeer)
         .toList();
   }
 
-  /** Notes that what is here is not what was written: it is not to be started again. */
-  public void markDamaged(String how) {
+  /** Marks the replica as damaged, so that it is not started again. */
+  public void markDamaged(String reason) {
     try {
-      if (exists() && !Files.exists(damage())) {
-        Files.writeString(damage(), how + System.lineSeparator());
+      if (exists() && !Files.exists(damageMarker())) {
+        Files.writeString(damageMarker(), reason + System.lineSeparator());
       }
     } catch (IOException e) {
       log.warn("{}: cannot mark it as damaged", partition, e);
     }
   }
 
-  /** Takes back that it is damaged. */
+  /** Removes the damage marker. */
   public void clearDamaged() throws IOException {
-    Files.deleteIfExists(damage());
+    Files.deleteIfExists(damageMarker());
   }
 
   private RaftProtos.LogEntryProto configuration() {
-    try (InputStream in = Files.newInputStream(current().resolve(PEERS))) {
+    try (InputStream in = Files.newInputStream(current().resolve(PEERS_FILE))) {
       return RaftProtos.LogEntryProto.parseFrom(in);
     } catch (NoSuchFileException | InvalidProtocolBufferException e) {
       return RaftProtos.LogEntryProto.getDefaultInstance();
@@ -117,13 +117,13 @@ public record RaftGroupDirectory(Path root, String partition) {
   }
 
   /**
-   * Makes a node the only peer of a group that is not open, as by an entry behind all others in the
-   * log: Ratis takes the last that it finds for the one that holds.
+   * Makes a node the only peer of a group that is not open, by writing a configuration entry with
+   * an index after the end of the log: Ratis uses the last configuration that it finds.
    *
-   * @param aside where that is kept which cannot be read of the log
-   * @return false: it was no peer
+   * @param setAsideDirectory where the unreadable part of the log is kept
+   * @return false if the node was not a peer
    */
-  public boolean makeSolePeer(String node, Path aside) throws IOException {
+  public boolean makeSolePeer(String node, Path setAsideDirectory) throws IOException {
     RaftProtos.LogEntryProto before = configuration();
     Optional<RaftProtos.RaftPeerProto> self =
         before.getConfigurationEntry().getPeersList().stream()
@@ -132,14 +132,14 @@ public record RaftGroupDirectory(Path root, String partition) {
     if (self.isEmpty()) {
       return false;
     }
-    RaftLogTailRepair.truncateAtFirstDamage(current(), aside);
-    // A log may be empty: what came as a whole replaces it.
+    RaftLogTailRepair.truncateAtFirstDamage(current(), setAsideDirectory);
+    // The log may be empty, because an installed snapshot replaces it.
     long last = RaftLogTailRepair.lastCompleteIndex(current()).orElse(-1);
     if (before.getIndex() > last && peers().equals(List.of(node))) {
       return true;
     }
     DurableFile.write(
-        current().resolve(PEERS),
+        current().resolve(PEERS_FILE),
         RaftProtos.LogEntryProto.newBuilder()
             .setTerm(before.getTerm())
             .setIndex(Math.max(last, before.getIndex()) + 1)
@@ -158,7 +158,7 @@ public record RaftGroupDirectory(Path root, String partition) {
               + meta
               + " is empty, a full disk does that): this replica has to be replaced");
     }
-    long term = configuration().getTerm() + TERMS_AHEAD;
+    long term = configuration().getTerm() + LOST_TERM_INCREMENT;
     log.warn(
         "{} has lost its term, which a full disk can cause: continuing in term {}",
         partition,
@@ -168,20 +168,23 @@ public record RaftGroupDirectory(Path root, String partition) {
   }
 
   private void writeTerm(long term, String votedFor) throws IOException {
-    Properties lines = new Properties();
-    lines.setProperty("term", Long.toString(term));
-    lines.setProperty("votedFor", votedFor);
+    Properties properties = new Properties();
+    properties.setProperty("term", Long.toString(term));
+    properties.setProperty("votedFor", votedFor);
     StringWriter text = new StringWriter();
-    lines.store(text, "");
-    DurableFile.write(current().resolve(META), text.toString());
+    properties.store(text, "");
+    DurableFile.write(current().resolve(META_FILE), text.toString());
   }
 
-  /** Where the group is put together when a split creates it. */
+  /** The directory in which a split assembles the new group. */
   public RaftGroupDirectory staging() {
     return new RaftGroupDirectory(root.resolveSibling(root.getFileName() + ".split"), partition);
   }
 
-  /** Makes it a group with an empty log, whose state machine has everything up to an entry. */
+  /**
+   * Initializes a group with an empty log, whose state machine has applied everything up to {@code
+   * last}.
+   */
   public void initialize(List<RaftPeer> peers, TermIndex last) throws IOException {
     Files.createDirectories(current());
     writeTerm(last.getTerm(), "");
@@ -189,7 +192,7 @@ public record RaftGroupDirectory(Path root, String partition) {
         RaftProtos.RaftConfigurationProto.newBuilder();
     peers.forEach(peer -> members.addPeers(peer.getRaftPeerProto()));
     DurableFile.write(
-        current().resolve(PEERS),
+        current().resolve(PEERS_FILE),
         RaftProtos.LogEntryProto.newBuilder()
             .setTerm(last.getTerm())
             .setIndex(last.getIndex())
@@ -199,40 +202,40 @@ public record RaftGroupDirectory(Path root, String partition) {
     DurableFile.forceDirectory(root);
   }
 
-  /** Records for good that this node has had a replica of the group, or is about to get one. */
+  /** Permanently records that this node has had a replica of the group, or is about to get one. */
   public void markUsed() throws IOException {
-    if (!Files.exists(usedMark())) {
+    if (!Files.exists(usedMarker())) {
       Files.createDirectories(root.getParent());
-      DurableFile.write(usedMark(), "");
+      DurableFile.write(usedMarker(), "");
     }
   }
 
   /** Whether this node may have voted or acknowledged entries in the group. */
   public boolean wasUsed() {
-    return exists() || Files.exists(usedMark());
+    return exists() || Files.exists(usedMarker());
   }
 
-  private Path usedMark() {
+  private Path usedMarker() {
     return root.resolveSibling(root.getFileName() + ".used");
   }
 
-  /** Notes that the group is being removed: whatever is left of it after a crash is to go. */
+  /** Marks the group as being removed, so that whatever a crash leaves of it is deleted. */
   public void beginRemoval() throws IOException {
     Files.createDirectories(root.getParent());
-    if (!Files.exists(removal())) {
-      Files.createFile(removal());
+    if (!Files.exists(removalMarker())) {
+      Files.createFile(removalMarker());
     }
   }
 
-  /** Removes what there is of the group, which must not run. */
+  /** Deletes whatever exists of the group, which must not be running. */
   public void remove() throws IOException {
     if (exists()) {
       deleteAll();
     }
-    Files.deleteIfExists(removal());
+    Files.deleteIfExists(removalMarker());
   }
 
-  /** Makes it the directory of another group; it must not run. */
+  /** Moves the directory to that of another group. The group must not be running. */
   public void moveTo(RaftGroupDirectory other) throws IOException {
     Files.move(root, other.root, StandardCopyOption.ATOMIC_MOVE);
     DurableFile.forceDirectory(root.getParent());
@@ -240,7 +243,7 @@ public record RaftGroupDirectory(Path root, String partition) {
 
   /** As {@link #moveTo}, for a group that may be missing or half removed. */
   public void renameTo(RaftGroupDirectory other) throws IOException {
-    if (Files.exists(removal())) {
+    if (Files.exists(removalMarker())) {
       remove();
     } else if (exists()) {
       moveTo(other);
@@ -248,26 +251,26 @@ public record RaftGroupDirectory(Path root, String partition) {
   }
 
   /**
-   * Moves what there is of the group out of the way; it must not run.
+   * Moves whatever exists of the group out of the way. The group must not be running.
    *
-   * @param directory of such, made if it is not there
-   * @return where it is now; empty: there was nothing
+   * @param directory holds the groups that were set aside; created if missing
+   * @return the new location; empty if there was nothing to move
    */
   public Optional<Path> setAside(Path directory) throws IOException {
     if (!exists()) {
       return Optional.empty();
     }
     Files.createDirectories(directory);
-    Path place = Files.createTempDirectory(directory, partition.replace(' ', '-') + "-");
-    Files.move(root, place.resolve(root.getFileName()));
-    return Optional.of(place);
+    Path target = Files.createTempDirectory(directory, partition.replace(' ', '-') + "-");
+    Files.move(root, target.resolve(root.getFileName()));
+    return Optional.of(target);
   }
 
-  private Path damage() {
+  private Path damageMarker() {
     return root.resolve("damaged");
   }
 
-  private Path removal() {
+  private Path removalMarker() {
     return root.resolveSibling(root.getFileName() + ".removal");
   }
 

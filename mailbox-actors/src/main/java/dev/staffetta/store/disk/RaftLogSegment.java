@@ -17,16 +17,17 @@ import java.util.stream.Stream;
 /**
  * A segment file of the Raft log of a group that is not open.
  *
- * @param first index of its first entry
- * @param last that of its last one; empty: it is the one that was still written
+ * @param first the index of its first entry
+ * @param last the index of its last entry; empty for the open segment, which was still being
+ *     written
  */
 public record RaftLogSegment(Path path, long first, OptionalLong last) {
-  /** As Ratis names them. */
-  private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+  /** The file name that Ratis gives a closed segment. */
+  private static final Pattern CLOSED_SEGMENT_NAME = Pattern.compile("log_(\\d+)-(\\d+)");
 
-  private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+  private static final Pattern OPEN_SEGMENT_NAME = Pattern.compile("log_inprogress_(\\d+)");
 
-  /** All of a log, by their entries; none: there is no such directory. */
+  /** Lists the segments in a directory, in log order; empty if the directory does not exist. */
   public static List<RaftLogSegment> in(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -41,13 +42,13 @@ public record RaftLogSegment(Path path, long first, OptionalLong last) {
 
   private static Optional<RaftLogSegment> of(Path path) {
     String name = path.getFileName().toString();
-    Matcher closed = CLOSED.matcher(name);
+    Matcher closed = CLOSED_SEGMENT_NAME.matcher(name);
     if (closed.matches()) {
       long last = Long.parseLong(closed.group(2));
       return Optional.of(
           new RaftLogSegment(path, Long.parseLong(closed.group(1)), OptionalLong.of(last)));
     }
-    Matcher open = OPEN.matcher(name);
+    Matcher open = OPEN_SEGMENT_NAME.matcher(name);
     return open.matches()
         ? Optional.of(new RaftLogSegment(path, Long.parseLong(open.group(1)), OptionalLong.empty()))
         : Optional.empty();
@@ -62,8 +63,8 @@ public record RaftLogSegment(Path path, long first, OptionalLong last) {
   }
 
   /**
-   * Cuts off what is behind the last whole entry. On the disk when it returns: what was cut off
-   * must not show again behind what is written there next.
+   * Truncates the segment after the last complete entry. Durable on return, so that truncated bytes
+   * cannot reappear after later appends.
    */
   void truncate(RaftSegmentScan scan) throws IOException {
     if (scan.next() == first) {
@@ -75,7 +76,7 @@ public record RaftLogSegment(Path path, long first, OptionalLong last) {
       channel.force(true);
     }
     if (!isOpen()) {
-      // Its name says how far it goes.
+      // A closed segment's name contains its last index.
       Path renamed = path.resolveSibling("log_" + first + "-" + (scan.next() - 1));
       Files.move(path, renamed, StandardCopyOption.ATOMIC_MOVE);
       DurableFile.forceDirectory(path.getParent());

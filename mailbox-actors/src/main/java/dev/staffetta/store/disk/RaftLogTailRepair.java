@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
 public final class RaftLogTailRepair {
   private static final Logger log = LoggerFactory.getLogger(RaftLogTailRepair.class);
 
-  /** So many entries Ratis writes at most before it forces the file. */
+  /** The maximum number of entries that Ratis writes between two fsyncs. */
   private static final int MAX_UNSYNCED_ENTRIES = RaftServerConfigKeys.Log.FORCE_SYNC_NUM_DEFAULT;
 
   private RaftLogTailRepair() {}
 
   /**
-   * The index of the last whole entry; empty: there is none.
+   * The index of the last complete entry; empty if there is none.
    *
-   * @param directory of the log's files
+   * @param directory contains the log's segments
    */
   static OptionalLong lastCompleteIndex(Path directory) throws IOException {
     OptionalLong last = OptionalLong.empty();
@@ -50,15 +50,15 @@ public final class RaftLogTailRepair {
   }
 
   /**
-   * Cuts off what a crash left behind the last whole entry.
+   * Truncates what a crash left after the last complete entry.
    *
-   * @param applied the last entry that LevelDB has; -1: none
-   * @param isAlone whether no other node has a replica: then LevelDB is enough where it has all
-   *     that the log had
-   * @return whether LevelDB has more than the log: then Ratis is better without one
-   * @throws DamagedReplicaException when something is missing that was confirmed, or may have been
+   * @param appliedIndex the index of the last entry applied to LevelDB, or -1
+   * @param isSolePeer whether no other node has a replica; damage is then tolerated if LevelDB has
+   *     applied all that the log had
+   * @return whether LevelDB is ahead of the log, in which case Ratis should start without a log
+   * @throws DamagedReplicaException if an entry is missing that was, or may have been, acknowledged
    */
-  public static boolean truncateTornTail(Path directory, long applied, boolean isAlone)
+  public static boolean truncateTornTail(Path directory, long appliedIndex, boolean isSolePeer)
       throws IOException {
     List<RaftLogSegment> files = RaftLogSegment.in(directory);
     Optional<RaftLogSegment> open = files.stream().filter(RaftLogSegment::isOpen).findFirst();
@@ -66,7 +66,7 @@ public final class RaftLogTailRepair {
     if (open.isPresent()) {
       RaftSegmentScan scan = open.get().scan();
       if (!scan.isClean()) {
-        requireUnconfirmed(open.get(), scan, applied, isAlone);
+        requireUnconfirmed(open.get(), scan, appliedIndex, isSolePeer);
         log.warn(
             "{} was being written when the node stopped: truncated after entry {}, at byte {}",
             open.get().path(),
@@ -76,41 +76,43 @@ public final class RaftLogTailRepair {
       }
       next = scan.next();
     }
-    return !files.isEmpty() && next <= applied;
+    return !files.isEmpty() && next <= appliedIndex;
   }
 
   private static void requireUnconfirmed(
-      RaftLogSegment file, RaftSegmentScan scan, long applied, boolean isAlone) {
-    long broken = scan.next();
-    long behind = scan.lastBehind().orElse(broken);
-    boolean wasForced = applied >= broken || behind - broken >= MAX_UNSYNCED_ENTRIES;
-    boolean isElsewhere = isAlone && applied >= behind;
-    if (wasForced && !isElsewhere) {
+      RaftLogSegment file, RaftSegmentScan scan, long appliedIndex, boolean isSolePeer) {
+    long brokenIndex = scan.next();
+    long lastCompleteAfterBreak = scan.lastBehind().orElse(brokenIndex);
+    boolean wasSynced =
+        appliedIndex >= brokenIndex || lastCompleteAfterBreak - brokenIndex >= MAX_UNSYNCED_ENTRIES;
+    boolean isInLevelDb = isSolePeer && appliedIndex >= lastCompleteAfterBreak;
+    if (wasSynced && !isInLevelDb) {
       throw new DamagedReplicaException(
-          file.path() + " is damaged at byte " + scan.end() + ", in entry " + broken);
+          file.path() + " is damaged at byte " + scan.end() + ", in entry " + brokenIndex);
     }
   }
 
   /**
-   * Makes a log readable that is all there is: it ends before the first damage, wherever that is.
+   * Makes the only remaining copy of a log readable, by truncating it before the first damage,
+   * wherever that is.
    *
-   * @param aside an empty directory that need not be there: what somebody may still want of what is
-   *     cut off is kept there
+   * @param setAsideDirectory an empty or missing directory that receives the truncated segments
+   *     which may still be of use
    */
-  static void truncateAtFirstDamage(Path directory, Path aside) throws IOException {
+  static void truncateAtFirstDamage(Path directory, Path setAsideDirectory) throws IOException {
     List<RaftLogSegment> files = RaftLogSegment.in(directory);
     for (int i = 0; i < files.size(); i++) {
       RaftLogSegment file = files.get(i);
       RaftSegmentScan scan = file.scan();
       if (!scan.isClean()) {
         if (!file.isOpen() || scan.lastBehind().isPresent()) {
-          Files.createDirectories(aside);
-          Files.copy(file.path(), aside.resolve(file.path().getFileName()));
+          Files.createDirectories(setAsideDirectory);
+          Files.copy(file.path(), setAsideDirectory.resolve(file.path().getFileName()));
         }
         for (RaftLogSegment later : files.subList(i + 1, files.size())) {
-          Files.move(later.path(), aside.resolve(later.path().getFileName()));
+          Files.move(later.path(), setAsideDirectory.resolve(later.path().getFileName()));
         }
-        // Last, so that whoever has to begin again finds the damage again.
+        // Truncate last, so that a retry after a crash finds the damage again.
         file.truncate(scan);
         return;
       }

@@ -42,7 +42,10 @@ public record ReplicaDirectory(Path root) {
     return root.resolve("volumes");
   }
 
-  /** Beside the group's directory, so that it outlasts its removal. */
+  /**
+   * The directory for salvaged volumes. It lies beside the group's directory, so that it survives
+   * the group's removal.
+   */
   private Path salvaged() {
     return root.resolveSibling(root.getFileName() + ".volumes");
   }
@@ -55,7 +58,7 @@ public record ReplicaDirectory(Path root) {
     return root.resolve("level.old");
   }
 
-  /** Brings what a crash left into order. No LevelDB may be open. */
+  /** Cleans up after a crash. No LevelDB may be open. */
   public void recover() throws IOException {
     delete(incoming());
     delete(scratch());
@@ -92,19 +95,22 @@ public record ReplicaDirectory(Path root) {
     }
   }
 
-  /** Whether a replica came whole and waits for its place. */
+  /** Whether a completely received copy is waiting to be installed. */
   public boolean hasReceived() {
     return Files.isDirectory(received());
   }
 
-  /** The incoming is whole and synced: from now on it is the replica, also behind a crash. */
+  /**
+   * Commits the incoming copy, which must be complete and synced: from now on it is the replica,
+   * even after a crash.
+   */
   public void commitIncoming() throws IOException {
     delete(received());
     Files.move(incoming(), received(), StandardCopyOption.ATOMIC_MOVE);
     DurableFile.forceDirectory(root);
   }
 
-  /** Takes back {@link #commitIncoming}. */
+  /** Reverts {@link #commitIncoming}. */
   public void uncommitReceived() throws IOException {
     if (hasReceived()) {
       delete(incoming());
@@ -113,7 +119,7 @@ public record ReplicaDirectory(Path root) {
     }
   }
 
-  /** Puts what was received into its place, if something was. No LevelDB may be open. */
+  /** Installs the received copy as the live database, if there is one. No LevelDB may be open. */
   public void installReceived() throws IOException {
     if (hasReceived()) {
       if (Files.isDirectory(level())) {
@@ -126,17 +132,17 @@ public record ReplicaDirectory(Path root) {
     delete(old());
   }
 
-  /** Raft's log beside it, and who its peers are. */
+  /** The directory with the replica's Raft log and peer configuration. */
   public Path current() {
     return root.resolve("current");
   }
 
-  /** The first entry of Raft's log beside it; empty: there is none. */
+  /** The index of the first entry of the replica's Raft log; empty if there is none. */
   public OptionalLong firstLogIndex() throws IOException {
     return RaftLogSegment.in(current()).stream().mapToLong(RaftLogSegment::first).min();
   }
 
-  /** Deletes a directory with all that is in it; nothing happens if it is not there. */
+  /** Deletes a directory recursively; does nothing if it does not exist. */
   public static void delete(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;

@@ -19,9 +19,9 @@ public record BootstrapMarker(Path file) {
   }
 
   /**
-   * Decides whether missing groups are to be made, and keeps the decision.
+   * Decides whether missing groups are to be created, and persists the decision.
    *
-   * @param wanted counts for a directory that has not decided yet
+   * @param wanted applies only if the directory has no decision yet
    */
   public boolean decide(boolean wanted) throws IOException {
     if (!Files.exists(file)) {
@@ -30,12 +30,15 @@ public record BootstrapMarker(Path file) {
     return Files.readString(file).strip().equals(BEGUN);
   }
 
-  /** Groups that are missing are to be made at the next start. */
+  /** Records that missing groups are to be created at the next start. */
   void begin() throws IOException {
     write(BEGUN);
   }
 
-  /** All groups are there: from now on Raft says who has replicas. */
+  /**
+   * Records that all groups exist; from now on Raft's configuration decides which nodes have
+   * replicas.
+   */
   public void done() throws IOException {
     write(DONE);
   }

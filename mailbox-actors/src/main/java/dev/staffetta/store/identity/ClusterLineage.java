@@ -13,69 +13,76 @@ import java.util.regex.Pattern;
  * its bootstrap or since a recovery from a single surviving node. Two histories with the same name
  * were once identical and have diverged permanently: what is written in one is not in the other.
  *
- * @param name of the cluster
- * @param recovery when one node went on alone, in digits that sort by time; empty: never
+ * @param name the cluster's name
+ * @param recovery the time of the last recovery in sortable form, with a random suffix; empty if
+ *     there was none
  */
 public record ClusterLineage(String name, String recovery) {
-  private static final Pattern RECOVERED =
+  private static final Pattern RECOVERED_PATTERN =
       Pattern.compile("(?<name>.*)@(?<recovery>\\d{8}T\\d{6}Z-[0-9a-f]{4}(?:[0-9a-f]{4})?)");
 
   private static final int EPOCH_DIGITS = 8;
 
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  /** As nodes tell each other, and as their directories say. */
+  /** Parses the form that nodes exchange and store in their directories. */
   public static ClusterLineage of(String cluster) {
-    Matcher recovered = RECOVERED.matcher(cluster);
+    Matcher recovered = RECOVERED_PATTERN.matcher(cluster);
     return recovered.matches()
         ? new ClusterLineage(recovered.group("name"), recovered.group("recovery"))
         : new ClusterLineage(cluster, "");
   }
 
-  /** The history that begins now; later than this one, whatever the clock says. */
+  /**
+   * Returns a new lineage that begins now, and sorts after this one even if the clock is behind.
+   */
   public ClusterLineage recovered(Instant now) {
     Instant time =
         since().map(last -> last.plusSeconds(1)).filter(next -> next.isAfter(now)).orElse(now);
-    int distinction = ThreadLocalRandom.current().nextInt();
-    return new ClusterLineage(name, "%s-%08x".formatted(TIME.format(time), distinction));
+    int randomSuffix = ThreadLocalRandom.current().nextInt();
+    return new ClusterLineage(name, "%s-%08x".formatted(TIME_FORMAT.format(time), randomSuffix));
   }
 
   /**
-   * When the history was last rolled back, in seconds since 1970; 0: never. What clients were told
-   * before must not be given out again (docs/decisions/0088).
+   * When the history was last rolled back, in seconds since 1970, or 0 if never. Identifiers that
+   * clients saw before must not be issued again (docs/decisions/0088).
    *
-   * <p>A recovery by release 6960ab24, which wrote four random digits and not eight, counts as
-   * none: clients have been told everything since in the old numbering.
+   * <p>A recovery by release 6960ab24, which wrote four random digits instead of eight, counts as
+   * none, because clients have seen the old numbering ever since.
    */
   public long epoch() {
     boolean hasEpoch = recovery.length() - recovery.indexOf('-') - 1 == EPOCH_DIGITS;
     return hasEpoch ? since().orElseThrow().getEpochSecond() : 0;
   }
 
-  /** Whether a setting means this one: it may name the cluster alone. */
+  /**
+   * Whether a configured cluster name matches this lineage. The setting may be empty, or omit the
+   * recovery.
+   */
   public boolean matchesSetting(String setting) {
     return setting.isEmpty() || setting.equals(name) || setting.equals(toString());
   }
 
-  /** Whether they were one until a node went on alone. */
+  /** Whether both lineages belong to the same cluster but were separated by a recovery. */
   public boolean hasDivergedFrom(ClusterLineage other) {
     return name.equals(other.name) && !equals(other);
   }
 
-  /** Whether the other one began later, of two that are apart. */
+  /** Whether the lineages have diverged, and the other one began later. */
   public boolean isOlderThan(ClusterLineage other) {
     return hasDivergedFrom(other) && recovery.compareTo(other.recovery) < 0;
   }
 
-  /** Since when it is apart from others; empty: since ever. */
+  /** The time of the last recovery; empty if there was none. */
   public Optional<Instant> since() {
     return recovery.isEmpty()
         ? Optional.empty()
-        : Optional.of(TIME.parse(recovery.substring(0, recovery.indexOf('-')), Instant::from));
+        : Optional.of(
+            TIME_FORMAT.parse(recovery.substring(0, recovery.indexOf('-')), Instant::from));
   }
 
-  /** As it is written. */
+  /** The stored form, which {@link #of} parses. */
   @Override
   public String toString() {
     return recovery.isEmpty() ? name : name + "@" + recovery;

@@ -31,19 +31,19 @@ import org.slf4j.LoggerFactory;
 public final class SingleNodeRecovery {
   private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);
 
-  /** The second line of a plan that changes the history only. */
+  /** The second line of a plan that changes only the lineage, and keeps the peers. */
   private static final String KEEP_PEERS = "keep-peers";
 
   private SingleNodeRecovery() {}
 
   /**
-   * What is left.
+   * The result of a recovery.
    *
-   * @param cluster of which the data is from now on
-   * @param kept partitions that this node has
-   * @param lost those that it has no replica of, or none that can be used: they begin empty, unless
-   *     it keeps its peers
-   * @param setAside where that lies of replicas and their logs which cannot be used
+   * @param cluster the lineage that the data belongs to from now on
+   * @param kept the partitions that this node has
+   * @param lost the partitions of which it has no usable replica; they start empty, unless the
+   *     peers are kept
+   * @param setAside where unusable replicas and logs were moved
    */
   public record Outcome(
       String node, String cluster, List<Integer> kept, List<Integer> lost, List<Path> setAside) {
@@ -55,106 +55,109 @@ public final class SingleNodeRecovery {
   }
 
   /**
-   * Does it to a store that is not open. May be done again. A damaged replica is kept: what can be
-   * read of it is all there is. Nothing is deleted.
+   * Recovers a store that is not open. May be repeated. A damaged replica is kept, since its
+   * readable part is the only copy. Nothing is deleted.
    *
-   * @param directory of the store
+   * @param directory the store's directory
    */
   public static Outcome recover(Path directory) throws IOException {
     if (isRestorePlanned(directory)) {
       finish(directory);
     }
     StoreIdentity identity = StoreIdentity.existing(directory);
-    if (!Files.exists(plan(directory))) {
+    if (!Files.exists(planFile(directory))) {
       DurableFile.write(
-          plan(directory),
+          planFile(directory),
           ClusterLineage.of(identity.cluster()).recovered(Instant.now()).toString());
     }
-    return carryOut(directory, identity);
+    return executePlan(directory, identity);
   }
 
   /**
-   * Begins a new history in a store that was restored from a copy and is not open. Its partitions
+   * Begins a new lineage in a store that was restored from a copy and is not open. Its partitions
    * keep their peers.
    *
-   * @param history that another node of the same restore has begun; empty: this is the first
-   * @throws StoreException if that is not a later history of the same cluster
+   * @param history the lineage that another node of the same restore has begun; empty on the first
+   *     node
+   * @throws StoreException if that is not a later lineage of the same cluster
    */
   public static Outcome restored(Path directory, Optional<String> history) throws IOException {
     if (history.isEmpty() && isRestorePlanned(directory)) {
-      return carryOut(directory, StoreIdentity.existing(directory));
+      return executePlan(directory, StoreIdentity.existing(directory));
     }
     finish(directory);
     StoreIdentity identity = StoreIdentity.existing(directory);
-    ClusterLineage own = ClusterLineage.of(identity.cluster());
+    ClusterLineage current = ClusterLineage.of(identity.cluster());
     ClusterLineage next =
-        history.map(ClusterLineage::of).orElseGet(() -> own.recovered(Instant.now()));
-    if (!isValid(next) || !(own.equals(next) || own.isOlderThan(next))) {
+        history.map(ClusterLineage::of).orElseGet(() -> current.recovered(Instant.now()));
+    if (!isValid(next) || !(current.equals(next) || current.isOlderThan(next))) {
       throw new StoreException(
           "%s is not a later history of cluster %s; give the id that the first node printed"
-              .formatted(next, own));
+              .formatted(next, current));
     }
-    DurableFile.write(plan(directory), next + "\n" + KEEP_PEERS);
-    return carryOut(directory, identity);
+    DurableFile.write(planFile(directory), next + "\n" + KEEP_PEERS);
+    return executePlan(directory, identity);
   }
 
-  private static boolean isValid(ClusterLineage typed) {
+  private static boolean isValid(ClusterLineage lineage) {
     try {
-      return typed.epoch() > 0;
+      return lineage.epoch() > 0;
     } catch (DateTimeException e) {
       return false;
     }
   }
 
   private static boolean isRestorePlanned(Path directory) throws IOException {
-    return Files.exists(plan(directory))
-        && Files.readAllLines(plan(directory)).contains(KEEP_PEERS);
+    return Files.exists(planFile(directory))
+        && Files.readAllLines(planFile(directory)).contains(KEEP_PEERS);
   }
 
-  /** Does the rest of what was begun, if something was. */
+  /** Completes an interrupted recovery, if there is one. */
   public static void finish(Path directory) throws IOException {
-    if (Files.exists(plan(directory))) {
+    if (Files.exists(planFile(directory))) {
       log.warn("{} was being recovered: resuming the recovery", directory);
-      carryOut(directory, StoreIdentity.existing(directory));
+      executePlan(directory, StoreIdentity.existing(directory));
     }
   }
 
-  private static Outcome carryOut(Path directory, StoreIdentity before) throws IOException {
-    StoreIdentity after = before.in(Files.readAllLines(plan(directory)).get(0).strip());
+  private static Outcome executePlan(Path directory, StoreIdentity before) throws IOException {
+    StoreIdentity after = before.in(Files.readAllLines(planFile(directory)).get(0).strip());
     boolean keepsPeers = isRestorePlanned(directory);
     List<Integer> kept = new ArrayList<>();
     List<Integer> lost = new ArrayList<>();
     List<Path> setAside = new ArrayList<>();
     for (int partition = 0; partition < before.layout().count(); partition++) {
-      RaftGroupDirectory old = group(directory, before, partition);
-      RaftGroupDirectory own = group(directory, after, partition);
+      RaftGroupDirectory oldGroup = group(directory, before, partition);
+      RaftGroupDirectory newGroup = group(directory, after, partition);
       if (keepsPeers) {
-        if (!own.exists()) {
-          old.renameTo(own);
+        if (!newGroup.exists()) {
+          oldGroup.renameTo(newGroup);
         }
-      } else if (!own.exists() && old.exists()) {
-        Path unread = unused(directory.resolve("set-aside"), "log-of-partition-" + partition);
-        if (old.makeSolePeer(before.node(), unread) && isUsable(old, before.node())) {
-          old.moveTo(own);
+      } else if (!newGroup.exists() && oldGroup.exists()) {
+        Path unreadableLog =
+            unusedPath(directory.resolve("set-aside"), "log-of-partition-" + partition);
+        if (oldGroup.makeSolePeer(before.node(), unreadableLog)
+            && isUsable(oldGroup, before.node())) {
+          oldGroup.moveTo(newGroup);
         } else {
-          old.setAside(directory.resolve("set-aside")).ifPresent(setAside::add);
+          oldGroup.setAside(directory.resolve("set-aside")).ifPresent(setAside::add);
         }
-        if (Files.exists(unread)) {
-          setAside.add(unread);
+        if (Files.exists(unreadableLog)) {
+          setAside.add(unreadableLog);
         }
       }
-      (own.exists() ? kept : lost).add(partition);
+      (newGroup.exists() ? kept : lost).add(partition);
     }
     if (!keepsPeers && !lost.isEmpty()) {
       BootstrapMarker.of(directory).begin();
     }
     after.writeTo(directory);
-    Files.delete(plan(directory));
+    Files.delete(planFile(directory));
     return new Outcome(after.node(), after.cluster(), kept, lost, setAside);
   }
 
-  /** Of which history the data is to be. */
-  private static Path plan(Path directory) {
+  /** The plan file, which names the lineage that the data is to get. */
+  private static Path planFile(Path directory) {
     return directory.resolve("recovery");
   }
 
@@ -164,7 +167,7 @@ public final class SingleNodeRecovery {
         "partition " + partition);
   }
 
-  private static Path unused(Path directory, String name) {
+  private static Path unusedPath(Path directory, String name) {
     Path free = directory.resolve(name);
     for (int i = 2; Files.exists(free); i++) {
       free = directory.resolve(name + "-" + i);
@@ -172,7 +175,10 @@ public final class SingleNodeRecovery {
     return free;
   }
 
-  /** As the only peer it may go on where one of several might not. */
+  /**
+   * Clears the damage marker and inspects the group: a sole peer may continue where one of several
+   * could not.
+   */
   private static boolean isUsable(RaftGroupDirectory group, String node) throws IOException {
     group.clearDamaged();
     return group.inspectAndRepair(node).isEmpty() && group.exists();

@@ -16,18 +16,18 @@ import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * Whose data a directory holds. Written when the directory is created, and changed only by
- * single-node recovery, a format upgrade and splits.
+ * Identifies the cluster and node that a directory's data belongs to. Written when the directory is
+ * created, and changed only by single-node recovery, a format upgrade and splits.
  *
- * @param cluster names the cluster, and its {@link ClusterLineage}
- * @param node names this node in it
- * @param partitions how many the cluster was created with
+ * @param cluster the cluster's name, with its {@link ClusterLineage}
+ * @param node this node's name
+ * @param partitions the number of partitions that the cluster was created with
  * @param splits how many partitions were added since, as far as this node's replicas show; releases
  *     that know only formats 1 and 2 refuse a directory with any
- * @param directory names the directory itself, so that another one of the same node is known for
- *     it; empty: an earlier version made it
- * @param usesVolumes message bodies are in volumes (format 2), which releases that know only format
- *     1 refuse to open
+ * @param directory the directory's random id, which distinguishes it from another directory of the
+ *     same node; empty if an earlier release created it
+ * @param usesVolumes whether message bodies are in volumes (format 2), which releases that know
+ *     only format 1 refuse to open
  */
 public record StoreIdentity(
     String cluster,
@@ -36,19 +36,19 @@ public record StoreIdentity(
     int splits,
     String directory,
     boolean usesVolumes) {
-  private static final String FILE = "identity";
+  private static final String FILE_NAME = "identity";
   private static final String FORMAT_WITHOUT_VOLUMES = "1";
-  private static final String FORMAT = "2";
+  private static final String FORMAT_WITH_VOLUMES = "2";
   private static final String FORMAT_WITH_SPLITS = "3";
 
   /**
-   * Reads a directory's identity, or gives it one, and refuses one that is not what is wanted.
+   * Reads a directory's identity, or creates it, and rejects one that does not match the arguments.
    *
-   * @param cluster empty: whatever the directory says; a new one gets a random name
+   * @param cluster if empty, any stored name is accepted, and a new directory gets a random one
    */
   public static StoreIdentity of(Path directory, String cluster, String node, int partitions)
       throws IOException {
-    Path file = directory.resolve(FILE);
+    Path file = directory.resolve(FILE_NAME);
     if (!Files.exists(file)) {
       StoreIdentity fresh =
           new StoreIdentity(
@@ -84,7 +84,7 @@ public record StoreIdentity(
 
   /** The identity of a directory that has data. */
   public static StoreIdentity existing(Path directory) throws IOException {
-    Path file = directory.resolve(FILE);
+    Path file = directory.resolve(FILE_NAME);
     if (!Files.exists(file)) {
       throw new StoreException("there is no store in " + directory);
     }
@@ -97,14 +97,16 @@ public record StoreIdentity(
         UUID.nameUUIDFromBytes((cluster + "/" + partition).getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** The same node's in another cluster. */
-  StoreIdentity in(String other) {
-    return new StoreIdentity(other, node, partitions, splits, directory, usesVolumes);
+  /** Returns this identity with another cluster name. */
+  StoreIdentity in(String otherCluster) {
+    return new StoreIdentity(otherCluster, node, partitions, splits, directory, usesVolumes);
   }
 
   /** Durably marks a store's directory as one that has volumes. */
   public void markUsesVolumes(Path store) throws IOException {
-    update(store, now -> new StoreIdentity(cluster, node, partitions, now.splits, directory, true));
+    update(
+        store,
+        stored -> new StoreIdentity(cluster, node, partitions, stored.splits, directory, true));
   }
 
   /** The partitions that the directory may have replicas of. */
@@ -112,18 +114,18 @@ public record StoreIdentity(
     return new PartitionLayout(partitions, partitions + splits);
   }
 
-  /** Durably records that a store's directory may have replicas of so many partitions. */
+  /** Durably records that a store's directory may have replicas of {@code count} partitions. */
   public void markPartitions(Path store, int count) throws IOException {
     update(
         store,
-        now ->
+        stored ->
             new StoreIdentity(
                 cluster,
                 node,
                 partitions,
-                Math.max(now.splits, count - partitions),
+                Math.max(stored.splits, count - partitions),
                 directory,
-                now.usesVolumes));
+                stored.usesVolumes));
   }
 
   private synchronized void update(Path store, UnaryOperator<StoreIdentity> change)
@@ -136,12 +138,12 @@ public record StoreIdentity(
   }
 
   private static StoreIdentity read(Path file) throws IOException {
-    Properties lines = new Properties();
+    Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
-      lines.load(reader);
+      properties.load(reader);
     }
-    String format = lines.getProperty("format");
-    if (!List.of(FORMAT_WITHOUT_VOLUMES, FORMAT, FORMAT_WITH_SPLITS)
+    String format = properties.getProperty("format");
+    if (!List.of(FORMAT_WITHOUT_VOLUMES, FORMAT_WITH_VOLUMES, FORMAT_WITH_SPLITS)
         .contains(String.valueOf(format))) {
       throw new StoreException(
           file
@@ -152,35 +154,35 @@ public record StoreIdentity(
     }
     try {
       return new StoreIdentity(
-          lines.getProperty("cluster", ""),
-          lines.getProperty("node", ""),
-          Integer.parseInt(lines.getProperty("partitions", "")),
-          Integer.parseInt(lines.getProperty("splits", "0")),
-          lines.getProperty("directory", ""),
+          properties.getProperty("cluster", ""),
+          properties.getProperty("node", ""),
+          Integer.parseInt(properties.getProperty("partitions", "")),
+          Integer.parseInt(properties.getProperty("splits", "0")),
+          properties.getProperty("directory", ""),
           !FORMAT_WITHOUT_VOLUMES.equals(format));
     } catch (NumberFormatException e) {
       throw new StoreException(file + " does not say how many partitions there are", e);
     }
   }
 
-  /** Makes a directory's data that of this. */
+  /** Writes this identity to a directory. */
   void writeTo(Path directory) throws IOException {
-    write(directory.resolve(FILE));
+    write(directory.resolve(FILE_NAME));
   }
 
   private void write(Path file) throws IOException {
-    Properties lines = new Properties();
-    lines.setProperty("format", usesVolumes ? FORMAT : FORMAT_WITHOUT_VOLUMES);
+    Properties properties = new Properties();
+    properties.setProperty("format", usesVolumes ? FORMAT_WITH_VOLUMES : FORMAT_WITHOUT_VOLUMES);
     if (splits > 0) {
-      lines.setProperty("format", FORMAT_WITH_SPLITS);
-      lines.setProperty("splits", Integer.toString(splits));
+      properties.setProperty("format", FORMAT_WITH_SPLITS);
+      properties.setProperty("splits", Integer.toString(splits));
     }
-    lines.setProperty("cluster", cluster);
-    lines.setProperty("node", node);
-    lines.setProperty("partitions", Integer.toString(partitions));
-    lines.setProperty("directory", directory);
+    properties.setProperty("cluster", cluster);
+    properties.setProperty("node", node);
+    properties.setProperty("partitions", Integer.toString(partitions));
+    properties.setProperty("directory", directory);
     StringWriter text = new StringWriter();
-    lines.store(text, "Whose data this is. Do not change.");
+    properties.store(text, "Whose data this is. Do not change.");
     DurableFile.write(file, text.toString());
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 public final class CompareAndSet {
   private CompareAndSet() {}
 
-  /** False if a requirement of the write did not hold. Any other failure remains one. */
+  /** Returns false if a requirement of the write did not hold. Any other failure is propagated. */
   public static CompletionStage<Boolean> isApplied(CompletionStage<Void> write) {
     return write
         .thenApply(written -> true)
@@ -23,7 +23,7 @@ public final class CompareAndSet {
   }
 
   /**
-   * Repeats a read followed by a conditional write while other writers get in between. Refused with
+   * Retries a read followed by a conditional write when another writer intervenes. Fails with
    * {@link Refusal.Code#UNAVAILABLE} if that happens in every attempt.
    */
   public static <T> CompletionStage<T> retry(

@@ -12,14 +12,14 @@ import java.util.Arrays;
 public final class KeyBuilder {
   public static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
 
-  private byte[] key = new byte[64];
+  private byte[] buffer = new byte[64];
   private int length;
 
   KeyBuilder(int prefix) {
     tag(prefix);
   }
 
-  /** One byte. */
+  /** Appends one byte. */
   public KeyBuilder tag(int value) {
     return number(value, 1);
   }
@@ -32,7 +32,7 @@ public final class KeyBuilder {
     return number(value, Long.BYTES);
   }
 
-  /** Milliseconds since 1970. */
+  /** Appends a time as milliseconds since 1970. */
   public KeyBuilder millis(Instant time) {
     return int64(time.toEpochMilli());
   }
@@ -41,7 +41,7 @@ public final class KeyBuilder {
     return int64(id.high()).int64(id.low());
   }
 
-  /** A text and the zero byte that terminates it. */
+  /** Appends a text and the zero byte that terminates it. */
   public KeyBuilder text(String text) {
     if (text.indexOf('\0') >= 0) {
       throw new IllegalArgumentException("a key's text may not contain a zero character: " + text);
@@ -49,20 +49,22 @@ public final class KeyBuilder {
     return utf8(text).tag(0);
   }
 
-  /** A text without a terminator: the end of a key, or the beginning of the texts in a range. */
+  /**
+   * Appends a text without a terminator: for the end of a key, or as the common prefix of a range.
+   */
   public KeyBuilder utf8(String text) {
     return bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
   public KeyBuilder bytes(byte[] bytes) {
     reserve(bytes.length);
-    System.arraycopy(bytes, 0, key, length, bytes.length);
+    System.arraycopy(bytes, 0, buffer, length, bytes.length);
     length += bytes.length;
     return this;
   }
 
   public byte[] build() {
-    return Arrays.copyOf(key, length);
+    return Arrays.copyOf(buffer, length);
   }
 
   /** All keys that begin with the parts so far. */
@@ -72,20 +74,20 @@ public final class KeyBuilder {
 
   /** The keys of the family that sort before the parts so far. */
   public KeyRange rangeBefore() {
-    return new KeyRange(Arrays.copyOf(key, 1), build());
+    return new KeyRange(Arrays.copyOf(buffer, 1), build());
   }
 
   private KeyBuilder number(long value, int bytes) {
     reserve(bytes);
     for (int shift = (bytes - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-      key[length++] = (byte) (value >>> shift);
+      buffer[length++] = (byte) (value >>> shift);
     }
     return this;
   }
 
   private void reserve(int bytes) {
-    if (length + bytes > key.length) {
-      key = Arrays.copyOf(key, 2 * (length + bytes));
+    if (length + bytes > buffer.length) {
+      buffer = Arrays.copyOf(buffer, 2 * (length + bytes));
     }
   }
 }
