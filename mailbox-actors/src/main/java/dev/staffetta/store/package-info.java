@@ -12,12 +12,12 @@
  *   <li>{@code leader}: routing to a partition's leader, over {@code link}, the connections between
  *       nodes
  *   <li>{@code volume}: a replica's data, with the bodies of messages in append-only files
- *   <li>{@code level}, {@code disk}: LevelDB, and the files beside it
+ *   <li>{@code leveldb}, {@code disk}: LevelDB, and the files beside it
  * </ul>
  *
  * <p>A node's replicas: {@code identity} records whose data a directory holds; {@code replica}
  * adds, removes and monitors them; {@code snapshot} fetches one from another node; {@code scrub}
- * verifies one. Built on top: {@code content}, the bytes of messages, and {@code notes}.
+ * verifies one. Built on top: {@code content}, the bytes of messages, and {@code accountdata}.
  *
  * <p>Independent of actors and mail; the events and snapshots of entities belong to {@code
  * dev.staffetta.journal}.

@@ -10,9 +10,10 @@ import static dev.staffetta.store.keys.KeyOwner.NONE;
 import java.util.Optional;
 
 /**
- * The table of all keys in the store. A family is the keys with one first byte. Its row says whose
- * they are, and what a split, a cluster restore and the erasure of the owner do with them. Every
- * key starts from {@link #key}, and a {@link WriteBatch} refuses a key of no family.
+ * The table of all keys in the store. A family is the set of keys with the same first byte. Its
+ * entry says who owns the keys, and what a split, a cluster restore and the erasure of the owner do
+ * with them. Every key is built from {@link #key}, and a {@link WriteBatch} rejects a key that
+ * belongs to no family.
  *
  * <p>Each comment gives what follows the prefix. Numbers are big-endian, with their sizes in bytes;
  * texts are UTF-8, and {@code 0} is a zero byte. A prefix never changes and is never reused.
@@ -45,13 +46,16 @@ public enum KeyFamily {
 
   /** {@code content id (16)}: the size and summary of a content. */
   CONTENT(0x30, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
-  /** {@code content id (16), chunk (4)}: its bytes. */
+  /** {@code content id (16), chunk (4)}: one chunk of a content's bytes. */
   CHUNK(0x31, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code content id (16), persistence id 0, UID (8)}: an entity refers to the content. */
   REFERENCE(0x32, ENTITY.after(CONTENT_ID_BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
-  /** {@code milliseconds (8), content id (16)}: sweep the content then, if it is unreferenced. */
+  /**
+   * {@code milliseconds (8), content id (16)}: sweep the content at that time, if it is
+   * unreferenced.
+   */
   SWEEP(0x33, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
-  /** {@code content id (16)}: the latest such time. */
+  /** {@code content id (16)}: the content's latest scheduled sweep time. */
   NEWEST_SWEEP(0x34, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code content id (16)}: a copy of the header of a large content. */
   HEADER(0x35, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
@@ -73,16 +77,16 @@ public enum KeyFamily {
 
   /** {@code persistence id 0}: the account's password hash is still a weak one. */
   WEAK_PASSWORD(0x50, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
-  /** {@code account 0}: the total size of its messages. */
+  /** {@code account 0}: the total size of the account's messages. */
   USED_BYTES(0x60, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
-  /** {@code account 0}: its quota, unless that is the default. */
+  /** {@code account 0}: the account's quota, unless it is the default. */
   QUOTA(0x61, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /**
    * {@code address or domain 0, ...}: the aliases that lead to an address ({@code AliasIndexKey}),
    * and who may send as them, which outlives them ({@code AliasGrants}, {@code DefaultPostmaster}).
    */
   ALIAS_INDEX(0x62, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
-  /** The progress of building that index. */
+  /** The progress of building the alias index. */
   ALIAS_INDEX_PROGRESS(0x63, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** The listings of domains and addresses; see {@code DirectoryKeys}. */
   DIRECTORY(0x64, KeyOwner.LISTED_DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
@@ -90,7 +94,7 @@ public enum KeyFamily {
   DIRECTORY_PROGRESS(0x65, NONE, Split.COPY, Restore.REBUILD, Erasure.NO_OWNER),
   /** {@code domain 0, name}: a certificate or ACME order; without a name, the renewal time. */
   CERTIFICATE(0x66, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
-  /** {@code queue (1), milliseconds (8), domain}: check the domain's certificate then. */
+  /** {@code queue (1), milliseconds (8), domain}: check the domain's certificate at that time. */
   CERTIFICATE_CHECK(
       0x67, DOMAIN.after(1 + Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
 
@@ -103,15 +107,18 @@ public enum KeyFamily {
 
   /** {@code account 0, type 0}: a value of an account. */
   ACCOUNT_DATA(0x80, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
-  /** {@code milliseconds (8), account 0, type 0}: that value is due then. */
+  /**
+   * {@code milliseconds (8), account 0, type 0}: the account's value of that type is due at that
+   * time.
+   */
   ACCOUNT_DATA_DUE(
       0x81, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /** {@code type 0, account 0}: the accounts that have a value of a type. */
   ACCOUNT_DATA_BY_TYPE(0x82, ACCOUNT.afterText(), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
-  /** {@code domain 0}: how many recipients it has sent to lately. */
+  /** {@code domain 0}: how many recipients the domain has sent to recently. */
   DOMAIN_RECIPIENTS(0x90, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
-  /** {@code seconds (8), domain 0}: its DKIM key rotation is due then. */
+  /** {@code seconds (8), domain 0}: the domain's DKIM key rotation is due at that time. */
   DKIM_ROTATION(0x91, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /** {@code persistence id 0, position (8)}: the records of one write of an import. */
   IMPORT_RECORDS(0x98, ENTITY, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
@@ -120,11 +127,11 @@ public enum KeyFamily {
   TOKEN(0xA0, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** {@code tenancy 0, account 0}: the index of domain administrators. */
   ADMINISTRATOR(0xA1, ACCOUNT.afterText(), Split.KEEP_IN_FIRST, Restore.COPY, Erasure.KEEP),
-  /** {@code domain 0}: when it was last removed. */
+  /** {@code domain 0}: when the domain was last removed. */
   DOMAIN_REMOVAL(0xA2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
   /** The audit log and its indexes; see {@code AuditLog}. */
   AUDIT(0xA3, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
-  /** {@code domain}: it has an OpenID Connect provider. */
+  /** {@code domain}: the domain has an OpenID Connect provider. */
   OIDC_DOMAIN(0xA4, DOMAIN, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.EXPIRE),
   /** The status of backups. */
   BACKUP_STATUS(0xB0, NONE, Split.KEEP_IN_FIRST, Restore.OMIT, Erasure.NO_OWNER),
@@ -133,48 +140,48 @@ public enum KeyFamily {
   DELETED(0xD0, ACCOUNT, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
   /** {@code address 0, account 0}: an account with this address was removed. */
   REMOVED_ACCOUNT(0xD1, ADDRESS, Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
-  /** {@code domain 0, ...}: its removals and restores; see {@code UndeleteKeys}. */
+  /** {@code domain 0, ...}: the domain's removals and restores; see {@code UndeleteKeys}. */
   DOMAIN_HISTORY(0xD2, DOMAIN, Split.FOLLOW_OWNER, Restore.COPY, Erasure.KEEP),
   /** {@code milliseconds (8), account or domain 0, kind (1), argument}: a {@code DueTask}. */
   UNDELETE_TASK(0xD3, ACCOUNT.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE);
 
   /** Where the keys are after their partition has split. */
   public enum Split {
-    /** In the half that has their owner. */
+    /** The keys go to the half that has their owner. */
     FOLLOW_OWNER,
-    /** In partition 0, where they always are. */
+    /** The keys stay in partition 0, where they always are. */
     KEEP_IN_FIRST,
-    /** In the partition that has split; the new one starts without them. */
+    /** The keys stay in the partition that has split; the new partition starts without them. */
     KEEP_IN_PARENT,
-    /** In both halves. */
+    /** Both halves keep the keys. */
     COPY
   }
 
   /**
-   * What the restore of a whole cluster does. If the partitions are those of the backup, all that
-   * is not omitted returns to its partition.
+   * What the restore of a whole cluster does with the keys. If the partition layout is the same as
+   * the backup's, every key that is not omitted returns to its partition.
    */
   public enum Restore {
     /** Copies each key to the partition that {@link Split} gives it. */
     COPY,
     /**
-     * Does not copy them into other partitions. Contents and waiting queue items are written anew,
+     * Does not copy the keys into other partitions. Contents and waiting queue items are rewritten,
      * and background jobs start again.
      */
     REBUILD,
-    /** Leaves them out: they describe the old cluster. */
+    /** Omits the keys, because they describe the old cluster. */
     OMIT
   }
 
   /** What becomes of the keys when their owner is removed and purged. */
   public enum Erasure {
-    /** They are gone when the erasure is complete. */
+    /** The keys are gone when the erasure is complete. */
     DELETE,
-    /** A background job deletes them later. */
+    /** A background job deletes the keys later. */
     EXPIRE,
-    /** Some or all of them stay, and the next owner of the name finds them. */
+    /** Some or all of the keys stay, and the next owner of the name finds them. */
     KEEP,
-    /** They belong to the partition or the cluster. */
+    /** The keys belong to the partition or the cluster. */
     NO_OWNER
   }
 
@@ -191,16 +198,17 @@ public enum KeyFamily {
 
   private final int prefix;
   private final KeyOwner owner;
-  private final Split split;
-  private final Restore restore;
-  private final Erasure erasure;
+  private final Split splitPolicy;
+  private final Restore restorePolicy;
+  private final Erasure erasurePolicy;
 
-  KeyFamily(int prefix, KeyOwner owner, Split split, Restore restore, Erasure erasure) {
+  KeyFamily(
+      int prefix, KeyOwner owner, Split splitPolicy, Restore restorePolicy, Erasure erasurePolicy) {
     this.prefix = prefix;
     this.owner = owner;
-    this.split = split;
-    this.restore = restore;
-    this.erasure = erasure;
+    this.splitPolicy = splitPolicy;
+    this.restorePolicy = restorePolicy;
+    this.erasurePolicy = erasurePolicy;
   }
 
   /** The family of a key; empty if this release does not know its prefix. */
@@ -224,7 +232,7 @@ public enum KeyFamily {
     return key.length > 0 && key[0] == (byte) prefix;
   }
 
-  /** The first byte of its keys, unsigned. */
+  /** The first byte of this family's keys, unsigned. */
   public int prefix() {
     return prefix;
   }
@@ -234,14 +242,14 @@ public enum KeyFamily {
   }
 
   public Split split() {
-    return split;
+    return splitPolicy;
   }
 
   public Restore restore() {
-    return restore;
+    return restorePolicy;
   }
 
   public Erasure erasure() {
-    return erasure;
+    return erasurePolicy;
   }
 }

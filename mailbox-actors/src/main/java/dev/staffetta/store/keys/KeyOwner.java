@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Whose the keys of a {@link KeyFamily} are, and where a key has the owner's name. The name ends at
- * a zero byte, or with the key.
+ * Describes who owns the keys of a {@link KeyFamily}, and where in a key the owner's name is. The
+ * name ends at a zero byte, or at the end of the key.
  *
- * @param offset where the name begins, or the text that precedes it
+ * @param offset where the name, or the text that precedes it, begins
  * @param followsText whether a zero-terminated text precedes the name
  */
 public record KeyOwner(Kind kind, int offset, boolean followsText) {
-  /** What the name is. */
+  /** What the owner's name identifies. */
   public enum Kind {
     NONE,
     /** A persistence id. */
@@ -50,7 +50,7 @@ public record KeyOwner(Kind kind, int offset, boolean followsText) {
     return new KeyOwner(kind, offset, true);
   }
 
-  /** The index behind the name; at least the key's length if the name is not terminated. */
+  /** The offset after the owner's name; at least the key's length if the name is not terminated. */
   int end(byte[] key) {
     return endOfText(key, start(key));
   }

@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Tells from a key which partition it belongs to, by its {@link KeyFamily}. */
+/** Determines the partition of a key from its {@link KeyFamily}. */
 public final class KeyPartitioner {
   private KeyPartitioner() {}
 
-  /** The partition of a key; empty if it belongs to whichever partition has it. */
+  /** The partition of a key; empty if the key belongs to whichever partition stores it. */
   public static OptionalInt partitionOf(byte[] key, PartitionLayout layout) {
     Optional<KeyFamily> family = KeyFamily.of(key);
     if (family.isEmpty()) {
@@ -41,7 +41,7 @@ public final class KeyPartitioner {
         : layout.partitionOf(entityName(entityId));
   }
 
-  /** An entity's id without a slash after the domain and what follows it. */
+  /** An entity's id without the suffix that begins with a slash after the domain. */
   public static String entityName(String entityId) {
     int at = entityId.lastIndexOf('@');
     int slash = entityId.indexOf('/', at + 1);

@@ -3,21 +3,18 @@ package dev.staffetta.store.keys;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Keys from one (inclusive) to another (exclusive), in the order of their bytes as unsigned
- * numbers.
- */
+/** A range of keys, from inclusive to exclusive, ordered by their bytes as unsigned numbers. */
 public final class KeyRange {
-  private final byte[] from;
-  private final byte[] to;
+  private final byte[] fromInclusive;
+  private final byte[] toExclusive;
 
   /** Arrays are not copied and must not change. */
-  public KeyRange(byte[] from, byte[] to) {
-    this.from = from;
-    this.to = to;
+  public KeyRange(byte[] fromInclusive, byte[] toExclusive) {
+    this.fromInclusive = fromInclusive;
+    this.toExclusive = toExclusive;
   }
 
-  /** All keys that begin with {@code prefix}, which has a byte that is not 0xFF. */
+  /** All keys that begin with {@code prefix}, which must contain a byte other than 0xFF. */
   public static KeyRange beginningWith(byte[] prefix) {
     int last = prefix.length - 1;
     while (last >= 0 && prefix[last] == (byte) 0xFF) {
@@ -31,32 +28,38 @@ public final class KeyRange {
     return new KeyRange(prefix, end);
   }
 
-  /** The rest of this range behind {@code key}. */
+  /** The rest of this range after {@code key}. */
   public KeyRange after(byte[] key) {
-    return new KeyRange(Arrays.copyOf(key, key.length + 1), to);
+    return new KeyRange(Arrays.copyOf(key, key.length + 1), toExclusive);
   }
 
   /** The keys that are in both ranges; empty if there are none. */
   public Optional<KeyRange> intersect(KeyRange other) {
-    byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
-    byte[] end = Arrays.compareUnsigned(to, other.to) <= 0 ? to : other.to;
+    byte[] first =
+        Arrays.compareUnsigned(fromInclusive, other.fromInclusive) >= 0
+            ? fromInclusive
+            : other.fromInclusive;
+    byte[] end =
+        Arrays.compareUnsigned(toExclusive, other.toExclusive) <= 0
+            ? toExclusive
+            : other.toExclusive;
     return Arrays.compareUnsigned(first, end) < 0
         ? Optional.of(new KeyRange(first, end))
         : Optional.empty();
   }
 
-  /** The first key that belongs to it. */
+  /** The inclusive lower bound. */
   public byte[] from() {
-    return from;
+    return fromInclusive;
   }
 
-  /** The first key behind it. */
+  /** The exclusive upper bound. */
   public byte[] to() {
-    return to;
+    return toExclusive;
   }
 
-  /** Whether a key belongs to it. */
   public boolean contains(byte[] key) {
-    return Arrays.compareUnsigned(key, from) >= 0 && Arrays.compareUnsigned(key, to) < 0;
+    return Arrays.compareUnsigned(key, fromInclusive) >= 0
+        && Arrays.compareUnsigned(key, toExclusive) < 0;
   }
 }

@@ -6,13 +6,13 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * The keys that a partition has kept in its last split, or has got from it. Until they are cleaned
- * up, its replicas also hold stale copies of the other half's keys, which no reader may see.
+ * The keys that a partition kept in, or received from, its last split. Until they are cleaned up,
+ * its replicas also hold stale copies of the other half's keys, which no reader may see.
  *
- * @param layout right after that split
+ * @param layout the layout right after that split
  */
 public record KeyShare(int partition, PartitionLayout layout) {
-  /** That of a replica; empty if no split has concerned its partition. */
+  /** Reads a replica's share; empty if its partition has not been part of a split. */
   public static Optional<KeyShare> of(ReplicaReader replica) {
     return replica
         .get(StoreKeys.share())
@@ -31,7 +31,10 @@ public record KeyShare(int partition, PartitionLayout layout) {
         .array();
   }
 
-  /** A request from a node that knows of fewer partitions may have been routed wrongly. */
+  /**
+   * The partition count after the split. A request from a node that knows of fewer partitions may
+   * have been misrouted.
+   */
   public int epoch() {
     return layout.count();
   }
@@ -43,16 +46,16 @@ public record KeyShare(int partition, PartitionLayout layout) {
 
   /** A scan without the keys of other partitions. */
   public KeyValueScan filter(KeyValueScan scan) {
-    Iterator<KeyValueScan.Pair> own = Iterators.filter(scan, pair -> !isForeign(pair.key()));
+    Iterator<KeyValueScan.Pair> ownPairs = Iterators.filter(scan, pair -> !isForeign(pair.key()));
     return new KeyValueScan() {
       @Override
       public boolean hasNext() {
-        return own.hasNext();
+        return ownPairs.hasNext();
       }
 
       @Override
       public Pair next() {
-        return own.next();
+        return ownPairs.next();
       }
 
       @Override

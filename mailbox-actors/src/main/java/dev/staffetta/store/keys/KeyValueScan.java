@@ -3,9 +3,7 @@ package dev.staffetta.store.keys;
 import java.util.Iterator;
 import java.util.function.Supplier;
 
-/**
- * Iterates over key-value pairs in ascending key order. For one thread at a time; must be closed.
- */
+/** Iterates over key-value pairs in ascending key order. Not thread-safe; must be closed. */
 public interface KeyValueScan extends Iterator<KeyValueScan.Pair>, AutoCloseable {
   /** A key and its value. */
   final class Pair {
@@ -16,7 +14,7 @@ public interface KeyValueScan extends Iterator<KeyValueScan.Pair>, AutoCloseable
       this(key, () -> value);
     }
 
-    /** With a value that is read only when it is asked for. */
+    /** Creates a pair whose value is read lazily. */
     public Pair(byte[] key, Supplier<byte[]> value) {
       this.key = key;
       this.value = value;
@@ -26,7 +24,10 @@ public interface KeyValueScan extends Iterator<KeyValueScan.Pair>, AutoCloseable
       return key;
     }
 
-    /** That of a content's chunk is read from the disk, and only while the scan is open. */
+    /**
+     * Returns the value. A content chunk's value is read from disk, which works only while the scan
+     * is open.
+     */
     public byte[] value() {
       return value.get();
     }

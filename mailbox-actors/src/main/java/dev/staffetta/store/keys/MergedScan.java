@@ -16,47 +16,48 @@ public final class MergedScan {
 
   private final PartitionScanner scanner;
   private final int limit;
-  private final int perRequest;
+  private final int pairsPerRequest;
 
   /**
-   * Reads the first pairs of a range in one partition; fewer than {@code limit} only at its end.
+   * Reads the first pairs of a range in one partition; fewer than {@code limit} only at the end of
+   * the range.
    */
   public interface PartitionScanner {
     CompletionStage<List<KeyValueScan.Pair>> scan(int partition, KeyRange range, int limit);
   }
 
-  private MergedScan(PartitionScanner scanner, int limit, int perRequest) {
+  private MergedScan(PartitionScanner scanner, int limit, int pairsPerRequest) {
     this.scanner = scanner;
     this.limit = limit;
-    this.perRequest = perRequest;
+    this.pairsPerRequest = pairsPerRequest;
   }
 
   /**
-   * The first {@code limit} pairs of the range.
+   * Returns the first {@code limit} pairs of the range.
    *
-   * @param perRequest how many are fetched from one partition at a time
+   * @param pairsPerRequest how many pairs are fetched from one partition at a time
    */
   public static CompletionStage<List<KeyValueScan.Pair>> first(
       PartitionScanner scanner,
       List<Integer> partitions,
       KeyRange range,
       int limit,
-      int perRequest) {
-    Map<Integer, KeyRange> unread = new HashMap<>();
-    partitions.forEach(partition -> unread.put(partition, range));
-    return new MergedScan(scanner, limit, perRequest).fetch(List.of(), unread);
+      int pairsPerRequest) {
+    Map<Integer, KeyRange> unreadRanges = new HashMap<>();
+    partitions.forEach(partition -> unreadRanges.put(partition, range));
+    return new MergedScan(scanner, limit, pairsPerRequest).fetch(List.of(), unreadRanges);
   }
 
   private CompletionStage<List<KeyValueScan.Pair>> fetch(
-      List<KeyValueScan.Pair> found, Map<Integer, KeyRange> unread) {
-    if (unread.isEmpty()) {
+      List<KeyValueScan.Pair> found, Map<Integer, KeyRange> unreadRanges) {
+    if (unreadRanges.isEmpty()) {
       return CompletableFuture.completedStage(found);
     }
     Map<Integer, CompletableFuture<List<KeyValueScan.Pair>>> replies = new HashMap<>();
-    unread.forEach(
+    unreadRanges.forEach(
         (partition, range) ->
             replies.put(
-                partition, scanner.scan(partition, range, perRequest).toCompletableFuture()));
+                partition, scanner.scan(partition, range, pairsPerRequest).toCompletableFuture()));
     return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
         .thenCompose(
             done -> {
@@ -67,23 +68,25 @@ public final class MergedScan {
                       .sorted(BY_KEY)
                       .limit(limit)
                       .toList();
-              Map<Integer, KeyRange> rest = new HashMap<>();
+              Map<Integer, KeyRange> remainingRanges = new HashMap<>();
               replies.forEach(
                   (partition, reply) -> {
                     if (mayHaveMore(reply.join(), merged)) {
-                      rest.put(
+                      remainingRanges.put(
                           partition,
-                          unread.get(partition).after(reply.join().get(perRequest - 1).key()));
+                          unreadRanges
+                              .get(partition)
+                              .after(reply.join().get(pairsPerRequest - 1).key()));
                     }
                   });
-              return fetch(merged, rest);
+              return fetch(merged, remainingRanges);
             });
   }
 
   /** Whether the partition that gave this reply may have more keys that belong in the result. */
   private boolean mayHaveMore(List<KeyValueScan.Pair> reply, List<KeyValueScan.Pair> merged) {
-    return reply.size() == perRequest
+    return reply.size() == pairsPerRequest
         && (merged.size() < limit
-            || BY_KEY.compare(reply.get(perRequest - 1), merged.get(limit - 1)) < 0);
+            || BY_KEY.compare(reply.get(pairsPerRequest - 1), merged.get(limit - 1)) < 0);
   }
 }

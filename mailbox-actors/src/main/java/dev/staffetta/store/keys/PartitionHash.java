@@ -10,7 +10,8 @@ public final class PartitionHash {
   private PartitionHash() {}
 
   /**
-   * FNV-1a, 64 bits, over UTF-8, its bits mixed once more so that the lowest are as good as any.
+   * Hashes the name's UTF-8 bytes with 64-bit FNV-1a, and mixes the result so that the low bits are
+   * uniform too.
    */
   public static int of(String name, int partitions) {
     long hash = FNV_OFFSET;

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Which partition holds a name, by linear hashing (docs/decisions/0141). Partitions split in the
- * order of their numbers, and each new one gets the next number, so two counts describe any layout.
- * A split moves names from one partition to the new one, and no others.
+ * Maps names to partitions, by linear hashing (docs/decisions/0141). Partitions split in the order
+ * of their numbers, and each new one gets the next number, so two counts describe any layout. A
+ * split moves names only from the splitting partition to the new one.
  *
- * @param initial how many partitions the cluster was created with
- * @param count how many it has
+ * @param initial the number of partitions that the cluster was created with
+ * @param count the current number of partitions
  */
 public record PartitionLayout(int initial, int count) {
   public static final int MAX_PARTITIONS = 8192;
@@ -24,8 +24,8 @@ public record PartitionLayout(int initial, int count) {
     return count > initial;
   }
 
-  public PartitionLayout withCount(int other) {
-    return new PartitionLayout(initial, other);
+  public PartitionLayout withCount(int newCount) {
+    return new PartitionLayout(initial, newCount);
   }
 
   public int partitionOf(String name) {
@@ -47,12 +47,15 @@ public record PartitionLayout(int initial, int count) {
     return count - modulus();
   }
 
-  /** The partition from which one was split off; not for the initial ones. */
+  /** The partition from which {@code child} was split off; undefined for the initial partitions. */
   public int parentOf(int child) {
     return withCount(child).nextToSplit();
   }
 
-  /** The count right after the last split that made or divided a partition; 0 if there was none. */
+  /**
+   * The partition count right after the last split that created or divided a partition; 0 if there
+   * was none.
+   */
   public int epochOf(int partition) {
     int modulus = modulus();
     int newest = partition + modulus < count ? partition + modulus : partition;

@@ -7,12 +7,11 @@ import java.util.function.Function;
 
 /** Reads this node's replica of a partition. Every call may block on the disk. */
 public interface ReplicaReader {
-  /** The value of a key. */
   Optional<byte[]> get(byte[] key);
 
   /**
-   * The pairs of a range as they stand now, ascending; later writes do not show. Must be closed,
-   * and soon: it keeps what is deleted meanwhile on the disk.
+   * Scans a snapshot of a range in ascending order; later writes are not visible. Close the scan
+   * promptly: it keeps data that is deleted meanwhile on disk.
    */
   KeyValueScan scan(KeyRange range);
 

@@ -7,15 +7,15 @@ package dev.staffetta.store.keys;
 public final class StaleLayoutException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final int partitions;
+  private final int partitionCount;
 
-  public StaleLayoutException(int partitions) {
-    super("there are at least " + partitions + " partitions by now", null, false, false);
-    this.partitions = partitions;
+  public StaleLayoutException(int partitionCount) {
+    super("there are at least " + partitionCount + " partitions by now", null, false, false);
+    this.partitionCount = partitionCount;
   }
 
-  /** How many there were after that split. */
+  /** The number of partitions after the split that the sender missed. */
   public int partitions() {
-    return partitions;
+    return partitionCount;
   }
 }

@@ -39,17 +39,23 @@ public final class StoreKeys {
     return KeyFamily.VERIFICATION_REQUEST.key().build();
   }
 
-  /** Absent until a split concerns the partition. */
+  /**
+   * The key of the partition's {@link KeyShare}; absent until the partition has been part of a
+   * split.
+   */
   public static byte[] share() {
     return KeyFamily.SHARE.key().build();
   }
 
-  /** Present while the partition has keys that a split gave to another; empty at first. */
+  /**
+   * The key of the clean-up cursor: present while the partition has keys that a split moved to
+   * another, and initially empty.
+   */
   public static byte[] cleanupCursor() {
     return KeyFamily.CLEANUP_CURSOR.key().build();
   }
 
-  /** A part of a staged batch, from 0. */
+  /** The key of a part of a staged batch; parts count from 0. */
   public static byte[] staged(byte[] batchId, int part) {
     return KeyFamily.STAGED.key().bytes(batchId).int32(part).build();
   }
@@ -90,12 +96,15 @@ public final class StoreKeys {
     return key.int64(generation).int32(number).build();
   }
 
-  /** Holds the generation of the last snapshot, and how many segments it may have written. */
+  /**
+   * The key that holds the generation of the last snapshot, and how many segments it may have
+   * written.
+   */
   public static byte[] generation(String persistenceId) {
     return KeyFamily.SNAPSHOT_GENERATION.key().text(persistenceId).build();
   }
 
-  /** Written once all of the content's bytes are. */
+  /** The key of a content's metadata, which is written once all its bytes are. */
   public static byte[] content(ContentId content) {
     return KeyFamily.CONTENT.key().id(content).build();
   }
@@ -114,7 +123,7 @@ public final class StoreKeys {
     return idAt(key, key.length - CONTENT_ID_BYTES);
   }
 
-  /** A chunk of a content, from 0. */
+  /** The key of a content's chunk; chunks count from 0. */
   public static byte[] chunk(ContentId content, int number) {
     return KeyFamily.CHUNK.key().id(content).int32(number).build();
   }
@@ -127,7 +136,10 @@ public final class StoreKeys {
     return KeyFamily.CHUNK.key().id(content).range();
   }
 
-  /** An entity refers to a content, for its message of this number; empty value. */
+  /**
+   * The key that records an entity's reference to a content, for its message with this number. The
+   * value is empty.
+   */
   public static byte[] reference(ContentId content, String persistenceId, long number) {
     return KeyFamily.REFERENCE.key().id(content).text(persistenceId).int64(number).build();
   }
@@ -137,7 +149,10 @@ public final class StoreKeys {
     return references(content, "");
   }
 
-  /** The prefix of the references to a content by entities whose persistence ids begin so. */
+  /**
+   * The prefix of the references to a content by entities whose persistence ids begin with the
+   * given prefix.
+   */
   public static byte[] references(ContentId content, String persistenceIdPrefix) {
     return KeyFamily.REFERENCE.key().id(content).utf8(persistenceIdPrefix).build();
   }
@@ -147,7 +162,7 @@ public final class StoreKeys {
     return new KeyRange(references(first), KeyFamily.REFERENCE.range().to());
   }
 
-  /** An account may read a content without a reference to it; empty value. */
+  /** The key that lets an account read a content without a reference to it. The value is empty. */
   public static byte[] holder(ContentId content, String account) {
     return KeyFamily.HOLDER.key().id(content).text(account).build();
   }
@@ -160,7 +175,9 @@ public final class StoreKeys {
     return DueIndex.CONTENT_SWEEP.key(due).id(content).build();
   }
 
-  /** Holds the content's latest sweep time; sweep keys of earlier times are obsolete. */
+  /**
+   * The key that holds the content's latest sweep time; sweep keys of earlier times are obsolete.
+   */
   public static byte[] newestSweep(ContentId content) {
     return KeyFamily.NEWEST_SWEEP.key().id(content).build();
   }
@@ -169,7 +186,7 @@ public final class StoreKeys {
     return KeyFamily.WEAK_PASSWORD.key().text(persistenceId).build();
   }
 
-  /** A counter, changed by {@link WriteBatch.Builder#add}. */
+  /** The key of an account's used bytes: a counter, changed by {@link WriteBatch.Builder#add}. */
   public static byte[] used(String account) {
     return KeyFamily.USED_BYTES.key().text(account).build();
   }
@@ -195,7 +212,7 @@ public final class StoreKeys {
     return new long[] {numbers.getLong(), Integer.toUnsignedLong(numbers.getInt())};
   }
 
-  /** Positions count from 0. */
+  /** The key of the records of one write of an import; positions count from 0. */
   public static byte[] importRecords(String persistenceId, int position) {
     return KeyFamily.IMPORT_RECORDS.key().text(persistenceId).int64(position).build();
   }
@@ -216,7 +233,10 @@ public final class StoreKeys {
     return KeyFamily.ACCOUNT_DATA.key().text(account).range();
   }
 
-  /** The value is random, so that a later request for the same time can be told from this one. */
+  /**
+   * The key that marks a note as due. Its value is random, so that two requests for the same time
+   * can be told apart.
+   */
   public static byte[] dueNote(Instant due, String account, String name) {
     return DueIndex.ACCOUNT_DATA.key(due).text(account).text(name).build();
   }
@@ -229,7 +249,7 @@ public final class StoreKeys {
     return KeyFamily.ACCOUNT_DATA_BY_TYPE.key().text(name).range();
   }
 
-  /** The account in such a key. */
+  /** Extracts the account from a key of the index of accounts by note. */
   public static String accountWithNote(byte[] key) {
     return ownerOf(key);
   }

@@ -37,27 +37,32 @@ public final class WriteBatch {
     return new Builder(true);
   }
 
-  /** The same for keys that another release wrote, which may be of no {@link KeyFamily} here. */
+  /**
+   * Starts an empty batch that accepts any key, for keys written by another release, whose {@link
+   * KeyFamily} may be unknown here.
+   */
   public static Builder uncheckedBuilder() {
     return new Builder(false);
   }
 
-  /** Its size in the log, in bytes. */
+  /** The batch's size in the Raft log. */
   public int sizeInBytes() {
     return batch.getSerializedSize();
   }
 
-  /** Whether it is accepted when the disk is nearly full. */
+  /** Whether the batch is accepted when the disk is nearly full. */
   public boolean freesSpace() {
     return freesSpace;
   }
 
-  /** The keys that it changes. */
   public List<byte[]> changedKeys() {
     return batch.getChangesList().stream().map(change -> change.getKey().toByteArray()).toList();
   }
 
-  /** The same batch, which a partition refuses if its last split made more partitions than this. */
+  /**
+   * Returns this batch tagged with the partition count it was routed by. A partition rejects it if
+   * its last split produced a higher count.
+   */
   public WriteBatch routedAmong(int partitions) {
     return new WriteBatch(batch.toBuilder().setPartitions(partitions).build(), freesSpace);
   }
@@ -66,12 +71,15 @@ public final class WriteBatch {
     return batch;
   }
 
-  /** Arrays given to it are not copied and must not change afterwards. Not thread-safe. */
+  /**
+   * Builds a batch. Arrays passed to it are not copied and must not change afterwards. Not
+   * thread-safe.
+   */
   public static final class Builder {
     private final Batch.Builder batch = Batch.newBuilder();
 
     /** One sum per key: the state machine does not see earlier changes of the same batch. */
-    private final Map<ByteString, Long> sums = new LinkedHashMap<>();
+    private final Map<ByteString, Long> counterIncrements = new LinkedHashMap<>();
 
     private final boolean checksKeys;
     private boolean freesSpace;
@@ -82,23 +90,26 @@ public final class WriteBatch {
 
     /** Sets a key's value. */
     public Builder put(byte[] key, byte[] value) {
-      batch.addChanges(Change.newBuilder().setKey(declared(key)).setValue(wrap(value)));
+      batch.addChanges(Change.newBuilder().setKey(checkedKey(key)).setValue(wrap(value)));
       return this;
     }
 
-    /** Sets a chunk's value. Only while {@code Store.acceptsCompressedChunks}. */
+    /**
+     * Sets a chunk's compressed value. Allowed only while {@code Store.acceptsCompressedChunks} is
+     * true.
+     */
     public Builder putCompressed(byte[] key, CompressedValue value) {
       if (!StoreKeys.isChunk(key)) {
         throw new IllegalArgumentException("only the chunks of contents can be compressed");
       }
-      batch.addChanges(Change.newBuilder().setKey(declared(key)).setCompressed(value));
+      batch.addChanges(Change.newBuilder().setKey(checkedKey(key)).setCompressed(value));
       batch.setHasCompressed(true);
       return this;
     }
 
     /** Deletes a key; nothing happens if it has no value. */
     public Builder delete(byte[] key) {
-      batch.addChanges(Change.newBuilder().setKey(declared(key)));
+      batch.addChanges(Change.newBuilder().setKey(checkedKey(key)));
       return this;
     }
 
@@ -107,7 +118,7 @@ public final class WriteBatch {
      * The batch must not change that key in another way.
      */
     public Builder add(byte[] key, long number) {
-      sums.merge(declared(key), number, Long::sum);
+      counterIncrements.merge(checkedKey(key), number, Long::sum);
       return this;
     }
 
@@ -145,15 +156,15 @@ public final class WriteBatch {
       return this;
     }
 
-    /** How many changes it has so far. */
+    /** The number of changes added so far. */
     public int changes() {
-      return batch.getChangesCount() + sums.size();
+      return batch.getChangesCount() + counterIncrements.size();
     }
 
     public WriteBatch build() {
-      sums.forEach(
+      counterIncrements.forEach(
           (key, number) -> batch.addChanges(Change.newBuilder().setKey(key).setAdded(number)));
-      sums.clear();
+      counterIncrements.clear();
       return new WriteBatch(batch.build(), freesSpace);
     }
 
@@ -163,7 +174,7 @@ public final class WriteBatch {
       return this;
     }
 
-    private ByteString declared(byte[] key) {
+    private ByteString checkedKey(byte[] key) {
       if (checksKeys && KeyFamily.of(key).isEmpty()) {
         throw new IllegalArgumentException(
             "cannot write a key whose prefix is not declared in KeyFamily: "

@@ -30,59 +30,59 @@ public final class LastContactTracker {
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
   private final Path file;
-  private final Map<String, Instant> times = new ConcurrentSkipListMap<>();
+  private final Map<String, Instant> lastContactByNode = new ConcurrentSkipListMap<>();
 
-  /** Of who looks. */
-  private Instant written = Instant.EPOCH;
+  /** When the file was last written. Guarded by this. */
+  private Instant lastSavedAt = Instant.EPOCH;
 
   private LastContactTracker(Path file) {
     this.file = file;
   }
 
-  /** Goes on from what a directory says, if it says something. */
+  /** Creates a tracker with the times saved in a directory, if there are any. */
   public static LastContactTracker in(Path directory) {
-    LastContactTracker heard = new LastContactTracker(directory.resolve("last-heard"));
-    Properties lines = new Properties();
-    try (Reader reader = Files.newBufferedReader(heard.file)) {
-      lines.load(reader);
-      for (String node : lines.stringPropertyNames()) {
-        heard.times.put(node, Instant.parse(lines.getProperty(node)));
+    LastContactTracker tracker = new LastContactTracker(directory.resolve("last-heard"));
+    Properties properties = new Properties();
+    try (Reader reader = Files.newBufferedReader(tracker.file)) {
+      properties.load(reader);
+      for (String node : properties.stringPropertyNames()) {
+        tracker.lastContactByNode.put(node, Instant.parse(properties.getProperty(node)));
       }
     } catch (NoSuchFileException e) {
-      log.debug("{} is not there yet", heard.file);
+      log.debug("{} is not there yet", tracker.file);
     } catch (IOException | DateTimeParseException | IllegalArgumentException e) {
-      log.warn("{} cannot be read: {}", heard.file, e.toString());
+      log.warn("{} cannot be read: {}", tracker.file, e.toString());
     }
-    return heard;
+    return tracker;
   }
 
-  /** When; nodes that were never heard of are not there. */
+  /** The time of the last contact, by node name; nodes that were never heard from are absent. */
   public Map<String, Instant> times() {
-    return new TreeMap<>(times);
+    return new TreeMap<>(lastContactByNode);
   }
 
-  /** Looks who was heard of just now; to be called again and again. */
-  public synchronized void update(RaftRequestRouter routes, Instant now) {
-    boolean isNews = false;
-    for (RaftPeer peer : routes.nodes()) {
+  /** Records the nodes that were heard from recently. Call it periodically. */
+  public synchronized void update(RaftRequestRouter router, Instant now) {
+    boolean hasContact = false;
+    for (RaftPeer peer : router.nodes()) {
       String node = peer.getId().toString();
-      if (routes.hasHeardFrom(node, RECENT_CONTACT_WINDOW)) {
-        times.put(node, now.truncatedTo(ChronoUnit.SECONDS));
-        isNews = true;
+      if (router.hasHeardFrom(node, RECENT_CONTACT_WINDOW)) {
+        lastContactByNode.put(node, now.truncatedTo(ChronoUnit.SECONDS));
+        hasContact = true;
       }
     }
-    if (isNews && Duration.between(written, now).abs().compareTo(SAVE_INTERVAL) > 0) {
-      written = now;
+    if (hasContact && Duration.between(lastSavedAt, now).abs().compareTo(SAVE_INTERVAL) > 0) {
+      lastSavedAt = now;
       write();
     }
   }
 
   private void write() {
-    Properties lines = new Properties();
-    times.forEach((node, time) -> lines.setProperty(node, time.toString()));
+    Properties properties = new Properties();
+    lastContactByNode.forEach((node, time) -> properties.setProperty(node, time.toString()));
     StringWriter text = new StringWriter();
     try {
-      lines.store(text, "When this node last heard of the others.");
+      properties.store(text, "When this node last heard of the others.");
       DurableFile.write(file, text.toString());
     } catch (IOException e) {
       log.warn("{} cannot be written: {}", file, e.toString());

@@ -22,27 +22,30 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
  * Thread-safe.
  */
 final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
-  /** How long one node may take to answer; then it may hang, and another may lead. */
+  /**
+   * How long one node may take to answer. After that it may be hung, and another node may have
+   * become leader.
+   */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   private final PartitionGroup group;
-  private final RaftRequestRouter routes;
+  private final RaftRequestRouter router;
 
-  /** Who led when last heard of. */
-  private final AtomicReference<Optional<RaftPeer>> leader =
+  /** The last known leader. */
+  private final AtomicReference<Optional<RaftPeer>> lastKnownLeader =
       new AtomicReference<>(Optional.empty());
 
-  /** The group's peers, as one of them said last. */
-  private volatile List<RaftPeer> peers = List.of();
+  /** The group's peers, as last reported by one of them. */
+  private volatile List<RaftPeer> reportedPeers = List.of();
 
-  /** Of those that were asked without knowing. */
-  private final AtomicInteger asked = new AtomicInteger();
+  /** Counts the attempts made without a known leader, to pick candidates round-robin. */
+  private final AtomicInteger nextCandidateIndex = new AtomicInteger();
 
-  LeaderSubmitStrategy(PartitionGroup group, RaftRequestRouter routes) {
+  LeaderSubmitStrategy(PartitionGroup group, RaftRequestRouter router) {
     this.group = group;
-    this.routes = routes;
+    this.router = router;
   }
 
   @Override
@@ -53,73 +56,73 @@ final class LeaderSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy 
   @Override
   public CompletionStage<RaftRequestSubmitter.Outcome> attempt(
       RaftClientRequest.Builder request, boolean isRead) {
-    Optional<RaftPeer> chosen = choose();
+    Optional<RaftPeer> chosen = choosePeer();
     if (chosen.isEmpty()) {
       return CompletableFuture.completedStage(RaftRequestSubmitter.Outcome.leaderUnknown());
     }
     RaftPeer peer = chosen.get();
-    return send(peer, request).handle((reply, failure) -> judge(peer, reply, failure));
+    return send(peer, request).handle((reply, failure) -> toOutcome(peer, reply, failure));
   }
 
-  /** The leader that is known, or else one after the other. */
-  private Optional<RaftPeer> choose() {
-    Optional<RaftPeer> known = leader.get().or(group::leader);
+  /** Picks the known leader, or else the next candidate in round-robin order. */
+  private Optional<RaftPeer> choosePeer() {
+    Optional<RaftPeer> known = lastKnownLeader.get().or(group::leader);
     if (known.isPresent()) {
       return known;
     }
     List<RaftPeer> all = candidates();
     return all.isEmpty()
         ? Optional.empty()
-        : Optional.of(all.get(Math.floorMod(asked.getAndIncrement(), all.size())));
+        : Optional.of(all.get(Math.floorMod(nextCandidateIndex.getAndIncrement(), all.size())));
   }
 
-  /** All that may know more: the group's peers, or else every node there is. */
+  /** The nodes that may know the leader: the group's peers, or else all nodes. */
   private List<RaftPeer> candidates() {
-    List<RaftPeer> here = group.peers();
-    if (!here.isEmpty()) {
-      return here;
+    List<RaftPeer> localPeers = group.peers();
+    if (!localPeers.isEmpty()) {
+      return localPeers;
     }
-    return peers.isEmpty() ? routes.nodes() : peers;
+    return reportedPeers.isEmpty() ? router.nodes() : reportedPeers;
   }
 
   private CompletableFuture<RaftClientReply> send(
       RaftPeer peer, RaftClientRequest.Builder request) {
     try {
-      return routes.send(peer, request.setServerId(peer.getId()).build(), ATTEMPT_TIMEOUT);
+      return router.send(peer, request.setServerId(peer.getId()).build(), ATTEMPT_TIMEOUT);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private RaftRequestSubmitter.Outcome judge(
+  private RaftRequestSubmitter.Outcome toOutcome(
       RaftPeer peer, RaftClientReply reply, Throwable failure) {
     RaftException exception = failure != null ? null : reply.getException();
     if (failure == null && exception == null) {
-      leader.set(Optional.of(peer));
+      lastKnownLeader.set(Optional.of(peer));
       return RaftRequestSubmitter.Outcome.of(reply, null, false);
     }
     if (exception instanceof StateMachineException) {
       return RaftRequestSubmitter.Outcome.of(reply, null, false);
     }
-    if (exception instanceof NotLeaderException elsewhere) {
-      learn(peer.getId(), elsewhere);
+    if (exception instanceof NotLeaderException notLeader) {
+      recordLeaderHint(peer.getId(), notLeader);
     } else {
-      // It is on its way to lead, or away, or of another opinion about who has replicas.
-      leader.updateAndGet(known -> known.filter(other -> !other.equals(peer)));
+      // The peer is not ready to lead yet, is unreachable, or disagrees about the group's members.
+      lastKnownLeader.updateAndGet(known -> known.filter(other -> !other.equals(peer)));
       if (failure != null) {
-        peers = List.of();
+        reportedPeers = List.of();
       }
     }
     return RaftRequestSubmitter.Outcome.leaderUnknown();
   }
 
-  private void learn(RaftPeerId from, NotLeaderException elsewhere) {
-    Collection<RaftPeer> named = elsewhere.getPeers();
-    if (named != null && !named.isEmpty()) {
-      peers = List.copyOf(named);
+  private void recordLeaderHint(RaftPeerId from, NotLeaderException notLeader) {
+    Collection<RaftPeer> namedPeers = notLeader.getPeers();
+    if (namedPeers != null && !namedPeers.isEmpty()) {
+      reportedPeers = List.copyOf(namedPeers);
     }
-    leader.set(
-        Optional.ofNullable(elsewhere.getSuggestedLeader())
+    lastKnownLeader.set(
+        Optional.ofNullable(notLeader.getSuggestedLeader())
             .filter(suggested -> !suggested.getId().equals(from))
             .filter(suggested -> suggested.getAddress() != null));
   }

@@ -26,8 +26,11 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
   private static final Duration READ_RETRY_DELAY = Duration.ofMillis(100);
 
-  /** A leader that hangs does not answer; by then there may be another to ask. */
-  private static final long READ_TRY_MILLIS = 1_000;
+  /**
+   * The timeout of one read attempt. A hung leader does not answer, and by then there may be a new
+   * one.
+   */
+  private static final long READ_ATTEMPT_TIMEOUT_MILLIS = 1_000;
 
   private final RaftServer server;
 
@@ -44,14 +47,16 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
   public CompletionStage<RaftRequestSubmitter.Outcome> attempt(
       RaftClientRequest.Builder request, boolean isRead) {
     CompletableFuture<RaftClientReply> reply = send(request.setServerId(server.getId()).build());
-    return (isRead ? reply.copy().orTimeout(READ_TRY_MILLIS, TimeUnit.MILLISECONDS) : reply)
+    return (isRead
+            ? reply.copy().orTimeout(READ_ATTEMPT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            : reply)
         .handle(
             (answer, failure) ->
                 RaftRequestSubmitter.Outcome.of(
                     answer,
                     failure,
                     failure == null
-                        ? isWorthAnother(answer.getException(), isRead)
+                        ? isRetryable(answer.getException(), isRead)
                         : isRead && !isClosed(failure)));
   }
 
@@ -63,13 +68,13 @@ final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
     }
   }
 
-  /** The group or the server is closed: nothing will come of it. */
+  /** Whether the group or the server is closed, so that a retry is pointless. */
   private static boolean isClosed(Throwable failure) {
     Throwable inner = Stages.cause(failure);
     return inner instanceof GroupMismatchException || inner instanceof AlreadyClosedException;
   }
 
-  private static boolean isWorthAnother(RaftException exception, boolean isRead) {
+  private static boolean isRetryable(RaftException exception, boolean isRead) {
     if (isRead) {
       // A follower asks its leader, and there may be none for a while.
       return exception != null && !isClosed(exception);

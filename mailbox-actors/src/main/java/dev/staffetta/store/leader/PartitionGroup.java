@@ -10,12 +10,12 @@ import org.apache.ratis.protocol.RaftPeer;
  * {@code toString} is the partition's display name.
  */
 public interface PartitionGroup {
-  /** The same on every node. */
+  /** The Raft group's id, which is the same on every node. */
   RaftGroupId id();
 
-  /** Who leads it. */
+  /** The group's leader, if known. */
   Optional<RaftPeer> leader();
 
-  /** Who has replicas. */
+  /** The nodes that have replicas. */
   List<RaftPeer> peers();
 }

@@ -22,20 +22,22 @@ public final class RaftRequestRouter implements AutoCloseable {
 
   private final RaftServer server;
   private final PeerLinkPool links;
-  private final Supplier<List<RaftPeer>> neighbours;
-  private volatile List<RaftPeer> nodes = List.of();
+  private final Supplier<List<RaftPeer>> replicaPeers;
+  private volatile List<RaftPeer> clusterNodes = List.of();
 
   /**
-   * @param neighbours those that this node has replicas with
+   * Creates a router.
+   *
+   * @param replicaPeers supplies the nodes that share a partition with this node
    */
   public RaftRequestRouter(
-      RaftServer server, PeerLinkPool links, Supplier<List<RaftPeer>> neighbours) {
+      RaftServer server, PeerLinkPool links, Supplier<List<RaftPeer>> replicaPeers) {
     this.server = server;
     this.links = links;
-    this.neighbours = neighbours;
+    this.replicaPeers = replicaPeers;
   }
 
-  /** Whether a node's Raft server has said anything to this one's within this time. */
+  /** Whether this node's Raft server has received anything from a node within the given time. */
   public boolean hasHeardFrom(String node, Duration within) {
     return links.hasHeardFrom(node, within);
   }
@@ -46,47 +48,54 @@ public final class RaftRequestRouter implements AutoCloseable {
    */
   public boolean isUnreachable(String node) {
     return !hasHeardFrom(node, UNREACHABLE_AFTER)
-        && nodes.stream()
+        && clusterNodes.stream()
             .filter(peer -> peer.getId().toString().equals(node))
             .findFirst()
             .filter(peer -> links.isUnreachable(peer.getAddress(), UNREACHABLE_AFTER))
             .isPresent();
   }
 
-  /** The nodes to ask for a partition of which nothing is known here. */
+  /** The nodes to ask about a partition that is unknown on this node. */
   public List<RaftPeer> nodes() {
-    return Stream.concat(nodes.stream(), neighbours.get().stream()).distinct().toList();
-  }
-
-  /** Also tells the Raft server, for which it counts more than what a group remembers. */
-  public void updateNodeAddresses(List<StorePeer> all) {
-    nodes = all.stream().filter(peer -> peer.port() > 0).map(StorePeer::toRaft).toList();
-    ((LinkRaftServerRpc) server.getServerRpc()).updateNodeAddresses(nodes);
+    return Stream.concat(clusterNodes.stream(), replicaPeers.get().stream()).distinct().toList();
   }
 
   /**
-   * To this node's own server there is no socket between, but it too may never answer: Ratis holds
-   * a read that comes while a leader takes over until something new is applied, or for 10 s.
+   * Updates the node addresses, here and in the Raft server, where they override the addresses in a
+   * group's configuration.
    */
-  CompletableFuture<RaftClientReply> send(RaftPeer peer, RaftClientRequest request, Duration most)
-      throws IOException {
+  public void updateNodeAddresses(List<StorePeer> all) {
+    clusterNodes = all.stream().filter(peer -> peer.port() > 0).map(StorePeer::toRaft).toList();
+    ((LinkRaftServerRpc) server.getServerRpc()).updateNodeAddresses(clusterNodes);
+  }
+
+  /**
+   * Sends a request to a peer. A request to this node's own server uses no socket, but needs the
+   * timeout too: Ratis holds a read that arrives during a leader change until a new entry is
+   * applied, or for 10 s.
+   */
+  CompletableFuture<RaftClientReply> send(
+      RaftPeer peer, RaftClientRequest request, Duration timeout) throws IOException {
     return peer.getId().equals(server.getId())
         ? LeaderRequestDispatcher.submit(server, request)
             .copy()
-            .orTimeout(most.toMillis(), TimeUnit.MILLISECONDS)
-        : links.send(peer.getAddress(), request, most);
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        : links.send(peer.getAddress(), request, timeout);
   }
 
-  /** The others are to find that this node ends, not that a network breaks connections. */
+  /**
+   * Stops listening before closing the links, so that other nodes see a shutdown rather than a
+   * network failure.
+   */
   @Override
   public void close() {
-    if (server.getServerRpc() instanceof LinkRaftServerRpc others) {
-      others.stopListening();
+    if (server.getServerRpc() instanceof LinkRaftServerRpc serverRpc) {
+      serverRpc.stopListening();
     }
     links.close();
   }
 
-  /** Waits until the ports of a closed one are free. */
+  /** Waits until the ports of the closed router are free. */
   public void awaitClosed() {
     links.awaitClosed();
   }

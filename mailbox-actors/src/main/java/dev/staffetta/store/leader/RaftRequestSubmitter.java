@@ -35,37 +35,37 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 public final class RaftRequestSubmitter {
   private final PartitionGroup group;
-  private final SubmitStrategy way;
+  private final SubmitStrategy strategy;
   private final Duration timeout;
   private final ScheduledExecutorService timer;
-  private final ClientId client = ClientId.randomId();
-  private final AtomicLong lastCall = new AtomicLong();
+  private final ClientId clientId = ClientId.randomId();
+  private final AtomicLong lastCallId = new AtomicLong();
 
-  /** Writes that were answered, and the leader's cache does not know it yet. */
-  private final Queue<Long> answered = new ConcurrentLinkedQueue<>();
+  /** Call ids of answered writes that have not yet been reported to the leader's retry cache. */
+  private final Queue<Long> answeredCallIds = new ConcurrentLinkedQueue<>();
 
-  /** To whom a request goes, and whether it is to be sent again. */
+  /** Decides where a request is sent, and whether it is retried. */
   interface SubmitStrategy {
     /**
      * Sends a request once.
      *
-     * @param request lacks the server that it is for
-     * @return does not fail
+     * @param request has no server id yet
+     * @return a stage that never fails
      */
     CompletionStage<Outcome> attempt(RaftClientRequest.Builder request, boolean isRead);
 
-    /** Between two tries. */
+    /** The delay between two attempts. */
     Duration retryDelay(boolean isRead);
   }
 
   /**
-   * What came of a try.
+   * The outcome of one attempt.
    *
-   * @param reply fails where there is none
-   * @param isWorthAnother whether the next may end otherwise
+   * @param reply fails if there was no reply
+   * @param isWorthAnother whether a retry may have a different outcome
    */
   record Outcome(CompletableFuture<RaftClientReply> reply, boolean isWorthAnother) {
-    /** A reply, or what there was instead. */
+    /** Creates an outcome from a reply or, if {@code failure} is not null, from that failure. */
     static Outcome of(RaftClientReply reply, Throwable failure, boolean isWorthAnother) {
       return new Outcome(
           failure == null
@@ -74,16 +74,16 @@ public final class RaftRequestSubmitter {
           isWorthAnother);
     }
 
-    /** Nobody is known who could be asked, or none of them knows. */
+    /** The outcome when there is no node to ask, or the node that was asked is not the leader. */
     static Outcome leaderUnknown() {
       return new Outcome(CompletableFuture.failedFuture(new TimeoutException()), true);
     }
   }
 
   /**
-   * To this node's own Raft server, which need not lead.
+   * Creates a submitter for this node's own Raft server, which need not be the leader.
    *
-   * @param timeout for a request with all its tries
+   * @param timeout for a request including all its retries
    */
   public static RaftRequestSubmitter toOwnServer(
       PartitionGroup group, RaftServer server, Duration timeout, ScheduledExecutorService timer) {
@@ -91,47 +91,52 @@ public final class RaftRequestSubmitter {
   }
 
   /**
-   * To the node that leads, whichever it is.
+   * Creates a submitter that sends to whichever node is the leader.
    *
-   * @param timeout for a request with all its tries
+   * @param timeout for a request including all its retries
    */
   public static RaftRequestSubmitter toLeader(
       PartitionGroup group,
-      RaftRequestRouter routes,
+      RaftRequestRouter router,
       Duration timeout,
       ScheduledExecutorService timer) {
-    return new RaftRequestSubmitter(group, new LeaderSubmitStrategy(group, routes), timeout, timer);
+    return new RaftRequestSubmitter(group, new LeaderSubmitStrategy(group, router), timeout, timer);
   }
 
   private RaftRequestSubmitter(
-      PartitionGroup group, SubmitStrategy way, Duration timeout, ScheduledExecutorService timer) {
+      PartitionGroup group,
+      SubmitStrategy strategy,
+      Duration timeout,
+      ScheduledExecutorService timer) {
     this.group = group;
-    this.way = way;
+    this.strategy = strategy;
     this.timeout = timeout;
     this.timer = timer;
   }
 
-  /** Puts an entry into the log; completes with what came of it when it is applied there. */
+  /**
+   * Appends an entry to the log, and completes with the state machine's result once it is applied.
+   */
   public CompletionStage<ByteBuffer> write(byte[] entry) {
     return submit(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)), false)
         .thenApply(
             reply -> {
-              answered.add(reply.getCallId());
+              answeredCallIds.add(reply.getCallId());
               return reply.getMessage().getContent().asReadOnlyByteBuffer();
             });
   }
 
-  /** Asks the state machine, which has by then applied all that was acknowledged before. */
-  public CompletionStage<Message> ask(Message question) {
-    return submit(question, true).thenApply(RaftClientReply::getMessage);
+  /** Queries the state machine, after it has applied every write acknowledged before the call. */
+  public CompletionStage<Message> ask(Message query) {
+    return submit(query, true).thenApply(RaftClientReply::getMessage);
   }
 
   private CompletionStage<RaftClientReply> submit(Message message, boolean isRead) {
     RaftClientRequest.Builder request =
         RaftClientRequest.newBuilder()
-            .setClientId(client)
+            .setClientId(clientId)
             .setGroupId(group.id())
-            .setCallId(lastCall.incrementAndGet())
+            .setCallId(lastCallId.incrementAndGet())
             .setRepliedCallIds(isRead ? List.of() : takeAnswered())
             .setMessage(message)
             .setType(
@@ -144,18 +149,18 @@ public final class RaftRequestSubmitter {
     return attempts
         .result
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(this::answer);
+        .handle(this::checkReply);
   }
 
   private List<Long> takeAnswered() {
     List<Long> taken = new ArrayList<>();
-    for (Long call = answered.poll(); call != null; call = answered.poll()) {
+    for (Long call = answeredCallIds.poll(); call != null; call = answeredCallIds.poll()) {
       taken.add(call);
     }
     return taken;
   }
 
-  private RaftClientReply answer(RaftClientReply reply, Throwable failure) {
+  private RaftClientReply checkReply(RaftClientReply reply, Throwable failure) {
     if (failure instanceof TimeoutException) {
       throw unavailable("no answer within " + timeout.toSeconds() + " s");
     }
@@ -165,56 +170,56 @@ public final class RaftRequestSubmitter {
     if (failure != null) {
       throw unavailable(String.valueOf(failure.getMessage()));
     }
-    RaftException refused = reply.getException();
-    if (refused instanceof NotLeaderException) {
+    RaftException raftException = reply.getException();
+    if (raftException instanceof NotLeaderException) {
       throw unavailable("another node leads it");
     }
-    if (refused instanceof StateMachineException && refused.getCause() != null) {
-      throw unavailable(String.valueOf(refused.getCause().getMessage()));
+    if (raftException instanceof StateMachineException && raftException.getCause() != null) {
+      throw unavailable(String.valueOf(raftException.getCause().getMessage()));
     }
-    if (refused != null) {
-      throw unavailable(String.valueOf(refused.getMessage()));
+    if (raftException != null) {
+      throw unavailable(String.valueOf(raftException.getMessage()));
     }
     return reply;
   }
 
-  private Refusal unavailable(String because) {
-    return new Refusal(Refusal.Code.UNAVAILABLE, group + " is not available: " + because);
+  private Refusal unavailable(String reason) {
+    return new Refusal(Refusal.Code.UNAVAILABLE, group + " is not available: " + reason);
   }
 
-  /** One request and its tries, one at a time. */
+  /** One request and its attempts, which run one at a time. */
   private final class RetryingRequest {
     private final RaftClientRequest.Builder request;
     private final boolean isRead;
-    private final long deadline;
+    private final long deadlineNanos;
     private final CompletableFuture<RaftClientReply> result = new CompletableFuture<>();
 
-    RetryingRequest(RaftClientRequest.Builder request, boolean isRead, long deadline) {
+    RetryingRequest(RaftClientRequest.Builder request, boolean isRead, long deadlineNanos) {
       this.request = request;
       this.isRead = isRead;
-      this.deadline = deadline;
+      this.deadlineNanos = deadlineNanos;
     }
 
     void next() {
       if (!result.isDone()) {
-        var unused = way.attempt(request, isRead).thenAccept(this::judge);
+        var unused = strategy.attempt(request, isRead).thenAccept(this::retryOrComplete);
       }
     }
 
-    private void judge(Outcome outcome) {
-      long pause = way.retryDelay(isRead).toNanos();
-      if (!outcome.isWorthAnother() || deadline - System.nanoTime() <= pause) {
-        var unused = outcome.reply().whenComplete(this::end);
+    private void retryOrComplete(Outcome outcome) {
+      long delayNanos = strategy.retryDelay(isRead).toNanos();
+      if (!outcome.isWorthAnother() || deadlineNanos - System.nanoTime() <= delayNanos) {
+        var unused = outcome.reply().whenComplete(this::completeResult);
         return;
       }
       try {
-        var unused = timer.schedule(this::next, pause, TimeUnit.NANOSECONDS);
+        var unused = timer.schedule(this::next, delayNanos, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         result.completeExceptionally(unavailable("the node is stopping"));
       }
     }
 
-    private void end(RaftClientReply reply, Throwable failure) {
+    private void completeResult(RaftClientReply reply, Throwable failure) {
       if (failure == null) {
         result.complete(reply);
       } else {

@@ -7,50 +7,51 @@ import java.util.Optional;
  * crashes the process if it is used after being closed.
  */
 final class CloseGuard {
-  private int inside;
+  private int userCount;
   private boolean closed;
 
-  /** What the last one does who leaves. Guarded by this, as the others. */
-  private Optional<Runnable> behindLast = Optional.empty();
+  /** The action to run when the last user leaves. Guarded by this, like the other fields. */
+  private Optional<Runnable> pendingCloseAction = Optional.empty();
 
-  /** Lets the caller in; every entry needs one {@link #leave}. */
+  /** Registers a user; every call needs one {@link #leave}. */
   synchronized void enter() {
     if (closed) {
       throw new ClosedReplicaException("the partition is closed");
     }
-    inside++;
+    userCount++;
   }
 
   void leave() {
-    Optional<Runnable> last;
+    Optional<Runnable> dueAction;
     synchronized (this) {
-      inside--;
-      last = takeBehindLast();
+      userCount--;
+      dueAction = takeCloseActionIfUnused();
     }
-    last.ifPresent(Runnable::run);
+    dueAction.ifPresent(Runnable::run);
   }
 
   /**
-   * Lets nobody in any more.
+   * Rejects new users from now on.
    *
-   * @param then runs when nobody is inside: at once, or on the thread of who leaves last
+   * @param closeAction runs when no user is left: immediately, or on the thread of the last one to
+   *     leave
    */
-  void close(Runnable then) {
-    Optional<Runnable> last;
+  void close(Runnable closeAction) {
+    Optional<Runnable> dueAction;
     synchronized (this) {
       closed = true;
-      behindLast = Optional.of(then);
-      last = takeBehindLast();
+      pendingCloseAction = Optional.of(closeAction);
+      dueAction = takeCloseActionIfUnused();
     }
-    last.ifPresent(Runnable::run);
+    dueAction.ifPresent(Runnable::run);
   }
 
-  private Optional<Runnable> takeBehindLast() {
-    if (inside > 0) {
+  private Optional<Runnable> takeCloseActionIfUnused() {
+    if (userCount > 0) {
       return Optional.empty();
     }
-    Optional<Runnable> last = behindLast;
-    behindLast = Optional.empty();
-    return last;
+    Optional<Runnable> dueAction = pendingCloseAction;
+    pendingCloseAction = Optional.empty();
+    return dueAction;
   }
 }

@@ -15,60 +15,60 @@ import java.util.function.Supplier;
  * rewritten.
  */
 final class CounterCache {
-  /** Of a partition: some 400 KB. */
+  /** The limit per partition, which amounts to about 400 KB. */
   static final int MAX_ENTRIES = 2048;
 
   /** Evicts the least recently used entry first. An empty value means the key is absent. */
-  private final Map<ByteBuffer, Optional<byte[]>> known =
+  private final Map<ByteBuffer, Optional<byte[]>> cachedValues =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
           .maximumSize(MAX_ENTRIES)
           .<ByteBuffer, Optional<byte[]>>build()
           .asMap();
 
-  /** Odd while LevelDB is written to. */
-  private long writes;
+  /** Incremented before and after each write, so it is odd while LevelDB is being written. */
+  private long writeSequence;
 
-  /** The value of a key; LevelDB is asked where it is not known. */
-  Optional<byte[]> get(byte[] key, Supplier<Optional<byte[]>> level) {
-    long before;
+  /** Returns the value of a key, reading it from LevelDB on a cache miss. */
+  Optional<byte[]> get(byte[] key, Supplier<Optional<byte[]>> levelDbRead) {
+    long sequenceBefore;
     synchronized (this) {
-      Optional<byte[]> value = known.get(ByteBuffer.wrap(key));
+      Optional<byte[]> value = cachedValues.get(ByteBuffer.wrap(key));
       if (value != null) {
         return value.map(byte[]::clone);
       }
-      before = writes;
+      sequenceBefore = writeSequence;
     }
-    Optional<byte[]> read = level.get();
+    Optional<byte[]> read = levelDbRead.get();
     synchronized (this) {
-      // What was read while somebody wrote may be old already.
-      if (writes == before && writes % 2 == 0) {
-        known.put(ByteBuffer.wrap(key.clone()), read.map(byte[]::clone));
+      // A value that was read during a write may already be stale, so it is not cached.
+      if (writeSequence == sequenceBefore && writeSequence % 2 == 0) {
+        cachedValues.put(ByteBuffer.wrap(key.clone()), read.map(byte[]::clone));
       }
     }
     return read;
   }
 
   /**
-   * Has LevelDB written to. Meanwhile it alone knows these pairs, so nobody sees one that is older
-   * than another that he has read there.
+   * Runs a LevelDB write. The changed keys are evicted while it runs, so that no reader sees a
+   * cached value older than one it has already read from LevelDB.
    *
-   * @param changes of such pairs by that write; empty: deleted
+   * @param changes the counters that the write changes; an empty value means deleted
    */
-  void write(Map<ByteBuffer, Optional<byte[]>> changes, Runnable level) {
+  void write(Map<ByteBuffer, Optional<byte[]>> changes, Runnable levelDbWrite) {
     synchronized (this) {
-      writes++;
-      changes.keySet().forEach(known::remove);
+      writeSequence++;
+      changes.keySet().forEach(cachedValues::remove);
     }
     boolean isWritten = false;
     try {
-      level.run();
+      levelDbWrite.run();
       isWritten = true;
     } finally {
       synchronized (this) {
-        writes++;
+        writeSequence++;
         if (isWritten) {
-          known.putAll(changes);
+          cachedValues.putAll(changes);
         }
       }
     }

@@ -26,18 +26,21 @@ final class JavaPortIterator implements Iterator<Map.Entry<byte[], byte[]>>, Clo
   private final DB db;
   private final ReadOptions options;
   private final Optional<Snapshot> ownSnapshot;
-  private Optional<DBIterator> open = Optional.empty();
-  private KeyRange remaining;
+  private Optional<DBIterator> currentIterator = Optional.empty();
+  private KeyRange remainingRange;
 
   JavaPortIterator(DB db, ReadOptions options, KeyRange range) {
     this.db = db;
     this.ownSnapshot =
         options.snapshot() == null ? Optional.of(db.getSnapshot()) : Optional.empty();
     this.options = ownSnapshot.map(options::snapshot).orElse(options);
-    this.remaining = range;
+    this.remainingRange = range;
   }
 
-  /** Runs a read, and again if one of its tables was gone. The native library never says so. */
+  /**
+   * Runs a read, and retries it if one of its tables has been deleted. The native library never
+   * reports that.
+   */
   static <T> T retrying(Supplier<T> read) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -53,33 +56,36 @@ final class JavaPortIterator implements Iterator<Map.Entry<byte[], byte[]>>, Clo
 
   @Override
   public boolean hasNext() {
-    return retrying(() -> positioned(DBIterator::hasNext));
+    return retrying(() -> withIterator(DBIterator::hasNext));
   }
 
   @Override
   public Map.Entry<byte[], byte[]> next() {
-    Map.Entry<byte[], byte[]> pair = retrying(() -> positioned(DBIterator::next));
-    remaining = remaining.after(pair.getKey());
+    Map.Entry<byte[], byte[]> pair = retrying(() -> withIterator(DBIterator::next));
+    remainingRange = remainingRange.after(pair.getKey());
     return pair;
   }
 
-  /** After a failure, the next step begins with a new iterator. The port's hold no resources. */
-  private <T> T positioned(Function<DBIterator, T> step) {
-    Optional<DBIterator> before = open;
-    open = Optional.empty();
-    DBIterator iterator = before.orElseGet(() -> db.iterator(options));
-    if (before.isEmpty()) {
-      iterator.seek(remaining.from());
+  /**
+   * Runs a step on the iterator; after a failure, the next step uses a new one. The port's
+   * iterators hold no resources.
+   */
+  private <T> T withIterator(Function<DBIterator, T> step) {
+    Optional<DBIterator> previous = currentIterator;
+    currentIterator = Optional.empty();
+    DBIterator iterator = previous.orElseGet(() -> db.iterator(options));
+    if (previous.isEmpty()) {
+      iterator.seek(remainingRange.from());
     }
     T result = step.apply(iterator);
-    open = Optional.of(iterator);
+    currentIterator = Optional.of(iterator);
     return result;
   }
 
   @Override
   public void close() throws IOException {
-    if (open.isPresent()) {
-      open.get().close();
+    if (currentIterator.isPresent()) {
+      currentIterator.get().close();
     }
     if (ownSnapshot.isPresent()) {
       ownSnapshot.get().close();

@@ -11,9 +11,9 @@ import org.iq80.leveldb.WriteBatch;
 /** The changes of one log entry, to be written to LevelDB. */
 public final class LevelDbBatch {
   private final WriteBatch batch;
-  private final ImmutableIntArray.Builder sizes = ImmutableIntArray.builder();
+  private final ImmutableIntArray.Builder changeSizes = ImmutableIntArray.builder();
 
-  private final Map<ByteBuffer, Optional<byte[]>> counters = new HashMap<>();
+  private final Map<ByteBuffer, Optional<byte[]>> changedCounters = new HashMap<>();
 
   LevelDbBatch(WriteBatch batch) {
     this.batch = batch;
@@ -21,32 +21,32 @@ public final class LevelDbBatch {
 
   public void put(byte[] key, byte[] value) {
     batch.put(key, value);
-    sizes.add(key.length + value.length);
+    changeSizes.add(key.length + value.length);
     if (StoreKeys.isCounter(key)) {
-      counters.put(ByteBuffer.wrap(key.clone()), Optional.of(value.clone()));
+      changedCounters.put(ByteBuffer.wrap(key.clone()), Optional.of(value.clone()));
     }
   }
 
   public void delete(byte[] key) {
     batch.delete(key);
-    sizes.add(key.length);
+    changeSizes.add(key.length);
     if (StoreKeys.isCounter(key)) {
-      counters.put(ByteBuffer.wrap(key.clone()), Optional.empty());
+      changedCounters.put(ByteBuffer.wrap(key.clone()), Optional.empty());
     }
   }
 
-  /** What becomes of the counters among them; empty: deleted. */
+  /** The counters that this batch changes; an empty value means deleted. */
   Map<ByteBuffer, Optional<byte[]>> counters() {
-    return counters;
+    return changedCounters;
   }
 
-  /** To be closed. */
+  /** The underlying LevelDB batch, which the caller must close. */
   WriteBatch batch() {
     return batch;
   }
 
-  /** Of each pair, in their order. */
+  /** The size in bytes of each change, in the order of the changes. */
   ImmutableIntArray sizes() {
-    return sizes.build();
+    return changeSizes.build();
   }
 }

@@ -16,10 +16,11 @@ import java.util.Set;
  * copied. The result is what a crash at that moment would have left.
  */
 final class LevelDbCheckpoint {
-  private static final String CURRENT = "CURRENT";
+  private static final String CURRENT_FILE = "CURRENT";
 
   /**
-   * Each fails only if a compaction ends during it, and the next has only the new tables to link.
+   * An attempt fails only if a compaction ends during it, and the next attempt has only the new
+   * tables to link.
    */
   private static final int MAX_ATTEMPTS = 20;
 
@@ -31,19 +32,20 @@ final class LevelDbCheckpoint {
     this.target = target;
   }
 
-  /** Durable when it returns. */
+  /** Creates the checkpoint, which is durable when the method returns. */
   void make() throws IOException {
     Files.createDirectories(target);
-    // Before the manifest: a log that is gone by now is in a table that the manifest lists.
+    // Copy the logs before the manifest: a log that is gone by now is in a table that the manifest
+    // lists.
     for (Path log : LevelDbLogRepair.logs(source)) {
       copyIfPresent(log.getFileName().toString());
     }
     copyIfPresent(LevelDbStore.JAVA_MARK);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       String manifest =
-          Files.readString(source.resolve(CURRENT), StandardCharsets.ISO_8859_1).strip();
+          Files.readString(source.resolve(CURRENT_FILE), StandardCharsets.ISO_8859_1).strip();
       if (copyIfPresent(manifest) && linkAll(liveTables(target.resolve(manifest)))) {
-        DurableFile.write(target.resolve(CURRENT), manifest + "\n");
+        DurableFile.write(target.resolve(CURRENT_FILE), manifest + "\n");
         return;
       }
     }
@@ -51,12 +53,12 @@ final class LevelDbCheckpoint {
   }
 
   /**
-   * Only these may be linked. The copy could reuse the number of a table that is still being
-   * written, and would then overwrite the original's file.
+   * The tables that the manifest lists; only these may be linked. The copy could reuse the number
+   * of a table that is still being written, and would then overwrite the original's file.
    */
   private static Set<Long> liveTables(Path manifest) throws IOException {
     LevelDbManifest complete = LevelDbManifest.read(manifest);
-    // The rest was being appended during the copy.
+    // Any incomplete last record was being appended during the copy.
     LevelDbLogRepair.truncate(manifest, complete.size());
     return complete.tables();
   }

@@ -19,9 +19,9 @@ public enum LevelDbLibrary {
   private static final Logger log = LoggerFactory.getLogger(LevelDbLibrary.class);
 
   /**
-   * The one to use; warns when the native one is wanted and does not load.
+   * Chooses the implementation, and logs a warning if the native one is wanted but does not load.
    *
-   * @param directory where the native library may be put
+   * @param directory where the native library may be extracted
    */
   public static LevelDbLibrary choose(boolean nativeWanted, Path directory) throws IOException {
     if (!nativeWanted) {

@@ -22,18 +22,18 @@ final class LevelDbLogReader implements Closeable {
   /** Checksum (4), length (2), type (1). */
   private static final int HEADER_BYTES = 7;
 
-  private static final int FULL = 1;
-  private static final int FIRST = 2;
-  private static final int MIDDLE = 3;
-  private static final int LAST = 4;
+  private static final int TYPE_FULL = 1;
+  private static final int TYPE_FIRST = 2;
+  private static final int TYPE_MIDDLE = 3;
+  private static final int TYPE_LAST = 4;
 
   private final RandomAccessFile file;
   private final byte[] block = new byte[BLOCK_BYTES];
-  private final ByteBuffer fields = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
+  private final ByteBuffer blockView = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
   private long blockStart = -1;
   private int blockLength;
   private long position;
-  private long stoppedAt;
+  private long stopOffset;
 
   LevelDbLogReader(Path path) throws IOException {
     this.file = new RandomAccessFile(path.toFile(), "r");
@@ -61,7 +61,7 @@ final class LevelDbLogReader implements Closeable {
 
   /** The offset at which reading could not continue. */
   long stoppedAt() {
-    return stoppedAt;
+    return stopOffset;
   }
 
   /** Whether nothing, or only zeros, follow the last record that was read. */
@@ -70,19 +70,19 @@ final class LevelDbLogReader implements Closeable {
   }
 
   /**
-   * Whether another record begins after the place at which reading stopped. Every offset is tried,
+   * Whether another record begins after the offset at which reading stopped. Every offset is tried,
    * because the length of the unreadable record may be wrong.
    */
   boolean hasLaterRecord() throws IOException {
     long size = file.length();
-    for (long at = stoppedAt + 1; at < size; at++) {
-      int offset = (int) (at % BLOCK_BYTES);
-      load(at - offset);
+    for (long fileOffset = stopOffset + 1; fileOffset < size; fileOffset++) {
+      int offset = (int) (fileOffset % BLOCK_BYTES);
+      load(fileOffset - offset);
       if (offset + HEADER_BYTES <= blockLength
-          && (block[offset + 6] == FULL || block[offset + 6] == FIRST)) {
-        int length = fields.getShort(offset + 4) & 0xFFFF;
+          && (block[offset + 6] == TYPE_FULL || block[offset + 6] == TYPE_FIRST)) {
+        int length = blockView.getShort(offset + 4) & 0xFFFF;
         if (offset + HEADER_BYTES + length <= blockLength
-            && fields.getInt(offset) == maskedChecksum(offset + 6, length + 1)) {
+            && blockView.getInt(offset) == maskedChecksum(offset + 6, length + 1)) {
           return true;
         }
       }
@@ -91,41 +91,43 @@ final class LevelDbLogReader implements Closeable {
   }
 
   private boolean read(OutputStream record) throws IOException {
-    long at = position;
+    long fileOffset = position;
     boolean isInRecord = false;
     while (true) {
-      int offset = (int) (at % BLOCK_BYTES);
+      int offset = (int) (fileOffset % BLOCK_BYTES);
       if (BLOCK_BYTES - offset < HEADER_BYTES) {
-        at += BLOCK_BYTES - offset;
+        fileOffset += BLOCK_BYTES - offset;
         continue;
       }
-      load(at - offset);
+      load(fileOffset - offset);
       if (offset + HEADER_BYTES > blockLength) {
-        return stop(at);
+        return stop(fileOffset);
       }
-      int length = fields.getShort(offset + 4) & 0xFFFF;
+      int length = blockView.getShort(offset + 4) & 0xFFFF;
       int type = block[offset + 6];
       int end = offset + HEADER_BYTES + length;
       if (end > blockLength) {
-        return stop(at);
+        return stop(fileOffset);
       }
       boolean isInOrder =
-          isInRecord ? type == MIDDLE || type == LAST : type == FULL || type == FIRST;
-      if (!isInOrder || fields.getInt(offset) != maskedChecksum(offset + 6, length + 1)) {
-        return stop(at);
+          isInRecord
+              ? type == TYPE_MIDDLE || type == TYPE_LAST
+              : type == TYPE_FULL || type == TYPE_FIRST;
+      if (!isInOrder || blockView.getInt(offset) != maskedChecksum(offset + 6, length + 1)) {
+        return stop(fileOffset);
       }
       record.write(block, offset + HEADER_BYTES, length);
-      at += HEADER_BYTES + length;
-      isInRecord = type == FIRST || type == MIDDLE;
+      fileOffset += HEADER_BYTES + length;
+      isInRecord = type == TYPE_FIRST || type == TYPE_MIDDLE;
       if (!isInRecord) {
-        position = at;
+        position = fileOffset;
         return true;
       }
     }
   }
 
-  private boolean stop(long at) {
-    stoppedAt = at;
+  private boolean stop(long fileOffset) {
+    stopOffset = fileOffset;
     // The block may have grown by the next attempt.
     blockStart = -1;
     return false;

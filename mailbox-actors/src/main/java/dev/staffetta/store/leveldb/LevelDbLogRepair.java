@@ -32,9 +32,9 @@ final class LevelDbLogRepair {
   private LevelDbLogRepair() {}
 
   /**
-   * Prepares a directory for LevelDB.
+   * Repairs a directory so that LevelDB can open it.
    *
-   * @throws DamagedReplicaException when its manifest is damaged or gone
+   * @throws DamagedReplicaException if the manifest is damaged or missing
    */
   static void inspectAndRepair(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
@@ -71,7 +71,7 @@ final class LevelDbLogRepair {
 
   /** Removes everything from an offset in one log on, including the later logs. */
   static void discardFrom(List<Path> logs, Path file, long offset) throws IOException {
-    // The truncation comes last: after a crash in between, the reason for it is found again.
+    // Truncate last, so that after a crash in between the incomplete record is found again.
     for (int i = logs.size() - 1; i > logs.indexOf(file); i--) {
       Files.delete(logs.get(i));
     }
@@ -79,7 +79,7 @@ final class LevelDbLogRepair {
     truncate(file, offset);
   }
 
-  /** The Java port renames this file into place without syncing it. */
+  /** Rewrites a blank CURRENT file, which the Java port renames into place without syncing it. */
   private static void restoreIfBlank(Path current) throws IOException {
     if (!Files.readString(current, StandardCharsets.ISO_8859_1).chars().allMatch(c -> c == 0)) {
       return;
@@ -155,7 +155,7 @@ final class LevelDbLogRepair {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
       files.forEach(found::add);
     }
-    // By number: names get longer after the millionth file.
+    // Sort numerically: names get longer after the millionth file.
     found.sort(
         Comparator.comparing((Path file) -> file.toString().length())
             .thenComparing(Path::toString));

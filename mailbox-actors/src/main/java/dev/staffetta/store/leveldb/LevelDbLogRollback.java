@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Takes back the last writes of a LevelDB that is not open, by truncating its write-ahead logs.
+ * Rolls back the last writes of a LevelDB that is not open, by truncating its write-ahead logs.
  * Writes are identified by the value that they gave to one key.
  */
 public final class LevelDbLogRollback {
@@ -21,11 +21,11 @@ public final class LevelDbLogRollback {
 
   private record LoggedValue(Path file, long offset, ByteBuffer value) {}
 
-  private final List<Path> logs;
-  private final List<LoggedValue> values = new ArrayList<>();
+  private final List<Path> logFiles;
+  private final List<LoggedValue> loggedValues = new ArrayList<>();
 
-  private LevelDbLogRollback(List<Path> logs) {
-    this.logs = logs;
+  private LevelDbLogRollback(List<Path> logFiles) {
+    this.logFiles = logFiles;
   }
 
   /** Finds the writes to a key, up to the first incomplete record. */
@@ -33,7 +33,7 @@ public final class LevelDbLogRollback {
     LevelDbLogRollback rollback =
         new LevelDbLogRollback(
             Files.isDirectory(directory) ? LevelDbLogRepair.logs(directory) : List.of());
-    for (Path file : rollback.logs) {
+    for (Path file : rollback.logFiles) {
       if (!rollback.read(file, ByteBuffer.wrap(key))) {
         break;
       }
@@ -43,22 +43,24 @@ public final class LevelDbLogRollback {
 
   /** The value of the last write to the key; empty if the logs have none. */
   public Optional<ByteBuffer> lastValue() {
-    return values.isEmpty()
+    return loggedValues.isEmpty()
         ? Optional.empty()
-        : Optional.of(values.get(values.size() - 1).value().duplicate());
+        : Optional.of(loggedValues.get(loggedValues.size() - 1).value().duplicate());
   }
 
   /** Discards the first write whose value matches, and all writes after it. */
   public void discardFrom(Predicate<ByteBuffer> isInvalid) throws IOException {
-    for (LoggedValue logged : values) {
+    for (LoggedValue logged : loggedValues) {
       if (isInvalid.test(logged.value().duplicate())) {
-        LevelDbLogRepair.discardFrom(logs, logged.file(), logged.offset());
+        LevelDbLogRepair.discardFrom(logFiles, logged.file(), logged.offset());
         return;
       }
     }
   }
 
-  /** Returns whether the file ends cleanly. */
+  /**
+   * Collects the values that one log file gives the key, and returns whether the file ends cleanly.
+   */
   private boolean read(Path file, ByteBuffer key) throws IOException {
     try (LevelDbLogReader reader = new LevelDbLogReader(file)) {
       while (true) {
@@ -68,7 +70,7 @@ public final class LevelDbLogRollback {
           return reader.endsCleanly();
         }
         valueIn(ByteBuffer.wrap(batch.get()), key)
-            .ifPresent(value -> values.add(new LoggedValue(file, offset, value)));
+            .ifPresent(value -> loggedValues.add(new LoggedValue(file, offset, value)));
       }
     }
   }
@@ -78,9 +80,9 @@ public final class LevelDbLogRollback {
     batch.position(BATCH_HEADER_BYTES);
     while (batch.hasRemaining()) {
       boolean isPut = batch.get() == PUT;
-      boolean matches = field(batch).equals(key);
+      boolean matches = readField(batch).equals(key);
       if (isPut) {
-        ByteBuffer value = field(batch);
+        ByteBuffer value = readField(batch);
         if (matches) {
           found = Optional.of(ByteBuffer.allocate(value.remaining()).put(value).flip());
         }
@@ -89,8 +91,8 @@ public final class LevelDbLogRollback {
     return found;
   }
 
-  /** Bytes that follow their length as a varint. */
-  private static ByteBuffer field(ByteBuffer batch) {
+  /** Reads a field that is prefixed with its length as a varint. */
+  private static ByteBuffer readField(ByteBuffer batch) {
     int length = 0;
     byte next;
     int shift = 0;

@@ -36,8 +36,9 @@ record LevelDbManifest(Set<Long> tables, OptionalLong log, long size) {
   }
 
   /**
-   * Whether the directory has all these files. LevelDB deletes what a record replaces only once
-   * that record is on the disk, so nothing is lost without the later records if it does.
+   * Whether the directory has all the files that this manifest lists. If so, nothing is lost
+   * without the later records, because LevelDB deletes what a record replaces only once that record
+   * is on disk.
    */
   boolean hasAllFilesIn(Path directory) {
     return hasLogIn(directory)

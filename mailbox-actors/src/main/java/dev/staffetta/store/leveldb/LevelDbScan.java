@@ -21,35 +21,41 @@ final class LevelDbScan implements KeyValueScan {
 
   private final Iterator<Map.Entry<byte[], byte[]>> iterator;
   private final Closeable resource;
-  private final byte[] end;
-  private final CloseGuard gate;
-  private final UnaryOperator<RuntimeException> judge;
-  private Map.Entry<byte[], byte[]> next;
+  private final byte[] upperBound;
+  private final CloseGuard closeGuard;
+  private final UnaryOperator<RuntimeException> translateFailure;
+  private Map.Entry<byte[], byte[]> nextEntry;
   private boolean closed;
 
   /**
    * Begins at the iterator's position.
    *
-   * @param judge says what a failure is
+   * @param translateFailure translates LevelDB's exceptions into the ones to throw
    */
   <I extends Iterator<Map.Entry<byte[], byte[]>> & Closeable> LevelDbScan(
-      I iterator, KeyRange range, CloseGuard gate, UnaryOperator<RuntimeException> judge) {
-    this.judge = judge;
+      I iterator,
+      KeyRange range,
+      CloseGuard closeGuard,
+      UnaryOperator<RuntimeException> translateFailure) {
+    this.translateFailure = translateFailure;
     this.iterator = iterator;
     this.resource = iterator;
-    this.end = range.to();
-    this.gate = gate;
+    this.upperBound = range.to();
+    this.closeGuard = closeGuard;
   }
 
   /** Begins at the first key of the range; closes the iterator and leaves the guard if it fails. */
   static LevelDbScan seeking(
-      DBIterator iterator, KeyRange range, CloseGuard gate, UnaryOperator<RuntimeException> judge) {
-    LevelDbScan scan = new LevelDbScan(iterator, range, gate, judge);
+      DBIterator iterator,
+      KeyRange range,
+      CloseGuard closeGuard,
+      UnaryOperator<RuntimeException> translateFailure) {
+    LevelDbScan scan = new LevelDbScan(iterator, range, closeGuard, translateFailure);
     try {
       iterator.seek(range.from());
     } catch (RuntimeException e) {
       scan.close();
-      throw judge.apply(e);
+      throw translateFailure.apply(e);
     } catch (Error e) {
       scan.close();
       throw e;
@@ -63,13 +69,13 @@ final class LevelDbScan implements KeyValueScan {
       throw new IllegalStateException("the scan is closed");
     }
     try {
-      if (next == null && iterator.hasNext()) {
-        next = iterator.next();
+      if (nextEntry == null && iterator.hasNext()) {
+        nextEntry = iterator.next();
       }
     } catch (RuntimeException e) {
-      throw judge.apply(e);
+      throw translateFailure.apply(e);
     }
-    return next != null && Arrays.compareUnsigned(next.getKey(), end) < 0;
+    return nextEntry != null && Arrays.compareUnsigned(nextEntry.getKey(), upperBound) < 0;
   }
 
   @Override
@@ -77,8 +83,8 @@ final class LevelDbScan implements KeyValueScan {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    Pair pair = new Pair(next.getKey(), next.getValue());
-    next = null;
+    Pair pair = new Pair(nextEntry.getKey(), nextEntry.getValue());
+    nextEntry = null;
     return pair;
   }
 
@@ -93,7 +99,7 @@ final class LevelDbScan implements KeyValueScan {
     } catch (IOException e) {
       log.warn("Cannot close an iterator", e);
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 }

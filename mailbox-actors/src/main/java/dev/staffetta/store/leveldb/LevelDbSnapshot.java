@@ -11,32 +11,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pairs of a LevelDB as they were at one moment. The database stays open until this is closed.
- * For one thread at a time.
+ * A point-in-time view of a LevelDB. The database stays open until the snapshot is closed. Not
+ * thread-safe.
  */
 public final class LevelDbSnapshot implements ReplicaReader, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LevelDbSnapshot.class);
 
-  private final LevelDbStore level;
+  private final LevelDbStore levelDb;
   private final Snapshot snapshot;
-  private final CloseGuard gate;
+  private final CloseGuard closeGuard;
   private boolean isClosed;
 
-  /** The caller has entered the guard. */
-  LevelDbSnapshot(LevelDbStore level, Snapshot snapshot, CloseGuard gate) {
-    this.level = level;
+  /** The caller must have entered the close guard. */
+  LevelDbSnapshot(LevelDbStore levelDb, Snapshot snapshot, CloseGuard closeGuard) {
+    this.levelDb = levelDb;
     this.snapshot = snapshot;
-    this.gate = gate;
+    this.closeGuard = closeGuard;
   }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    return level.get(key, options());
+    return levelDb.get(key, options());
   }
 
   @Override
   public KeyValueScan scan(KeyRange range) {
-    return level.scan(range, options());
+    return levelDb.scan(range, options());
   }
 
   private ReadOptions options() {
@@ -57,7 +57,7 @@ public final class LevelDbSnapshot implements ReplicaReader, AutoCloseable {
     } catch (IOException e) {
       log.warn("Cannot release a snapshot", e);
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 }

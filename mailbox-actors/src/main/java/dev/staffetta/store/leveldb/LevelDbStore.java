@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   /**
-   * How one is opened.
+   * The options for opening a LevelDB.
    *
-   * @param cacheBytes of this partition
+   * @param cacheBytes the block cache size of this partition
    */
   public record OpenOptions(
       LevelDbLibrary library,
@@ -58,7 +58,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       int maxOpenFiles,
       boolean compression) {}
 
-  /** Makes durable what the pairs refer to outside LevelDB. */
+  /** Makes durable the data outside LevelDB that its pairs refer to. */
   public interface SyncHook {
     void run() throws IOException;
   }
@@ -66,27 +66,30 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LevelDbStore.class);
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
-  /** A file beside LevelDB's: the Java port has written here. */
+  /**
+   * The name of a marker file, beside LevelDB's files, which records that the Java port has written
+   * the database.
+   */
   static final String JAVA_MARK = "JAVA-PORT";
 
   private final Path directory;
   private final DB db;
   private final long writeBufferBytes;
   private final Consumer<String> onDamage;
-  private final CloseGuard gate = new CloseGuard();
+  private final CloseGuard closeGuard = new CloseGuard();
   private final AtomicBoolean isClosing = new AtomicBoolean();
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final CompletableFuture<Void> closeCompletion = new CompletableFuture<>();
 
-  private final MemtableSizeEstimator memory = new MemtableSizeEstimator();
-  private final CounterCache counters = new CounterCache();
+  private final MemtableSizeEstimator memtableSize = new MemtableSizeEstimator();
+  private final CounterCache counterCache = new CounterCache();
 
-  /** Guarded by this, as are the next field and the memory estimate. */
-  private final LogRotationDetector rotation;
+  /** Guarded by this, as are the sync flags and the memtable size estimate. */
+  private final LogRotationDetector rotationDetector;
 
-  private boolean synced = true;
+  private boolean isLogSynced = true;
   private boolean syncsEveryWrite;
   private boolean syncsNextWrite;
-  private SyncHook beforeSync = () -> {};
+  private SyncHook beforeSyncHook = () -> {};
 
   private LevelDbStore(Path directory, DB db, long writeBufferBytes, Consumer<String> onDamage)
       throws IOException {
@@ -94,22 +97,22 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     this.directory = directory;
     this.db = db;
     this.writeBufferBytes = writeBufferBytes;
-    this.rotation = new LogRotationDetector(directory);
+    this.rotationDetector = new LogRotationDetector(directory);
   }
 
-  /** Opens a directory, and makes it if it is not there. */
-  public static LevelDbStore open(Path directory, OpenOptions shape) throws IOException {
-    return open(directory, shape, damage -> {});
+  /** Opens the database in a directory, creating it if necessary. */
+  public static LevelDbStore open(Path directory, OpenOptions openOptions) throws IOException {
+    return open(directory, openOptions, damage -> {});
   }
 
   /**
-   * Opens a directory, and makes it if it is not there.
+   * Opens the database in a directory, creating it if necessary.
    *
-   * @param onDamage hears of it when something is read that is not what was written
-   * @throws DamagedReplicaException when that is seen now
+   * @param onDamage called when a read finds corrupt data
+   * @throws DamagedReplicaException if corruption is found while opening
    */
-  public static LevelDbStore open(Path directory, OpenOptions shape, Consumer<String> onDamage)
-      throws IOException {
+  public static LevelDbStore open(
+      Path directory, OpenOptions openOptions, Consumer<String> onDamage) throws IOException {
     Files.createDirectories(directory);
     LevelDbLogRepair.inspectAndRepair(directory);
     Options options =
@@ -117,11 +120,12 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
             .createIfMissing(true)
             .paranoidChecks(true)
             .verifyChecksums(true)
-            .writeBufferSize(shape.writeBufferBytes())
-            .cacheSize(shape.cacheBytes())
-            .maxOpenFiles(shape.maxOpenFiles())
-            .compressionType(shape.compression() ? CompressionType.SNAPPY : CompressionType.NONE);
-    DBFactory factory = library(directory, shape.library()).factory();
+            .writeBufferSize(openOptions.writeBufferBytes())
+            .cacheSize(openOptions.cacheBytes())
+            .maxOpenFiles(openOptions.maxOpenFiles())
+            .compressionType(
+                openOptions.compression() ? CompressionType.SNAPPY : CompressionType.NONE);
+    DBFactory factory = chooseLibrary(directory, openOptions.library()).factory();
     DB db;
     try {
       db = factory.open(directory.toFile(), options);
@@ -131,19 +135,20 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       }
       throw e;
     }
-    return new LevelDbStore(directory, db, shape.writeBufferBytes(), onDamage);
+    return new LevelDbStore(directory, db, openOptions.writeBufferBytes(), onDamage);
   }
 
   /**
-   * The Java port reads what the native library wrote, but not the other way: the port notes the
-   * size of a compacted table a few bytes too large, and the native library looks for the table's
-   * end there. So what it has touched stays with it.
+   * Chooses the library: a database that the Java port has written stays with the port. The port
+   * reads what the native library wrote, but not the reverse, because it records the size of a
+   * compacted table a few bytes too large, and the native library looks for the table's end there.
    */
-  private static LevelDbLibrary library(Path directory, LevelDbLibrary wanted) throws IOException {
-    Path mark = directory.resolve(JAVA_MARK);
-    if (wanted == LevelDbLibrary.JAVA && !Files.exists(mark)) {
-      Files.createFile(mark);
-    } else if (wanted == LevelDbLibrary.NATIVE && Files.exists(mark)) {
+  private static LevelDbLibrary chooseLibrary(Path directory, LevelDbLibrary wanted)
+      throws IOException {
+    Path marker = directory.resolve(JAVA_MARK);
+    if (wanted == LevelDbLibrary.JAVA && !Files.exists(marker)) {
+      Files.createFile(marker);
+    } else if (wanted == LevelDbLibrary.NATIVE && Files.exists(marker)) {
       log.warn(
           "{} was written by the Java port of LevelDB: continuing with the Java port", directory);
       return LevelDbLibrary.JAVA;
@@ -153,13 +158,13 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    gate.enter();
+    closeGuard.enter();
     try {
-      return StoreKeys.isCounter(key) ? counters.get(key, () -> read(key)) : read(key);
+      return StoreKeys.isCounter(key) ? counterCache.get(key, () -> read(key)) : read(key);
     } catch (RuntimeException e) {
-      throw judged(e);
+      throw translateFailure(e);
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
@@ -179,44 +184,48 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** A consistent view of the present state, which must be closed. */
   public LevelDbSnapshot snapshot() {
-    gate.enter();
+    closeGuard.enter();
     try {
-      return new LevelDbSnapshot(this, db.getSnapshot(), gate);
+      return new LevelDbSnapshot(this, db.getSnapshot(), closeGuard);
     } catch (RuntimeException | Error e) {
-      gate.leave();
+      closeGuard.leave();
       throw e;
     }
   }
 
   Optional<byte[]> get(byte[] key, ReadOptions options) {
-    gate.enter();
+    closeGuard.enter();
     try {
       return read(key, options);
     } catch (RuntimeException e) {
-      throw judged(e);
+      throw translateFailure(e);
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
   KeyValueScan scan(KeyRange range, ReadOptions options) {
-    gate.enter();
+    closeGuard.enter();
     DBIterator iterator;
     try {
       options.fillCache(false).verifyChecksums(true);
       if (db instanceof DbImpl) {
-        return new LevelDbScan(new JavaPortIterator(db, options, range), range, gate, this::judged);
+        return new LevelDbScan(
+            new JavaPortIterator(db, options, range), range, closeGuard, this::translateFailure);
       }
       iterator = db.iterator(options);
     } catch (RuntimeException | Error e) {
-      gate.leave();
+      closeGuard.leave();
       throw e;
     }
-    return LevelDbScan.seeking(iterator, range, gate, this::judged);
+    return LevelDbScan.seeking(iterator, range, closeGuard, this::translateFailure);
   }
 
-  /** What a failure of LevelDB is: damage is told, and has its own name. */
-  private RuntimeException judged(RuntimeException failure) {
+  /**
+   * Reports corruption and converts it to a {@link DamagedReplicaException}; returns any other
+   * failure unchanged.
+   */
+  private RuntimeException translateFailure(RuntimeException failure) {
     if (!DamagedReplicaException.isLevelDbCorruption(failure)) {
       return failure;
     }
@@ -225,27 +234,27 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     return new DamagedReplicaException(damage, failure);
   }
 
-  /** About how many bytes of a range are in tables; what is still in memory does not count. */
+  /** The approximate size of a range in the tables, excluding what is still in memory. */
   public long approximateBytes(KeyRange range) {
-    gate.enter();
+    closeGuard.enter();
     try {
       return db.getApproximateSizes(new Range(range.from(), range.to()))[0];
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
-  /** About how many bytes are not in tables yet. */
+  /** The approximate number of bytes that are not in tables yet. */
   public synchronized long bufferedBytes() {
-    return memory.bytes();
+    return memtableSize.bytes();
   }
 
-  /** The last entry applied; empty: none yet. */
+  /** The last applied log entry; empty if there is none yet. */
   public Optional<TermIndex> applied() {
     return applied(this);
   }
 
-  /** The same for a snapshot. */
+  /** The last applied log entry according to a reader, such as a snapshot. */
   public static Optional<TermIndex> applied(ReplicaReader pairs) {
     return pairs
         .get(StoreKeys.applied())
@@ -253,12 +262,12 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
         .map(value -> TermIndex.valueOf(value.getLong(), value.getLong()));
   }
 
-  /** Starts the changes of one entry. */
+  /** Starts a batch for the changes of one log entry. */
   public LevelDbBatch newChanges() {
     return new LevelDbBatch(db.createWriteBatch());
   }
 
-  /** Applies changes, and in the same batch says which entry they were. */
+  /** Applies the changes of a log entry, and records the entry as applied in the same batch. */
   public void apply(TermIndex entry, LevelDbBatch changes) {
     changes.put(StoreKeys.applied(), appliedValue(entry));
     write(changes);
@@ -271,7 +280,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** Sets what runs before each synced write, and so before any pair can get into a table. */
   public synchronized void beforeSync(SyncHook hook) {
-    beforeSync = hook;
+    beforeSyncHook = hook;
   }
 
   /** Makes all writes so far durable. */
@@ -284,77 +293,82 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     // The Java port ignores an empty batch.
     changes.delete(StoreKeys.unused());
     write(changes, true);
-    // Earlier logs were synced before this one began, but its name may not be on the disk yet.
+    // Earlier logs were synced before the current one began, but its directory entry may not be
+    // durable yet.
     force(directory);
   }
 
   private void write(LevelDbBatch changes, boolean mustSync) {
     try (WriteBatch batch = changes.batch()) {
-      gate.enter();
+      closeGuard.enter();
       try {
         writeInOrder(changes, mustSync);
       } finally {
-        gate.leave();
+        closeGuard.leave();
       }
     } catch (IOException e) {
       throw new StoreException("cannot write to " + directory, e);
     } catch (RuntimeException e) {
-      throw judged(e);
+      throw translateFailure(e);
     }
   }
 
   /**
-   * Writes, such that LevelDB never begins another log while the one so far is not on the disk.
-   * Left to itself it does, and a power cut may then leave the new one and not all of the old:
-   * changes with a hole before them, which nobody would notice. This way what a power cut leaves is
-   * always all changes up to some entry.
+   * Writes so that LevelDB never starts a new log before the current one is durable. By default it
+   * does, and a power failure may then keep the new log but only part of the old one: an
+   * undetectable hole in the changes. This way, a power failure always leaves all changes up to
+   * some entry.
    *
-   * <p>LevelDB begins another log at the start of a write, when what it holds in memory has
-   * outgrown its buffer. From when that may be so until it was seen to happen, writes are synced.
+   * <p>LevelDB starts a new log at the beginning of a write, once its memtable has outgrown the
+   * write buffer. Writes are synced from when that may be the case until the rotation is observed.
    */
   private synchronized void writeInOrder(LevelDbBatch changes, boolean mustSync)
       throws IOException {
     ImmutableIntArray sizes = changes.sizes();
-    memory.add(sizes);
-    synced = mustSync || syncsEveryWrite || syncsNextWrite || memory.bytes() > writeBufferBytes;
+    memtableSize.add(sizes);
+    isLogSynced =
+        mustSync || syncsEveryWrite || syncsNextWrite || memtableSize.bytes() > writeBufferBytes;
     syncsNextWrite = false;
-    if (synced) {
-      beforeSync.run();
+    if (isLogSynced) {
+      beforeSyncHook.run();
     }
-    counters.write(
-        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(synced)));
-    rotation.countWrite();
-    if (synced && rotation.hasRotated()) {
-      memory.clear();
-      memory.add(sizes);
+    counterCache.write(
+        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(isLogSynced)));
+    rotationDetector.countWrite();
+    if (isLogSynced && rotationDetector.hasRotated()) {
+      memtableSize.clear();
+      memtableSize.add(sizes);
     }
   }
 
   /** Makes a durable copy in a new directory of the same file system. Writes wait meanwhile. */
   public synchronized void checkpoint(Path target) throws IOException {
-    gate.enter();
+    closeGuard.enter();
     try {
       new LevelDbCheckpoint(directory, target).make();
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
-  /** Frees the space of deleted pairs in a range. Blocks until that is done; one at a time. */
+  /**
+   * Frees the space of deleted pairs in a range. Blocks until done; only one compaction may run at
+   * a time.
+   */
   public void compact(KeyRange range) throws IOException {
-    gate.enter();
+    closeGuard.enter();
     try {
-      // LevelDB begins a new log for it, at a moment of its own choosing.
+      // LevelDB starts a new log for the compaction, at an unpredictable moment.
       setSyncsEveryWrite(true);
       sync();
       db.compactRange(range.from(), range.to());
     } catch (UnsupportedOperationException e) {
       log.debug("{}: the Java port frees the space during its regular compactions", directory, e);
     } catch (RuntimeException e) {
-      throw judged(e);
+      throw translateFailure(e);
     } finally {
       setSyncsEveryWrite(false);
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
@@ -363,39 +377,39 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     syncsNextWrite = true;
   }
 
-  /** Fails with {@link ClosedReplicaException} once it is being closed. */
+  /** Throws {@link ClosedReplicaException} once closing has begun. */
   public void requireOpen() {
-    gate.enter();
-    gate.leave();
+    closeGuard.enter();
+    closeGuard.leave();
   }
 
-  /** Whether the current log is wholly on the disk. */
+  /** Whether the current log is completely synced to disk. */
   synchronized boolean isSynced() {
-    return synced;
+    return isLogSynced;
   }
 
   /**
-   * Writes pairs into a database that is being filled from another replica. Nothing is durable, or
-   * may be written otherwise, before {@link #finishLoading}.
+   * Writes pairs into a database that is being filled from another replica. Until {@link
+   * #finishLoading}, nothing is durable and no other kind of write is allowed.
    */
   public void load(List<SnapshotPair> pairs) throws IOException {
-    gate.enter();
+    closeGuard.enter();
     try (WriteBatch batch = db.createWriteBatch()) {
       LevelDbBatch changes = new LevelDbBatch(batch);
       pairs.forEach(
           pair -> changes.put(pair.getKey().toByteArray(), pair.getValue().toByteArray()));
-      counters.write(changes.counters(), () -> db.write(batch, new WriteOptions().sync(false)));
+      counterCache.write(changes.counters(), () -> db.write(batch, new WriteOptions().sync(false)));
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
   /**
-   * Makes all that was loaded durable. A synced write covers only LevelDB's current log; what is in
-   * the one before it may be waiting to become a table, so every log and manifest is forced.
+   * Makes all loaded pairs durable. A synced write covers only LevelDB's current log, and the
+   * previous log may still be waiting to become a table, so every log and manifest is fsynced.
    */
   public void finishLoading() throws IOException {
-    gate.enter();
+    closeGuard.enter();
     try {
       db.delete(StoreKeys.unused(), new WriteOptions().sync(true));
       try (DirectoryStream<Path> files =
@@ -406,7 +420,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       }
       force(directory);
     } finally {
-      gate.leave();
+      closeGuard.leave();
     }
   }
 
@@ -427,15 +441,15 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   }
 
   /**
-   * Lets nobody read or write any more, and closes it behind the last who does. Waits for that, but
-   * not for long; {@link #closed} tells when it was. May be called twice.
+   * Rejects new reads and writes, and closes the database after the last current one. Waits for
+   * that with a timeout; {@link #closeCompletion} completes when it has happened. Idempotent.
    */
   @Override
   public void close() throws IOException {
     if (!isClosing.compareAndSet(false, true)) {
       return;
     }
-    gate.close(this::closeFiles);
+    closeGuard.close(this::closeFiles);
     awaitClosed();
   }
 
@@ -443,14 +457,14 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
     boolean interrupted = false;
     try {
-      while (!closed.isDone()) {
+      while (!closeCompletion.isDone()) {
         try {
-          closed.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+          closeCompletion.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
           interrupted = true;
         }
       }
-      closed.join();
+      closeCompletion.join();
     } catch (TimeoutException e) {
       log.warn("{} is still being read: it will be closed after the last reader", directory);
     } catch (ExecutionException | CompletionException e) {
@@ -464,16 +478,16 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   private void closeFiles() {
     try {
-      rotation.close();
+      rotationDetector.close();
       db.close();
-      closed.complete(null);
+      closeCompletion.complete(null);
     } catch (IOException | RuntimeException e) {
-      closed.completeExceptionally(e);
+      closeCompletion.completeExceptionally(e);
     }
   }
 
-  /** Completes when its files are closed and another may open them. */
+  /** Completes when the files are closed and may be opened again. */
   public CompletionStage<Void> closed() {
-    return closed;
+    return closeCompletion;
   }
 }

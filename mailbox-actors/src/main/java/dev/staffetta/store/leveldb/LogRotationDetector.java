@@ -14,31 +14,34 @@ import java.util.Locale;
  * been replaced. Not thread-safe.
  */
 final class LogRotationDetector implements Closeable {
-  /** File numbers to try before the directory is listed; compactions use them up too. */
+  /**
+   * How many file numbers to try before listing the directory; compactions consume file numbers
+   * too.
+   */
   private static final int MAX_PROBES = 20_000;
 
   private final Path directory;
-  private long number;
+  private long logNumber;
   private LevelDbLogReader reader;
 
-  /** Writes whose records have not been seen yet. */
-  private long unseen;
+  /** The number of writes whose records have not been seen in the log yet. */
+  private long unseenWrites;
 
-  /** For a database that has just been opened. */
+  /** Creates a detector for a database that has just been opened. */
   LogRotationDetector(Path directory) throws IOException {
     this.directory = directory;
     follow(newestLog(directory));
   }
 
-  /** To be called after each write. */
+  /** Counts a write; call it after each one. */
   void countWrite() {
-    unseen++;
+    unseenWrites++;
   }
 
   /** Whether a write since the last call went to a new log. */
   boolean hasRotated() throws IOException {
-    unseen -= reader.skipAll();
-    if (unseen <= 0) {
+    unseenWrites -= reader.skipAll();
+    if (unseenWrites <= 0) {
       return false;
     }
     reader.close();
@@ -53,12 +56,12 @@ final class LogRotationDetector implements Closeable {
   private void follow(long log) throws IOException {
     reader = new LevelDbLogReader(file(log));
     reader.skipAll();
-    number = log;
-    unseen = 0;
+    logNumber = log;
+    unseenWrites = 0;
   }
 
   private long nextLog() throws IOException {
-    for (long next = number + 1; next <= number + MAX_PROBES; next++) {
+    for (long next = logNumber + 1; next <= logNumber + MAX_PROBES; next++) {
       if (file(next).toFile().exists()) {
         return next;
       }

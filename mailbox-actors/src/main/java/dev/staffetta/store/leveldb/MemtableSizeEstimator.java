@@ -8,54 +8,62 @@ import com.google.common.primitives.ImmutableIntArray;
  * Used only on a store's writer thread.
  */
 final class MemtableSizeEstimator {
-  /** Beside a pair's own bytes: its sequence number, and the lengths of both. */
-  private static final int BYTES_BESIDE = Long.BYTES + 6;
+  /** The overhead of a pair: its sequence number, and the lengths of its key and value. */
+  private static final int PAIR_OVERHEAD_BYTES = Long.BYTES + 6;
 
-  /** Some 22 on average: a pointer to the pair, the links, and what aligns them. */
+  /**
+   * The size of a skip list node, about 22 bytes on average: a pointer to the pair, the links, and
+   * alignment.
+   */
   private static final int NODE_BYTES = 28;
 
   private static final int BLOCK_BYTES = 4096;
 
-  /** What is larger has a block of its own. */
-  private static final int SHARED_UP_TO = BLOCK_BYTES / 4;
+  /** An allocation larger than this gets its own arena block. */
+  private static final int MAX_SHARED_ALLOCATION_BYTES = BLOCK_BYTES / 4;
 
-  /** Its place in the list of blocks, which may be half empty. */
-  private static final int BYTES_OF_BLOCK = 2 * Long.BYTES;
+  /** The overhead of a block: its slot in the list of blocks, which may be half empty. */
+  private static final int BLOCK_OVERHEAD_BYTES = 2 * Long.BYTES;
 
-  /** The first node has room for all links; the rest is for chance. */
+  /**
+   * The size of an empty memtable: the head node has room for all links, and the rest is a safety
+   * margin.
+   */
   private static final int EMPTY_BYTES = 16 << 10;
 
-  private long bytes = EMPTY_BYTES;
-  private int leftInBlock;
+  private long estimatedBytes = EMPTY_BYTES;
+  private int freeBytesInBlock;
 
   long bytes() {
-    return bytes;
+    return estimatedBytes;
   }
 
-  /** LevelDB begins anew, with nothing. */
+  /** Resets the estimate when LevelDB starts a new memtable. */
   void clear() {
-    bytes = EMPTY_BYTES;
-    leftInBlock = 0;
+    estimatedBytes = EMPTY_BYTES;
+    freeBytesInBlock = 0;
   }
 
   /**
-   * @param pairs the size of each, key and value together
+   * Accounts for written pairs.
+   *
+   * @param pairSizes the size of each pair, key and value together
    */
-  void add(ImmutableIntArray pairs) {
-    for (int i = 0; i < pairs.length(); i++) {
-      allocate(pairs.get(i) + BYTES_BESIDE);
+  void add(ImmutableIntArray pairSizes) {
+    for (int i = 0; i < pairSizes.length(); i++) {
+      allocate(pairSizes.get(i) + PAIR_OVERHEAD_BYTES);
       allocate(NODE_BYTES);
     }
   }
 
   private void allocate(int size) {
-    if (size <= leftInBlock) {
-      leftInBlock -= size;
-    } else if (size > SHARED_UP_TO) {
-      bytes += size + BYTES_OF_BLOCK;
+    if (size <= freeBytesInBlock) {
+      freeBytesInBlock -= size;
+    } else if (size > MAX_SHARED_ALLOCATION_BYTES) {
+      estimatedBytes += size + BLOCK_OVERHEAD_BYTES;
     } else {
-      bytes += BLOCK_BYTES + BYTES_OF_BLOCK;
-      leftInBlock = BLOCK_BYTES - size;
+      estimatedBytes += BLOCK_BYTES + BLOCK_OVERHEAD_BYTES;
+      freeBytesInBlock = BLOCK_BYTES - size;
     }
   }
 }

@@ -22,33 +22,34 @@ import org.slf4j.LoggerFactory;
 final class NativeLevelDbLoader {
   private static final Logger log = LoggerFactory.getLogger(NativeLevelDbLoader.class);
 
-  /** Where the loader looks first. */
+  /** The system property that names the directory in which the JNI loader looks first. */
   private static final String LIBRARY_PATH_PROPERTY = "library.leveldbjni.path";
 
   private NativeLevelDbLoader() {}
 
-  /** Whether it was loaded; guarded by the class. */
-  private static boolean loaded;
+  /** Whether the library has been loaded. Guarded by the class. */
+  private static boolean isLoaded;
 
   /**
-   * Loads it, once a process.
+   * Loads the library, once per process.
    *
-   * @param directory where it may be put
-   * @throws UnsatisfiedLinkError if there is none that fits; at a second try that none fitted
-   *     before, a NoClassDefFoundError
+   * @param directory where the library may be extracted
+   * @throws UnsatisfiedLinkError if there is no library for this platform; later attempts throw a
+   *     NoClassDefFoundError
    */
   static synchronized void load(Path directory) throws IOException {
-    if (!loaded) {
+    if (!isLoaded) {
       Files.createDirectories(directory);
       unpack(directory);
-      rehearse(directory.resolve("rehearsal"));
-      loaded = true;
+      warmUp(directory.resolve("rehearsal"));
+      isLoaded = true;
     }
   }
 
   /**
-   * Puts the library where it is loaded from. Left to itself, the loader unpacks a copy into the
-   * system's directory for temporary files, and each process that is killed leaves its copy there.
+   * Extracts the library into a directory and points the loader at it. By default the loader
+   * extracts a copy into the system's temporary directory, where every killed process leaves one
+   * behind.
    */
   private static void unpack(Path directory) {
     if (System.getProperty(LIBRARY_PATH_PROPERTY) != null) {
@@ -73,13 +74,13 @@ final class NativeLevelDbLoader {
   }
 
   /**
-   * Uses each of the native library's structures once, before any two threads do at the same time.
+   * Uses each of the native library's structures once, before two threads can do so concurrently.
    *
-   * <p>At the first use of a structure the library looks up its Java fields, unguarded: the thread
-   * that loses the race may remember a field that is none, and from then on each read takes the
-   * object's header for a snapshot and kills the process (seen at a start with eight partitions).
+   * <p>On the first use of a structure, the library looks up its Java fields without locking. The
+   * thread that loses the race may cache an invalid field, after which each read mistakes the
+   * object's header for a snapshot and crashes the process (seen at a start with eight partitions).
    */
-  private static void rehearse(Path directory) throws IOException {
+  private static void warmUp(Path directory) throws IOException {
     Options options = new Options().createIfMissing(true).cacheSize(1 << 20);
     try (DB db = JniDBFactory.factory.open(directory.toFile(), options)) {
       byte[] key = {1};

@@ -9,22 +9,22 @@ import java.util.concurrent.ConcurrentHashMap;
  * process can open each only once, so a store is closed only when all of them are.
  */
 public final class OpenLevelDbTracker {
-  private final Set<LevelDbStore> open = ConcurrentHashMap.newKeySet();
+  private final Set<LevelDbStore> openDatabases = ConcurrentHashMap.newKeySet();
 
-  /** Counts one more, until it is closed. */
+  /** Tracks an instance until it is closed. */
   public LevelDbStore track(LevelDbStore opened) {
-    open.add(opened);
-    var unused = opened.closed().whenComplete((done, failure) -> open.remove(opened));
+    openDatabases.add(opened);
+    var unused = opened.closed().whenComplete((done, failure) -> openDatabases.remove(opened));
     return opened;
   }
 
-  /** Waits until each is closed, however long it is read. */
+  /** Waits until every instance is closed, however long its readers take. */
   public void awaitClosed() {
     CompletableFuture.allOf(
-            open.stream()
-                .map(level -> level.closed().toCompletableFuture())
+            openDatabases.stream()
+                .map(database -> database.closed().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .exceptionally(notCleanly -> null)
+        .exceptionally(failure -> null)
         .join();
   }
 }

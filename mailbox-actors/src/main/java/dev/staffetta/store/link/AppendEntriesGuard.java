@@ -33,15 +33,21 @@ import org.apache.ratis.util.ProtoUtils;
  * is done the replica neither stands for election nor lets a newer leader verify its log.
  */
 final class AppendEntriesGuard {
-  /** How long an election waits for a write; after that the election timeout decides. */
+  /**
+   * How long an election waits for a pending write; after that, the normal election timeout
+   * applies.
+   */
   private static final long ELECTION_WAIT_MILLIS = 500;
 
   private final RaftServer server;
-  private final Map<RaftGroupId, PendingWrite> writing = new ConcurrentHashMap<>();
+  private final Map<RaftGroupId, PendingWrite> pendingWrites = new ConcurrentHashMap<>();
 
-  /** Names a piece for certain: a leader writes no place of the log twice in its term. */
+  /**
+   * Identifies a batch of entries uniquely, because a leader never writes a log index twice in its
+   * term.
+   */
   private record BatchId(long term, long first, long last) {
-    /** Holds the log while an election is started. */
+    /** A pseudo-batch that blocks appends while an election is being started. */
     static final BatchId ELECTION = new BatchId(Long.MAX_VALUE, -1, -1);
 
     static BatchId of(AppendEntriesRequestProto request) {
@@ -53,28 +59,31 @@ final class AppendEntriesGuard {
   }
 
   /**
-   * A piece on its way to the disk.
+   * A batch of entries that is being written to disk.
    *
-   * @param log of a replica that was closed since, it is no longer waited for
-   * @param askers who wait for it: it may have been sent again
-   * @param done completes when the last of them is answered
+   * @param replica the replica; if it has been closed since, the write is no longer waited for
+   * @param waitingRequests the number of requests that wait for the batch, which may have been
+   *     resent
+   * @param done completes when the last of those requests is answered
    */
   private record PendingWrite(
-      RaftServer.Division log, BatchId piece, int askers, CompletableFuture<Void> done) {
-    PendingWrite with(int more) {
-      return new PendingWrite(log, piece, askers + more, done);
+      RaftServer.Division replica,
+      BatchId batch,
+      int waitingRequests,
+      CompletableFuture<Void> done) {
+    PendingWrite with(int delta) {
+      return new PendingWrite(replica, batch, waitingRequests + delta, done);
     }
   }
 
-  /** Of the partitions of this server. */
   AppendEntriesGuard(RaftServer server) {
     this.server = server;
   }
 
   /**
-   * Hands over a piece of a log, or a heartbeat, which never waits.
+   * Passes a batch of entries, or a heartbeat, to Ratis. A heartbeat never waits.
    *
-   * @throws IOException also when another piece is being written
+   * @throws IOException also if another batch is being written
    */
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
@@ -83,27 +92,30 @@ final class AppendEntriesGuard {
       return server.appendEntriesAsync(request);
     }
     RaftGroupId partition = partition(request.getServerRequest());
-    RaftServer.Division log = server.getDivision(partition);
-    begin(partition, log, BatchId.of(request));
+    RaftServer.Division replica = server.getDivision(partition);
+    beginWrite(partition, replica, BatchId.of(request));
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       reply = server.appendEntriesAsync(request);
     } catch (IOException | RuntimeException e) {
-      end(partition, log);
+      endWrite(partition, replica);
       throw e;
     }
     return reply
-        .thenApply(answer -> inCurrentTerm(answer, request, log))
-        .whenComplete((answer, failure) -> end(partition, log));
+        .thenApply(answer -> inCurrentTerm(answer, request, replica))
+        .whenComplete((answer, failure) -> endWrite(partition, replica));
   }
 
-  /** Takes back a confirmation if the replica has moved on to a later term. */
+  /** Turns an acknowledgement into a rejection if the replica has moved on to a later term. */
   private static AppendEntriesReplyProto inCurrentTerm(
-      AppendEntriesReplyProto reply, AppendEntriesRequestProto request, RaftServer.Division log) {
+      AppendEntriesReplyProto reply,
+      AppendEntriesRequestProto request,
+      RaftServer.Division replica) {
     long term;
-    // Ratis' lock of the replica: a vote reads the log first and raises the term afterwards.
-    synchronized (log) {
-      term = log.getInfo().getCurrentTerm();
+    // Take Ratis' lock on the replica, because a vote reads the log first and raises the term
+    // afterwards.
+    synchronized (replica) {
+      term = replica.getInfo().getCurrentTerm();
     }
     if (term <= request.getLeaderTerm()) {
       return reply;
@@ -117,109 +129,111 @@ final class AppendEntriesGuard {
   }
 
   /**
-   * Has the replica stand for election now, unless a write is pending and stays so. May block for
-   * half a second.
+   * Makes the replica stand for election now, unless a pending write does not finish in time. May
+   * block for half a second.
    */
   StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
       throws IOException {
     RaftGroupId partition = partition(request.getServerRequest());
-    RaftServer.Division log = server.getDivision(partition);
+    RaftServer.Division replica = server.getDivision(partition);
     pending(partition)
         .ifPresent(
-            now ->
-                now.done()
+            current ->
+                current
+                    .done()
                     .copy()
                     .completeOnTimeout(null, ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .join());
     try {
-      begin(partition, log, BatchId.ELECTION);
+      beginWrite(partition, replica, BatchId.ELECTION);
     } catch (IOException busy) {
-      RaftRpcRequestProto head = request.getServerRequest();
+      RaftRpcRequestProto header = request.getServerRequest();
       return StartLeaderElectionReplyProto.newBuilder()
           .setServerReply(
               RaftRpcReplyProto.newBuilder()
-                  .setRequestorId(head.getRequestorId())
-                  .setReplyId(head.getReplyId())
-                  .setRaftGroupId(head.getRaftGroupId())
+                  .setRequestorId(header.getRequestorId())
+                  .setReplyId(header.getReplyId())
+                  .setRaftGroupId(header.getRaftGroupId())
                   .setSuccess(false))
           .build();
     }
     try {
       return server.startLeaderElection(request);
     } finally {
-      end(partition, log);
+      endWrite(partition, replica);
     }
   }
 
   /**
-   * Has a partition fetched as a whole, which takes the place of its log.
+   * Passes on a request to install a snapshot, which replaces the log.
    *
-   * @throws IOException also when a piece is being written, of which nothing would be heard again
+   * @throws IOException also if a batch is being written, since that write would never complete
    */
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    Optional<PendingWrite> now = pending(partition(request.getServerRequest()));
-    if (now.isPresent()) {
-      throw busy(now.get().piece());
+    Optional<PendingWrite> current = pending(partition(request.getServerRequest()));
+    if (current.isPresent()) {
+      throw busyException(current.get().batch());
     }
     return server.installSnapshot(request);
   }
 
-  /** Fails while entries of a term before this one may still be written over a replica's log. */
-  void requireNoneBefore(long term, RaftRpcRequestProto head) throws IOException {
-    Optional<PendingWrite> now = writing.isEmpty() ? Optional.empty() : pending(partition(head));
-    if (now.isPresent() && now.get().piece().term() < term) {
-      throw busy(now.get().piece());
+  /** Fails while entries of an earlier term may still overwrite a replica's log. */
+  void requireNoneBefore(long term, RaftRpcRequestProto header) throws IOException {
+    Optional<PendingWrite> current =
+        pendingWrites.isEmpty() ? Optional.empty() : pending(partition(header));
+    if (current.isPresent() && current.get().batch().term() < term) {
+      throw busyException(current.get().batch());
     }
   }
 
   private Optional<PendingWrite> pending(RaftGroupId partition) throws IOException {
-    PendingWrite now = writing.get(partition);
-    return now != null && now.log().equals(server.getDivision(partition))
-        ? Optional.of(now)
+    PendingWrite current = pendingWrites.get(partition);
+    return current != null && current.replica().equals(server.getDivision(partition))
+        ? Optional.of(current)
         : Optional.empty();
   }
 
-  private static RaftGroupId partition(RaftRpcRequestProto head) {
-    return ProtoUtils.toRaftGroupId(head.getRaftGroupId());
+  private static RaftGroupId partition(RaftRpcRequestProto header) {
+    return ProtoUtils.toRaftGroupId(header.getRaftGroupId());
   }
 
-  private void begin(RaftGroupId partition, RaftServer.Division log, BatchId piece)
+  private void beginWrite(RaftGroupId partition, RaftServer.Division replica, BatchId batch)
       throws IOException {
-    PendingWrite now =
-        writing.compute(
+    PendingWrite current =
+        pendingWrites.compute(
             partition,
             (key, before) -> {
-              if (before == null || !before.log().equals(log)) {
-                return new PendingWrite(log, piece, 1, new CompletableFuture<>());
+              if (before == null || !before.replica().equals(replica)) {
+                return new PendingWrite(replica, batch, 1, new CompletableFuture<>());
               }
-              return before.piece().equals(piece) ? before.with(1) : before;
+              return before.batch().equals(batch) ? before.with(1) : before;
             });
-    if (!now.piece().equals(piece)) {
-      throw busy(now.piece());
+    if (!current.batch().equals(batch)) {
+      throw busyException(current.batch());
     }
   }
 
-  private void end(RaftGroupId partition, RaftServer.Division log) {
-    PendingWrite before = writing.get(partition);
+  private void endWrite(RaftGroupId partition, RaftServer.Division replica) {
+    PendingWrite before = pendingWrites.get(partition);
     PendingWrite after =
-        writing.computeIfPresent(
+        pendingWrites.computeIfPresent(
             partition,
-            (key, now) -> {
-              if (!now.log().equals(log)) {
-                return now;
+            (key, current) -> {
+              if (!current.replica().equals(replica)) {
+                return current;
               }
-              return now.askers() == 1 ? null : now.with(-1);
+              return current.waitingRequests() == 1 ? null : current.with(-1);
             });
     if (before != null && after == null) {
       before.done().complete(null);
     }
   }
 
-  private static IOException busy(BatchId piece) {
+  private static IOException busyException(BatchId batch) {
     return new IOException(
-        piece.equals(BatchId.ELECTION)
+        batch.equals(BatchId.ELECTION)
             ? "an election is starting"
-            : "entries " + piece.first() + " to " + piece.last() + " are not on the disk yet");
+            : "entries " + batch.first() + " to " + batch.last() + " are not on the disk yet");
   }
 }

@@ -38,63 +38,68 @@ import org.slf4j.LoggerFactory;
 final class FastElectionTrigger {
   private static final Logger log = LoggerFactory.getLogger(FastElectionTrigger.class);
 
-  /** For the others to say how long their logs are. */
+  /** How long to wait for the other followers to report their last log entries. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(200);
 
   /**
-   * What an election takes on a busy machine; by then there is a new leader, or the next stands.
+   * The duration of an election on a busy machine; after it there is a new leader, or the next
+   * candidate stands.
    */
   private static final Duration CANDIDATE_STAGGER = Duration.ofMillis(500);
 
-  /** A node that seems to die again and again is left to the election timeouts. */
+  /** A node that seems to exit more often than this is left to the normal election timeouts. */
   private static final Duration MIN_TRIGGER_INTERVAL = Duration.ofSeconds(5);
 
   private final RaftServer server;
-  private final AppendEntriesGuard pieces;
-  private final RemotePeers others;
-  private final Executor threads;
+  private final AppendEntriesGuard appendGuard;
+  private final RemotePeers remotePeers;
+  private final Executor blockingExecutor;
 
-  /** When the end of a node's process was last acted on, by {@link System#nanoTime}. */
-  private final Map<RaftPeerId, Long> ends = new ConcurrentHashMap<>();
+  /** When each node's exit last triggered elections, by {@link System#nanoTime}. */
+  private final Map<RaftPeerId, Long> lastTriggerNanos = new ConcurrentHashMap<>();
 
   /** The other nodes' Raft servers. */
   interface RemotePeers {
     /** Whether a node's process has ended; may block for a second. */
     boolean hasEnded(RaftPeerId peer);
 
-    /** Asks one for its vote. */
-    CompletableFuture<RequestVoteReplyProto> ask(RequestVoteRequestProto question);
+    /** Sends a vote request to a peer. */
+    CompletableFuture<RequestVoteReplyProto> ask(RequestVoteRequestProto request);
   }
 
   /**
-   * Of one server.
+   * Creates the trigger for one Raft server.
    *
-   * @param threads those that may wait
+   * @param blockingExecutor runs tasks that may block
    */
   FastElectionTrigger(
-      RaftServer server, AppendEntriesGuard pieces, RemotePeers others, Executor threads) {
+      RaftServer server,
+      AppendEntriesGuard appendGuard,
+      RemotePeers remotePeers,
+      Executor blockingExecutor) {
     this.server = server;
-    this.pieces = pieces;
-    this.others = others;
-    this.threads = threads;
+    this.appendGuard = appendGuard;
+    this.remotePeers = remotePeers;
+    this.blockingExecutor = blockingExecutor;
   }
 
-  /** A connection is broken over which a node spoke as a leader. Does not block. */
+  /** Called when a connection breaks over which a node acted as a leader. Does not block. */
   void onLeaderConnectionLost(RaftPeerId leader) {
     execute(
-        threads,
+        blockingExecutor,
         () -> {
-          List<RaftServer.Division> orphans = ledBy(leader).toList();
-          if (!orphans.isEmpty() && others.hasEnded(leader) && isDue(leader)) {
+          List<RaftServer.Division> leaderlessReplicas = ledBy(leader).toList();
+          if (!leaderlessReplicas.isEmpty() && remotePeers.hasEnded(leader) && isDue(leader)) {
             log.info("{} has exited: starting early elections for its partitions", leader);
-            orphans.forEach(orphan -> execute(threads, () -> succeed(orphan, leader)));
+            leaderlessReplicas.forEach(
+                replica -> execute(blockingExecutor, () -> electSuccessor(replica, leader)));
           }
         });
   }
 
-  private static void execute(Executor threads, Runnable task) {
+  private static void execute(Executor blockingExecutor, Runnable task) {
     try {
-      threads.execute(task);
+      blockingExecutor.execute(task);
     } catch (RejectedExecutionException e) {
       log.debug("No thread for an early election, or the node is stopping", e);
     }
@@ -121,33 +126,37 @@ final class FastElectionTrigger {
 
   private boolean isDue(RaftPeerId leader) {
     long now = System.nanoTime();
-    return ends.merge(
+    return lastTriggerNanos.merge(
             leader, now, (last, next) -> next - last < MIN_TRIGGER_INTERVAL.toNanos() ? last : next)
         == now;
   }
 
-  private void succeed(RaftServer.Division replica, RaftPeerId gone) {
+  private void electSuccessor(RaftServer.Division replica, RaftPeerId exitedLeader) {
     Optional<TermIndex> last = ownLastEntry(replica);
-    List<RaftPeerId> left =
+    List<RaftPeerId> survivors =
         replica.getRaftConf().getCurrentPeers().stream()
             .map(RaftPeer::getId)
-            .filter(peer -> !peer.equals(gone))
+            .filter(peer -> !peer.equals(exitedLeader))
             .sorted(Comparator.comparing(RaftPeerId::toString))
             .toList();
-    if (last.isEmpty() || !left.contains(replica.getId())) {
+    if (last.isEmpty() || !survivors.contains(replica.getId())) {
       return;
     }
-    if (isFirst(replica, last.get(), left)) {
-      stand(replica, gone, last.get());
+    if (isFirst(replica, last.get(), survivors)) {
+      startElection(replica, exitedLeader, last.get());
     } else {
       Executor later =
           CompletableFuture.delayedExecutor(
               CANDIDATE_STAGGER.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
-      later.execute(() -> execute(threads, () -> stand(replica, gone, last.get())));
+      later.execute(
+          () -> execute(blockingExecutor, () -> startElection(replica, exitedLeader, last.get())));
     }
   }
 
-  /** Empty also if the log has been closed, as when this node is stopping too. */
+  /**
+   * The last entry of the local log; empty also if the log has been closed, as when this node is
+   * stopping too.
+   */
   private static Optional<TermIndex> ownLastEntry(RaftServer.Division replica) {
     try {
       return Optional.ofNullable(replica.getRaftLog().getLastEntryTermIndex());
@@ -158,20 +167,21 @@ final class FastElectionTrigger {
   }
 
   /**
-   * Whether no other's log is longer. Those that are equal, or of which nothing is heard in time,
-   * have an order in each partition: two that stand at once may both lose.
+   * Whether this node should stand first, because no other log is longer. Ties, and peers that do
+   * not answer in time, are decided by a fixed order per partition, since two simultaneous
+   * candidates may both lose.
    */
-  private boolean isFirst(RaftServer.Division replica, TermIndex last, List<RaftPeerId> left) {
+  private boolean isFirst(RaftServer.Division replica, TermIndex last, List<RaftPeerId> survivors) {
     int offset = replica.getMemberId().getGroupId().getUuid().hashCode();
-    Function<RaftPeerId, Integer> place =
-        peer -> Math.floorMod(left.indexOf(peer) + offset, left.size());
-    int own = place.apply(replica.getId());
+    Function<RaftPeerId, Integer> rank =
+        peer -> Math.floorMod(survivors.indexOf(peer) + offset, survivors.size());
+    int ownRank = rank.apply(replica.getId());
     List<CompletableFuture<Boolean>> comparisons =
-        left.stream()
+        survivors.stream()
             .filter(peer -> !peer.equals(replica.getId()))
             .map(
                 peer -> {
-                  boolean isBefore = own < place.apply(peer);
+                  boolean isBefore = ownRank < rank.apply(peer);
                   return lastEntry(replica, last, peer)
                       .thenApply(last::compareTo)
                       .thenApply(longer -> longer > 0 || (longer == 0 && isBefore))
@@ -182,33 +192,36 @@ final class FastElectionTrigger {
     return comparisons.stream().allMatch(CompletableFuture::join);
   }
 
-  /** Each tells it in answer to a question for its vote; one before an election changes nothing. */
+  /** Asks a peer for its last log entry with a pre-vote request, which changes no state. */
   private CompletableFuture<TermIndex> lastEntry(
-      RaftServer.Division replica, TermIndex own, RaftPeerId peer) {
-    return others
+      RaftServer.Division replica, TermIndex ownLastEntry, RaftPeerId peer) {
+    return remotePeers
         .ask(
             RequestVoteRequestProto.newBuilder()
                 .setServerRequest(
                     ClientProtoUtils.toRaftRpcRequestProtoBuilder(replica.getMemberId(), peer))
                 .setCandidateTerm(replica.getInfo().getCurrentTerm())
-                .setCandidateLastEntry(own.toProto())
+                .setCandidateLastEntry(ownLastEntry.toProto())
                 .setPreVote(true)
                 .build())
         .thenApply(reply -> TermIndex.valueOf(reply.getLastEntry()));
   }
 
-  /** As if the leader had handed over, which is what Ratis has a question for. */
-  private void stand(RaftServer.Division replica, RaftPeerId gone, TermIndex last) {
-    if (!isLedBy(replica, gone)) {
+  /**
+   * Starts an election with Ratis' leadership transfer request, as if the exited leader had sent
+   * it.
+   */
+  private void startElection(RaftServer.Division replica, RaftPeerId exitedLeader, TermIndex last) {
+    if (!isLedBy(replica, exitedLeader)) {
       return;
     }
     RaftGroupMemberId self = replica.getMemberId();
     try {
-      pieces.startElection(
+      appendGuard.startElection(
           StartLeaderElectionRequestProto.newBuilder()
               .setServerRequest(
                   ClientProtoUtils.toRaftRpcRequestProtoBuilder(
-                      RaftGroupMemberId.valueOf(gone, self.getGroupId()), self.getPeerId()))
+                      RaftGroupMemberId.valueOf(exitedLeader, self.getGroupId()), self.getPeerId()))
               .setLeaderLastEntry(last.toProto())
               .build());
     } catch (IOException | RuntimeException e) {

@@ -13,19 +13,22 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 final class FollowerAppendBatcher {
 
-  private static final int REPLICAS = 3;
+  private static final int REQUIRED_REPLICA_COUNT = 3;
 
   private final RaftServer.Division leader;
   private final FollowerInfo follower;
-  private volatile FollowerLatency pace = FollowerLatency.at(System.nanoTime());
+  private volatile FollowerLatency latency = FollowerLatency.at(System.nanoTime());
 
-  /** Whether the last piece had all that there was: one that is catching up does not rest. */
-  private volatile boolean wasSentAll;
+  /**
+   * Whether the last batch reached the end of the log; appends to a follower that is catching up
+   * are not delayed.
+   */
+  private volatile boolean reachedLogEnd;
 
-  /** What it was last told to be committed, and when. */
-  private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
+  /** The commit index that was last announced to the follower. */
+  private long announcedCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
-  private long toldNanos = System.nanoTime() - FollowerLatency.MAX_BATCH_DELAY.toNanos();
+  private long announcedAtNanos = System.nanoTime() - FollowerLatency.MAX_BATCH_DELAY.toNanos();
 
   FollowerAppendBatcher(RaftServer.Division leader, FollowerInfo follower) {
     this.leader = leader;
@@ -33,56 +36,63 @@ final class FollowerAppendBatcher {
   }
 
   /**
-   * For how long nothing needs to be sent to it; none or less: now.
+   * For how long appends to this follower may be delayed; zero or less means send now.
    *
-   * @param other of the other follower, which answers
+   * @param other the batcher of the other follower, which must be responding
    */
   long delayNanos(FollowerAppendBatcher other) {
     RaftConfiguration replicas = leader.getRaftConf();
     boolean areTwoAMajority =
         replicas.getPreviousPeers().isEmpty()
-            && replicas.getCurrentPeers().size() == REPLICAS
+            && replicas.getCurrentPeers().size() == REQUIRED_REPLICA_COUNT
             && replicas.getPeer(leader.getId()) != null;
-    return wasSentAll && areTwoAMajority && knowsItsPlace() && other.hasCommitted()
-        ? pace.delayNanos(other.pace, hasCommitted(), System.nanoTime())
+    return reachedLogEnd
+            && areTwoAMajority
+            && hasCommittedConfiguration()
+            && other.hasAllCommittedEntries()
+        ? latency.delayNanos(other.latency, hasAllCommittedEntries(), System.nanoTime())
         : 0;
   }
 
-  /** Whether it has heard for certain who has replicas: a newcomer gives no vote before. */
-  private boolean knowsItsPlace() {
+  /**
+   * Whether the follower is known to have committed the current configuration; a new peer does not
+   * vote before that.
+   */
+  private boolean hasCommittedConfiguration() {
     return follower.getCommitIndex() >= leader.getRaftConf().getLogEntryIndex();
   }
 
-  private boolean hasCommitted() {
+  private boolean hasAllCommittedEntries() {
     return follower.getMatchIndex() >= leader.getRaftLog().getLastCommittedIndex();
   }
 
   /**
-   * A new piece as it is to be sent. A follower applies what it hears to be committed, and many
-   * entries at once cost it less than each by itself: so pieces tell it about as often as
-   * heartbeats would.
+   * Prepares a new batch for sending. A follower applies entries when it learns that they are
+   * committed, which is cheaper for many at once, so batches advance the commit index only about as
+   * often as heartbeats would.
    *
-   * @param isAll whether it ends where the log did
+   * @param reachesLogEnd whether the batch reaches the end of the log
    */
-  AppendEntriesRequestProto prepared(AppendEntriesRequestProto piece, boolean isAll) {
-    wasSentAll = isAll;
+  AppendEntriesRequestProto prepared(AppendEntriesRequestProto batch, boolean reachesLogEnd) {
+    reachedLogEnd = reachesLogEnd;
     long now = System.nanoTime();
-    if (now - toldNanos >= FollowerLatency.MAX_BATCH_DELAY.toNanos() || !knowsItsPlace()) {
-      toldCommitted = piece.getLeaderCommit();
-      toldNanos = now;
+    if (now - announcedAtNanos >= FollowerLatency.MAX_BATCH_DELAY.toNanos()
+        || !hasCommittedConfiguration()) {
+      announcedCommitIndex = batch.getLeaderCommit();
+      announcedAtNanos = now;
     }
-    return piece.toBuilder()
-        .setLeaderCommit(Math.min(toldCommitted, piece.getLeaderCommit()))
+    return batch.toBuilder()
+        .setLeaderCommit(Math.min(announcedCommitIndex, batch.getLeaderCommit()))
         .build();
   }
 
-  /** A piece goes, for the first time or again. */
+  /** Records that a batch has been sent or resent. */
   void sent() {
-    pace = pace.sent(System.nanoTime());
+    latency = latency.sent(System.nanoTime());
   }
 
-  /** It is on the follower's disk. */
+  /** Records that the follower has written the batch to disk. */
   void acknowledged() {
-    pace = pace.acknowledged(System.nanoTime());
+    latency = latency.acknowledged(System.nanoTime());
   }
 }

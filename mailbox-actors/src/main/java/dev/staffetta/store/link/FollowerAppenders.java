@@ -14,11 +14,11 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 final class FollowerAppenders {
 
-  /** Longer than it takes to hand a lead over, or to begin cutting a log. */
+  /** Longer than it takes to transfer leadership, or to begin truncating a log. */
   private static final long BATCHING_SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final List<LinkLogAppender> appenders = new CopyOnWriteArrayList<>();
-  private volatile long hurriedUntilNanos = System.nanoTime();
+  private volatile long batchingSuspendedUntilNanos = System.nanoTime();
 
   void begin(LinkLogAppender appender) {
     appenders.add(appender);
@@ -29,37 +29,43 @@ final class FollowerAppenders {
     appenders.forEach(LinkLogAppender::wakeUp);
   }
 
-  /** Who makes a majority with the leader in this one's place, if one may. */
-  Optional<LinkLogAppender> quorumSubstitute(LinkLogAppender one) {
+  /**
+   * The other follower's appender, if it may form the quorum with the leader in place of the given
+   * one.
+   */
+  Optional<LinkLogAppender> quorumSubstitute(LinkLogAppender appender) {
     List<LinkLogAppender> all = List.copyOf(appenders);
-    return all.size() == 2 && all.contains(one) && System.nanoTime() - hurriedUntilNanos > 0
-        ? Optional.of(all.get(1 - all.indexOf(one)))
+    return all.size() == 2
+            && all.contains(appender)
+            && System.nanoTime() - batchingSuspendedUntilNanos > 0
+        ? Optional.of(all.get(1 - all.indexOf(appender)))
         : Optional.empty();
   }
 
   /** See {@link LinkLogAppender#isInSync}. */
   boolean isInSync(RaftPeerId follower) {
     return appenders.stream()
-        .anyMatch(one -> one.getFollowerId().equals(follower) && one.isInSync());
+        .anyMatch(appender -> appender.getFollowerId().equals(follower) && appender.isInSync());
   }
 
-  /** Has each see whether there is something to send. */
+  /** Notifies each appender to check whether it has something to send. */
   void wakeAll() {
     appenders.forEach(LinkLogAppender::notifyLogAppender);
   }
 
-  /** Has each be asked whether this node leads. */
+  /** Sends a heartbeat to each follower, to confirm this node's leadership. */
   void sendHeartbeats() {
     appenders.forEach(LinkLogAppender::triggerHeartbeat);
   }
 
   /**
-   * Lets no entry gather for some seconds.
+   * Suspends the batching of appends for a few seconds.
    *
-   * @return completes, on a thread that must not wait, when what had gathered has had its time
+   * @return completes, on a thread that must not block, once the entries batched so far have had
+   *     time to be sent
    */
   CompletionStage<Void> suspendBatching() {
-    hurriedUntilNanos = System.nanoTime() + BATCHING_SUSPENSION_NANOS;
+    batchingSuspendedUntilNanos = System.nanoTime() + BATCHING_SUSPENSION_NANOS;
     appenders.forEach(LinkLogAppender::wakeUp);
     return appenders.size() == 2
         ? new CompletableFuture<Void>()

@@ -12,25 +12,25 @@ import java.util.concurrent.TimeUnit;
  * frame and one fsync for many entries. No guarantee depends on this: an entry is committed when a
  * quorum has it. Times are from {@link System#nanoTime}.
  *
- * @param sentNanos when it was sent its last piece
- * @param isAwaited whether that has no answer yet
- * @param roundTripNanos how long its answers took lately
+ * @param sentNanos when the last batch was sent to the follower
+ * @param isAwaited whether that batch is still unacknowledged
+ * @param roundTripNanos the smoothed round-trip time
  */
 record FollowerLatency(long sentNanos, boolean isAwaited, long roundTripNanos) {
 
-  /** For how long entries gather at most; less than the time between heartbeats. */
+  /** The maximum time for which entries are batched; less than the heartbeat interval. */
   static final Duration MAX_BATCH_DELAY = Duration.ofMillis(250);
 
-  /** A follower that takes longer for a piece is not relied on. */
+  /** A follower that takes longer than this for a batch is not relied on to form the quorum. */
   static final Duration SLOW_FOLLOWER_THRESHOLD = Duration.ofMillis(50);
 
   /** A follower that takes this much more than twice as long as the other is at a distant site. */
   private static final Duration DISTANT_MARGIN = Duration.ofMillis(10);
 
-  /** The last answer counts as one of so many. */
-  private static final int SMOOTHING = 4;
+  /** The latest round trip has a weight of one in this many in the moving average. */
+  private static final int SMOOTHING_DIVISOR = 4;
 
-  /** Of one that has taken nothing yet. */
+  /** The initial state of a follower that has not acknowledged anything yet. */
   static FollowerLatency at(long nowNanos) {
     return new FollowerLatency(
         nowNanos - MAX_BATCH_DELAY.toNanos(), false, SLOW_FOLLOWER_THRESHOLD.toNanos());
@@ -41,28 +41,28 @@ record FollowerLatency(long sentNanos, boolean isAwaited, long roundTripNanos) {
   }
 
   FollowerLatency acknowledged(long nowNanos) {
-    long took = Math.min(nowNanos - sentNanos, TimeUnit.SECONDS.toNanos(1));
+    long elapsedNanos = Math.min(nowNanos - sentNanos, TimeUnit.SECONDS.toNanos(1));
     return new FollowerLatency(
-        sentNanos, false, roundTripNanos + (took - roundTripNanos) / SMOOTHING);
+        sentNanos, false, roundTripNanos + (elapsedNanos - roundTripNanos) / SMOOTHING_DIVISOR);
   }
 
   /**
-   * For how long nothing needs to be sent to this follower; none or less: now.
+   * For how long appends to this follower may be delayed; zero or less means send now.
    *
-   * @param other of a follower that answers, and has all that was committed
-   * @param isAsFar whether this one has that, too
+   * @param other the latency of a follower that is responding and has all committed entries
+   * @param isCaughtUp whether this follower has all committed entries too
    */
-  long delayNanos(FollowerLatency other, boolean isAsFar, long nowNanos) {
-    if (isAsFar && roundTripNanos <= other.roundTripNanos) {
+  long delayNanos(FollowerLatency other, boolean isCaughtUp, long nowNanos) {
+    if (isCaughtUp && roundTripNanos <= other.roundTripNanos) {
       return 0;
     }
-    // Else one slow fsync here would make every commit wait for the distant site until the batch
-    // is due, since that site is then always ahead.
+    // Otherwise one slow fsync on this follower would make every commit wait for the distant site
+    // until the batch is due, since that site is then always ahead.
     if (other.roundTripNanos > 2 * roundTripNanos + DISTANT_MARGIN.toNanos()) {
       return 0;
     }
-    long reliedOn =
+    long nanosUntilOtherIsSlow =
         SLOW_FOLLOWER_THRESHOLD.toNanos() - (other.isAwaited ? nowNanos - other.sentNanos : 0);
-    return Math.min(reliedOn, MAX_BATCH_DELAY.toNanos() - (nowNanos - sentNanos));
+    return Math.min(nanosUntilOtherIsSlow, MAX_BATCH_DELAY.toNanos() - (nowNanos - sentNanos));
   }
 }

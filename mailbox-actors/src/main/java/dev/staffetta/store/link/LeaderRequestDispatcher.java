@@ -23,7 +23,7 @@ import org.apache.ratis.util.ProtoUtils;
 public final class LeaderRequestDispatcher {
   private LeaderRequestDispatcher() {}
 
-  /** As {@link #submitHere}, but a follower refuses a read, as it does a write. */
+  /** Like {@link #submitHere}, but a follower rejects a read, as it does a write. */
   public static CompletableFuture<RaftClientReply> submit(
       RaftServer server, RaftClientRequest request) throws IOException {
     RaftServer.Division division = server.getDivision(request.getRaftGroupId());
@@ -37,17 +37,18 @@ public final class LeaderRequestDispatcher {
   }
 
   /**
-   * Hands a request to its group itself where that can be: the server in front of its groups has
-   * another thread do it, and waits for that one.
+   * Submits a request directly to its Raft group where possible; the server would pass it to
+   * another thread and wait for that.
    */
   public static CompletableFuture<RaftClientReply> submitHere(
       RaftServer server, RaftClientRequest request) throws IOException {
     return request.is(TypeCase.READ)
-        ? confirmed(server, request.getRaftGroupId(), () -> handOver(server, request))
-        : handOver(server, request);
+        ? afterLeadershipConfirmed(
+            server, request.getRaftGroupId(), () -> submitToGroup(server, request))
+        : submitToGroup(server, request);
   }
 
-  private static CompletableFuture<RaftClientReply> handOver(
+  private static CompletableFuture<RaftClientReply> submitToGroup(
       RaftServer server, RaftClientRequest request) throws IOException {
     return server.getDivision(request.getRaftGroupId())
             instanceof RaftClientAsynchronousProtocol division
@@ -55,33 +56,33 @@ public final class LeaderRequestDispatcher {
         : server.submitClientRequestAsync(request);
   }
 
-  /** Tells a follower how far it must be to answer a read. */
+  /** Returns the index that a follower must have applied before it answers a read. */
   static CompletableFuture<ReadIndexReplyProto> readIndex(
       RaftServer server, ReadIndexRequestProto request) throws IOException {
-    return confirmed(
+    return afterLeadershipConfirmed(
         server,
         ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
         () -> server.readIndexAsync(request));
   }
 
-  /** What Ratis does next, which may fail at once. */
+  /** A call into Ratis, which may throw before it returns a future. */
   private interface RatisCall<A> {
     CompletableFuture<A> begin() throws IOException;
   }
 
-  private static <A> CompletableFuture<A> confirmed(
-      RaftServer server, RaftGroupId partition, RatisCall<A> next) throws IOException {
-    return server.getServerRpc() instanceof LinkRaftServerRpc others
-        ? others.afterLeadershipConfirmed(
+  private static <A> CompletableFuture<A> afterLeadershipConfirmed(
+      RaftServer server, RaftGroupId partition, RatisCall<A> call) throws IOException {
+    return server.getServerRpc() instanceof LinkRaftServerRpc serverRpc
+        ? serverRpc.afterLeadershipConfirmed(
             server.getDivision(partition),
             () -> {
               try {
-                return next.begin();
+                return call.begin();
               } catch (IOException e) {
                 return CompletableFuture.failedFuture(e);
               }
             })
-        : next.begin();
+        : call.begin();
   }
 
   private static NotLeaderException notLeader(RaftServer.Division division) {

@@ -23,59 +23,75 @@ import org.apache.ratis.server.RaftConfiguration;
  * messages sent to them after the request count here.
  */
 final class LeadershipVerifier {
-  /** Whoever asks tries again; by then somebody else may lead. */
+  /** The caller retries after this timeout; by then another node may be the leader. */
   private static final long TIMEOUT_MILLIS = 1_000;
 
-  /** Counts the questions. What is sent to a follower answers all up to the number of that time. */
-  private final AtomicLong asked = new AtomicLong();
+  /**
+   * The number of the latest confirmation request. A message sent to a follower covers all requests
+   * made before it.
+   */
+  private final AtomicLong requestCounter = new AtomicLong();
 
-  private final NavigableMap<Long, CompletableFuture<Void>> waiting = new ConcurrentSkipListMap<>();
-  private final Map<RaftPeerId, Long> answered = new ConcurrentHashMap<>();
-  private final Runnable beat;
+  private final NavigableMap<Long, CompletableFuture<Void>> pendingConfirmations =
+      new ConcurrentSkipListMap<>();
+  private final Map<RaftPeerId, Long> lastAckByFollower = new ConcurrentHashMap<>();
+  private final Runnable sendHeartbeats;
 
   /**
-   * @param beat has a heartbeat sent to each follower
+   * Creates a verifier.
+   *
+   * @param sendHeartbeats sends a heartbeat to each follower
    */
-  LeadershipVerifier(Runnable beat) {
-    this.beat = beat;
+  LeadershipVerifier(Runnable sendHeartbeats) {
+    this.sendHeartbeats = sendHeartbeats;
   }
 
-  /** Completes, on a thread that must not wait, when a majority has confirmed it. */
+  /**
+   * Completes, on a thread that must not block, when a quorum has confirmed this node's leadership.
+   */
   CompletableFuture<Void> confirm() {
-    long number = asked.incrementAndGet();
+    long number = requestCounter.incrementAndGet();
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
-    waiting.put(number, confirmed);
-    beat.run();
+    pendingConfirmations.put(number, confirmed);
+    sendHeartbeats.run();
     return confirmed
         .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-        .whenComplete((done, late) -> waiting.remove(number));
-  }
-
-  /** To be noted before something is sent. */
-  long lastRequestNumber() {
-    return asked.get();
+        .whenComplete((done, failure) -> pendingConfirmations.remove(number));
   }
 
   /**
-   * A follower takes this node for the leader.
-   *
-   * @param question the last one before that was sent which it answers
+   * The number of the latest confirmation request; read it before sending a message to a follower.
    */
-  void recordAck(RaftPeerId follower, long question, RaftPeerId self, RaftConfiguration peers) {
-    answered.merge(follower, question, Math::max);
-    if (!waiting.isEmpty()) {
+  long lastRequestNumber() {
+    return requestCounter.get();
+  }
+
+  /**
+   * Records that a follower accepts this node as the leader.
+   *
+   * @param requestNumber the value of {@link #lastRequestNumber} before the acknowledged message
+   *     was sent
+   */
+  void recordAck(
+      RaftPeerId follower, long requestNumber, RaftPeerId self, RaftConfiguration peers) {
+    lastAckByFollower.merge(follower, requestNumber, Math::max);
+    if (!pendingConfirmations.isEmpty()) {
       long last =
           Math.min(
-              majority(self, peers.getCurrentPeers()), majority(self, peers.getPreviousPeers()));
-      List.copyOf(waiting.headMap(last, true).values()).forEach(one -> one.complete(null));
+              quorumAck(self, peers.getCurrentPeers()), quorumAck(self, peers.getPreviousPeers()));
+      List.copyOf(pendingConfirmations.headMap(last, true).values())
+          .forEach(pending -> pending.complete(null));
     }
   }
 
-  /** The last question that more than half of these have answered; all, where there are none. */
-  private long majority(RaftPeerId self, Collection<RaftPeer> peers) {
+  /**
+   * The highest request number that a majority of the peers has acknowledged; unlimited if there
+   * are no peers.
+   */
+  private long quorumAck(RaftPeerId self, Collection<RaftPeer> peers) {
     return peers.stream()
         .map(RaftPeer::getId)
-        .map(peer -> peer.equals(self) ? Long.MAX_VALUE : answered.getOrDefault(peer, 0L))
+        .map(peer -> peer.equals(self) ? Long.MAX_VALUE : lastAckByFollower.getOrDefault(peer, 0L))
         .sorted(Collections.reverseOrder())
         .skip(peers.size() / 2)
         .findFirst()

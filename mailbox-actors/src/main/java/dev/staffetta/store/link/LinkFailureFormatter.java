@@ -11,12 +11,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 final class LinkFailureFormatter {
   private LinkFailureFormatter() {}
 
-  /** Of any failure of a connection. */
+  /** Describes any failure of a connection. */
   static String describe(Throwable failure) {
     return ofTls(failure)
         .orElseGet(
             () -> {
-              if (failure instanceof ClosedChannelException || isEndOfTls(failure)) {
+              if (failure instanceof ClosedChannelException || isClosedDuringHandshake(failure)) {
                 return "it closed the connection";
               }
               return failure.getMessage() == null
@@ -25,45 +25,51 @@ final class LinkFailureFormatter {
             });
   }
 
-  /** If it is TLS that fails. */
+  /** Describes a TLS failure; empty for any other failure. */
   static Optional<String> ofTls(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof NotSslRecordException) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NotSslRecordException) {
         return Optional.of(
             "it does not use TLS, like earlier versions and nodes with cluster.allow-plaintext");
       }
-      if (each instanceof SSLException && !isEndOfTls(each)) {
-        String said = String.valueOf(verdict(each).getMessage());
-        return Optional.of(isAlert(said) ? alert(said) : said);
+      if (cause instanceof SSLException && !isClosedDuringHandshake(cause)) {
+        String message = String.valueOf(certificateCause(cause).getMessage());
+        return Optional.of(isAlert(message) ? describeAlert(message) : message);
       }
     }
     return Optional.empty();
   }
 
-  /** As Netty says it of a connection that ends amid the handshake. */
-  private static boolean isEndOfTls(Throwable failure) {
+  /** Whether this is Netty's error for a connection that closed during the TLS handshake. */
+  private static boolean isClosedDuringHandshake(Throwable failure) {
     return failure instanceof SSLException
         && String.valueOf(failure.getMessage()).contains("closed already");
   }
 
-  /** What this node found wrong with a certificate lies below what became of the handshake. */
-  private static Throwable verdict(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof CertificateException) {
-        return each;
+  /**
+   * Finds this node's certificate error, which is nested inside the handshake failure; returns the
+   * failure itself if there is none.
+   */
+  private static Throwable certificateCause(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return cause;
       }
     }
     return failure;
   }
 
-  /** Whether it is the other side's word, as the libraries write it (RFC 8446 6.2). */
-  private static boolean isAlert(String said) {
-    return said.toLowerCase(Locale.ROOT).contains("alert");
+  /**
+   * Whether a message reports a TLS alert from the peer, in the wording of the TLS libraries (RFC
+   * 8446 6.2).
+   */
+  private static boolean isAlert(String message) {
+    return message.toLowerCase(Locale.ROOT).contains("alert");
   }
 
-  private static String alert(String said) {
-    return said.toLowerCase(Locale.ROOT).contains("certificate")
-        ? "it refuses this node's certificate: " + said
-        : "it refuses this node, its log says why: " + said;
+  private static String describeAlert(String message) {
+    return message.toLowerCase(Locale.ROOT).contains("certificate")
+        ? "it refuses this node's certificate: " + message
+        : "it refuses this node, its log says why: " + message;
   }
 }

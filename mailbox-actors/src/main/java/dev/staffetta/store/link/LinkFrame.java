@@ -16,26 +16,26 @@ import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
  * types; the call is the requester's own id, which the reply repeats.
  */
 record LinkFrame(byte code, long call, ByteString payload) {
-  /** An answer, of the type that the question asks for. */
+  /** The code of a reply, whose payload type depends on the request. */
   static final byte ANSWER = 0;
 
-  /** Why there is no answer, in UTF-8. */
+  /** The code of an error reply, whose payload is the reason in UTF-8. */
   static final byte REFUSAL = -1;
 
   static final int LENGTH_BYTES = 4;
 
   /**
-   * The greeting that both sides send, the one that connects first: a name and a version of this
-   * format.
+   * The greeting that both sides send, the connecting side first: the name and version of this
+   * protocol.
    */
   static final byte[] GREETING = "staffetta-raft 3\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** So much of the greeting every version says. */
+  /** The length of the greeting's prefix that is the same in all versions. */
   static final int NAME_BYTES = "staffetta-raft ".length();
 
   private static final int HEADER_BYTES = LENGTH_BYTES + 1 + Long.BYTES;
 
-  /** The bytes of a frame, copied once. */
+  /** Encodes a frame, copying the payload only once. */
   static ByteBuf encode(ByteBufAllocator allocator, byte code, long call, MessageLite payload) {
     int size = payload.getSerializedSize();
     ByteBuf frame = header(allocator, code, call, size);
@@ -54,8 +54,8 @@ record LinkFrame(byte code, long call, ByteString payload) {
     return allocator.buffer(GREETING.length).writeBytes(GREETING);
   }
 
-  static ByteBuf refusal(ByteBufAllocator allocator, long call, String why) {
-    byte[] text = why.getBytes(StandardCharsets.UTF_8);
+  static ByteBuf refusal(ByteBufAllocator allocator, long call, String reason) {
+    byte[] text = reason.getBytes(StandardCharsets.UTF_8);
     return header(allocator, REFUSAL, call, text.length).writeBytes(text);
   }
 
@@ -67,7 +67,7 @@ record LinkFrame(byte code, long call, ByteString payload) {
         .writeLong(call);
   }
 
-  /** Of the bytes behind the length. */
+  /** Decodes a frame from the bytes after its length field. */
   static LinkFrame decode(ByteBuf bytes) {
     byte code = bytes.readByte();
     long call = bytes.readLong();

@@ -13,34 +13,34 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
  * Waits for the greeting that a node of this version sends first. Closes the connection if it does
  * not arrive in time or something else does.
  */
-// What Netty promises of a close is told to the channel's other handlers.
+// Netty reports the result of a close to the channel's other handlers.
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
   private final Duration timeout;
-  private Optional<Future<?>> deadline = Optional.empty();
+  private Optional<Future<?>> timeoutTask = Optional.empty();
 
   /**
-   * Of one connection.
+   * Creates the handler for one connection.
    *
-   * @param timeout how long the other side may take
+   * @param timeout how long the peer may take to send its greeting
    */
   LinkHandshakeHandler(Duration timeout) {
     this.timeout = timeout;
   }
 
-  /** The other side has greeted; this one is out of the pipeline. */
+  /** Called after the peer's greeting has arrived, and this handler has left the pipeline. */
   abstract void greeted(ChannelHandlerContext context);
 
   /**
-   * The other side says something else.
+   * Called when the peer sends something other than the greeting.
    *
-   * @param isNode whether it is a node, of another version
+   * @param isNode whether the peer is a node of another version
    */
   abstract void refused(ChannelHandlerContext context, boolean isNode);
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    deadline =
+    timeoutTask =
         Optional.of(
             context
                 .executor()
@@ -49,13 +49,13 @@ abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
 
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
-    deadline.ifPresent(waiting -> waiting.cancel(false));
+    timeoutTask.ifPresent(task -> task.cancel(false));
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    int known = Math.min(in.readableBytes(), LinkFrame.GREETING.length);
-    for (int i = 0; i < known; i++) {
+    int comparableBytes = Math.min(in.readableBytes(), LinkFrame.GREETING.length);
+    for (int i = 0; i < comparableBytes; i++) {
       if (in.getByte(in.readerIndex() + i) != LinkFrame.GREETING[i]) {
         in.skipBytes(in.readableBytes());
         refused(context, i >= LinkFrame.NAME_BYTES);
@@ -63,8 +63,8 @@ abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
         return;
       }
     }
-    if (known == LinkFrame.GREETING.length) {
-      in.skipBytes(known);
+    if (comparableBytes == LinkFrame.GREETING.length) {
+      in.skipBytes(comparableBytes);
       context.pipeline().remove(this);
       greeted(context);
     }

@@ -56,25 +56,25 @@ import org.slf4j.LoggerFactory;
  * <p>A request may block on its partition's lock or disk, so each has its own thread; replies are
  * sent as they complete, and no partition waits for another.
  */
-// What Netty's futures tell of a failure, the channel's end tells too.
+// Any failure that Netty's futures report also shows when the channel closes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LinkListener {
   private static final Logger log = LoggerFactory.getLogger(LinkListener.class);
 
-  /** A leader has two questions at most on their way for each partition and follower. */
+  /** A leader has at most two requests in flight for each partition and follower. */
   private static final int MAX_THREADS = 256;
 
   private static final long IDLE_THREAD_SECONDS = 30;
   private static final int BACKLOG = 128;
-  private static final long REPEATED_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final RaftServer server;
-  private final AppendEntriesGuard pieces;
+  private final AppendEntriesGuard appendGuard;
   private final PeerLinkPool links;
-  private final Consumer<RaftPeerId> lost;
-  private final InetSocketAddress wanted;
+  private final Consumer<RaftPeerId> onLeaderDisconnected;
+  private final InetSocketAddress bindAddress;
   private final Duration greetingTimeout;
-  private final ThreadPoolExecutor threads =
+  private final ThreadPoolExecutor requestExecutor =
       new ThreadPoolExecutor(
           0,
           MAX_THREADS,
@@ -83,33 +83,34 @@ final class LinkListener {
           new SynchronousQueue<>(),
           new DefaultThreadFactory("store-link-question", true));
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final AtomicLong toldNanos = new AtomicLong(System.nanoTime() - REPEATED_LOG_NANOS);
-  private volatile Optional<Channel> bound = Optional.empty();
+  private final AtomicLong lastWarningNanos =
+      new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
+  private volatile Optional<Channel> serverChannel = Optional.empty();
 
   /**
-   * At {@code wanted}, once started.
+   * Creates a listener that binds to {@code bindAddress} when started.
    *
-   * @param greetingTimeout how long who connects may take to say who it is
-   * @param lost is told of each leader whose connection ends; must not block
+   * @param greetingTimeout how long a connecting peer may take to send its greeting
+   * @param onLeaderDisconnected called for each leader whose connection closes; must not block
    */
   LinkListener(
       RaftServer server,
       PeerLinkPool links,
-      InetSocketAddress wanted,
+      InetSocketAddress bindAddress,
       Duration greetingTimeout,
-      Consumer<RaftPeerId> lost) {
+      Consumer<RaftPeerId> onLeaderDisconnected) {
     this.server = server;
-    this.pieces = new AppendEntriesGuard(server);
+    this.appendGuard = new AppendEntriesGuard(server);
     this.links = links;
-    this.wanted = wanted;
+    this.bindAddress = bindAddress;
     this.greetingTimeout = greetingTimeout;
-    this.lost = lost;
+    this.onLeaderDisconnected = onLeaderDisconnected;
   }
 
   /**
-   * Listens.
+   * Starts listening.
    *
-   * @throws IOException when the address cannot be had
+   * @throws IOException if the address cannot be bound
    */
   void start() throws IOException {
     ChannelFuture binding =
@@ -127,14 +128,17 @@ final class LinkListener {
                     prepare(accepted);
                   }
                 })
-            .bind(wanted)
+            .bind(bindAddress)
             .awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new IOException(
-          "cannot listen for Raft connections at " + wanted + ": " + binding.cause().getMessage(),
+          "cannot listen for Raft connections at "
+              + bindAddress
+              + ": "
+              + binding.cause().getMessage(),
           binding.cause());
     }
-    bound = Optional.of(binding.channel());
+    serverChannel = Optional.of(binding.channel());
   }
 
   private void prepare(SocketChannel accepted) {
@@ -145,34 +149,37 @@ final class LinkListener {
     accepted.pipeline().addLast(new RequestHandler());
   }
 
-  /** Where it listens, or will. */
+  /** The bound address or, before the start, the configured one. */
   InetSocketAddress address() {
-    return bound.map(channel -> (InetSocketAddress) channel.localAddress()).orElse(wanted);
+    return serverChannel
+        .map(channel -> (InetSocketAddress) channel.localAddress())
+        .orElse(bindAddress);
   }
 
-  /** The way into the logs of this node's replicas. */
+  /** The guard through which appends reach the logs of this node's replicas. */
   AppendEntriesGuard appendGuard() {
-    return pieces;
+    return appendGuard;
   }
 
-  /** Those that may wait. */
+  /** The executor for tasks that may block. */
   Executor threads() {
-    return threads;
+    return requestExecutor;
   }
 
   void stopListening() {
-    bound.ifPresent(channel -> channel.close().awaitUninterruptibly());
+    serverChannel.ifPresent(channel -> channel.close().awaitUninterruptibly());
   }
 
   void close() {
-    bound.ifPresent(Channel::close);
+    serverChannel.ifPresent(Channel::close);
     connections.close();
-    threads.shutdownNow();
+    requestExecutor.shutdownNow();
   }
 
-  private CompletableFuture<? extends MessageLite> answer(
-      RaftRequestType question, ByteString payload, RequestHandler connection) throws IOException {
-    return switch (question) {
+  private CompletableFuture<? extends MessageLite> dispatch(
+      RaftRequestType requestType, ByteString payload, RequestHandler connection)
+      throws IOException {
+    return switch (requestType) {
       case APPEND_ENTRIES -> {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(payload);
         requireAddressee(request.getServerRequest());
@@ -180,18 +187,18 @@ final class LinkListener {
         links.recordContact(leader);
         connection.leader = Optional.of(leader);
         requireStarted(request.getServerRequest());
-        yield pieces.append(request);
+        yield appendGuard.append(request);
       }
       case READ_INDEX ->
           LeaderRequestDispatcher.readIndex(server, ReadIndexRequestProto.parseFrom(payload));
-      case REQUEST_VOTE -> done(vote(RequestVoteRequestProto.parseFrom(payload)));
+      case REQUEST_VOTE -> completed(vote(RequestVoteRequestProto.parseFrom(payload)));
       case START_ELECTION ->
-          done(pieces.startElection(StartLeaderElectionRequestProto.parseFrom(payload)));
+          completed(appendGuard.startElection(StartLeaderElectionRequestProto.parseFrom(payload)));
       case INSTALL_SNAPSHOT -> {
         InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(payload);
         requireAddressee(request.getServerRequest());
         requireStarted(request.getServerRequest());
-        yield done(pieces.installSnapshot(request));
+        yield completed(appendGuard.installSnapshot(request));
       }
       case CLIENT ->
           LeaderRequestDispatcher.submit(
@@ -213,12 +220,14 @@ final class LinkListener {
   }
 
   /**
-   * Ratis takes a snapshot notification while it is still opening the group, and starts the group's
-   * follower state for it. Its own start then fails, and the replica never catches up. A group has
-   * no role until that moment has passed. An append is refused then too, but logged as an error.
+   * Rejects a request for a group that is still being opened. Ratis would accept a snapshot
+   * notification then, and start the group's follower state for it; its own start then fails, and
+   * the replica never catches up. A group has no role until that moment has passed. Ratis rejects
+   * an append then too, but logs it as an error.
    */
-  private void requireStarted(RaftRpcRequestProto head) throws IOException {
-    RaftServer.Division group = server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+  private void requireStarted(RaftRpcRequestProto header) throws IOException {
+    RaftServer.Division group =
+        server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     if (group.getInfo().getCurrentRole() == null) {
       throw new ServerNotReadyException(group.getMemberId() + " is still being opened");
     }
@@ -228,8 +237,8 @@ final class LinkListener {
    * A replacement may have a dead node's address under another name. Ratis would answer for both,
    * and one replica would count twice towards a quorum.
    */
-  private void requireAddressee(RaftRpcRequestProto head) throws IOException {
-    ByteString addressee = head.getReplyId();
+  private void requireAddressee(RaftRpcRequestProto header) throws IOException {
+    ByteString addressee = header.getReplyId();
     if (!addressee.isEmpty() && !addressee.equals(server.getId().toByteString())) {
       throw new IOException("this is " + server.getId() + ", not " + addressee.toStringUtf8());
     }
@@ -252,48 +261,52 @@ final class LinkListener {
     }
   }
 
-  /** Who is refused comes again at once; one line a minute will do. */
-  private void tell(ChannelHandlerContext context, String why) {
+  /**
+   * Logs a rejected connection, at most once a minute, because a rejected peer reconnects
+   * immediately.
+   */
+  private void logRejection(ChannelHandlerContext context, String cause) {
     long now = System.nanoTime();
-    long last = toldNanos.get();
-    if (now - last >= REPEATED_LOG_NANOS && toldNanos.compareAndSet(last, now)) {
-      log.warn("{} is refused at the Raft port: {}", context.channel().remoteAddress(), why);
+    long last = lastWarningNanos.get();
+    if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
+      log.warn("{} is refused at the Raft port: {}", context.channel().remoteAddress(), cause);
     }
   }
 
-  private static <A> CompletableFuture<A> done(A answer) {
+  private static <A> CompletableFuture<A> completed(A answer) {
     return CompletableFuture.completedFuture(answer);
   }
 
   private final class RequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    /** Who speaks here as a leader, of some partition. */
+    /** The peer that has acted as the leader of some partition on this connection. */
     private volatile Optional<RaftPeerId> leader = Optional.empty();
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      leader.ifPresent(lost);
+      leader.ifPresent(onLeaderDisconnected);
       context.fireChannelInactive();
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
       LinkFrame frame = LinkFrame.decode(bytes);
-      Optional<RaftRequestType> question = RaftRequestType.of(frame.code());
-      if (question.isEmpty()) {
+      Optional<RaftRequestType> requestType = RaftRequestType.of(frame.code());
+      if (requestType.isEmpty()) {
         refuse(context, frame, "unknown request type " + frame.code());
         return;
       }
       try {
-        threads.execute(() -> ask(context, frame, question.get()));
+        requestExecutor.execute(() -> handleRequest(context, frame, requestType.get()));
       } catch (RejectedExecutionException e) {
         refuse(context, frame, "too many concurrent requests");
       }
     }
 
-    private void ask(ChannelHandlerContext context, LinkFrame frame, RaftRequestType question) {
+    private void handleRequest(
+        ChannelHandlerContext context, LinkFrame frame, RaftRequestType requestType) {
       CompletableFuture<? extends MessageLite> answer;
       try {
-        answer = answer(question, frame.payload(), this);
+        answer = dispatch(requestType, frame.payload(), this);
       } catch (IOException | RuntimeException e) {
         answer = CompletableFuture.failedFuture(e);
       }
@@ -301,7 +314,7 @@ final class LinkListener {
           answer.whenComplete(
               (message, failure) -> {
                 if (failure != null) {
-                  log.debug("{} failed", question, failure);
+                  log.debug("{} failed", requestType, failure);
                   refuse(context, frame, reason(failure));
                 } else {
                   context.writeAndFlush(
@@ -311,9 +324,9 @@ final class LinkListener {
               });
     }
 
-    private void refuse(ChannelHandlerContext context, LinkFrame frame, String why) {
+    private void refuse(ChannelHandlerContext context, LinkFrame frame, String cause) {
       context.writeAndFlush(
-          LinkFrame.refusal(context.alloc(), frame.call(), why), context.voidPromise());
+          LinkFrame.refusal(context.alloc(), frame.call(), cause), context.voidPromise());
     }
 
     private String reason(Throwable failure) {
@@ -322,14 +335,14 @@ final class LinkListener {
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable why) {
-      log.debug("Connection from {} failed", context.channel().remoteAddress(), why);
-      LinkFailureFormatter.ofTls(why).ifPresent(reason -> tell(context, reason));
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      log.debug("Connection from {} failed", context.channel().remoteAddress(), cause);
+      LinkFailureFormatter.ofTls(cause).ifPresent(reason -> logRejection(context, reason));
       context.close();
     }
   }
 
-  /** Says who it is when the other side has said so. */
+  /** Sends this node's greeting after the peer's has arrived. */
   private final class ServerHandshake extends LinkHandshakeHandler {
     ServerHandshake() {
       super(greetingTimeout);
@@ -343,10 +356,10 @@ final class LinkListener {
     @Override
     void refused(ChannelHandlerContext context, boolean isNode) {
       if (isNode) {
-        // So that it can tell its operator the same.
+        // Send the greeting anyway, so that the peer can log the version mismatch too.
         context.writeAndFlush(LinkFrame.greeting(context.alloc()));
       }
-      tell(
+      logRejection(
           context,
           isNode
               ? "it runs an incompatible version: install the same version on all nodes"

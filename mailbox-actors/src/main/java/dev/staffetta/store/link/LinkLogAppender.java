@@ -42,16 +42,22 @@ import org.slf4j.LoggerFactory;
 final class LinkLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(LinkLogAppender.class);
 
-  /** After a failure; a node that comes back must not wait long. */
+  /**
+   * The first retry delay after a failure; short, so that a node that comes back does not wait
+   * long.
+   */
   private static final long INITIAL_RETRY_DELAY_MILLIS = 20;
 
   private static final long RETRY_DELAY_MILLIS = 300;
   private static final int FAST_RETRIES = 10;
 
-  /** Before a follower that said why it cannot is asked again; a piece may have a megabyte. */
+  /**
+   * The retry delay after a follower has rejected a request with a reason; a batch may be a
+   * megabyte.
+   */
   private static final long REFUSED_RETRY_DELAY_MILLIS = 100;
 
-  /** How often a follower that fetches the whole partition is asked whether it has it. */
+  /** How often a follower that is fetching a snapshot is asked whether it has finished. */
   private static final long SNAPSHOT_POLL_INTERVAL_MILLIS = 100;
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -59,58 +65,61 @@ final class LinkLogAppender extends LogAppenderBase {
   /** Well above the time for which appends to the slower follower are batched. */
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final LinkRaftServerRpc peers;
-  private final RaftLogBatchReader batches;
-  private final LeadershipVerifier leadership;
-  private final FollowerAppenders followers;
-  private final FollowerAppendBatcher rest;
-  private final AtomicLong nextCall = new AtomicLong();
-  private final Semaphore wake = new Semaphore(0);
+  private final LinkRaftServerRpc serverRpc;
+  private final RaftLogBatchReader batchReader;
+  private final LeadershipVerifier leadershipVerifier;
+  private final FollowerAppenders followerAppenders;
+  private final FollowerAppendBatcher batcher;
+  private final AtomicLong nextCallId = new AtomicLong();
+  private final Semaphore wakeSignal = new Semaphore(0);
 
-  /** What answers leave to be done by the thread that may wait for locks. */
-  private final Queue<Runnable> afterwards = new ConcurrentLinkedQueue<>();
+  /** Tasks that reply handlers leave to the appender's thread, which may wait for locks. */
+  private final Queue<Runnable> deferredTasks = new ConcurrentLinkedQueue<>();
 
-  private final AtomicInteger failures = new AtomicInteger();
-  private volatile boolean isAppending;
+  private final AtomicInteger consecutiveFailures = new AtomicInteger();
+  private volatile boolean isBatchInFlight;
 
-  /** The last piece, until it is answered. */
-  private volatile Optional<AppendEntriesRequestProto> unanswered = Optional.empty();
+  /** The last batch sent, until it is answered. */
+  private volatile Optional<AppendEntriesRequestProto> unansweredBatch = Optional.empty();
 
-  /** Whether the thread looks again by itself when the follower's rest is over. */
-  private volatile boolean isResting;
+  /** Whether the appender's thread will wake by itself when the batching delay ends. */
+  private volatile boolean isDelayingAppends;
 
-  private volatile boolean isBeating;
+  private volatile boolean isHeartbeatInFlight;
   private volatile boolean isFailing;
   private volatile long pausedUntilNanos = System.nanoTime();
 
-  /** The last moment of which the follower is known to have the whole log. */
+  /** The last time as of which the follower is known to have the whole log. */
   private volatile long caughtUpNanos = System.nanoTime() - MAX_LAG_NANOS;
 
-  // The appender's thread only.
+  // When the last warning was logged. Used only by the appender's thread.
 
-  private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+  private long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
-  /** Where the log ended at {@link #markNanos}; moves on when the follower has got there. */
-  private long markIndex = RaftLog.INVALID_LOG_INDEX;
+  /**
+   * The last index of the log at the latest progress checkpoint; advanced when the follower has
+   * reached it.
+   */
+  private long checkpointIndex = RaftLog.INVALID_LOG_INDEX;
 
-  private long markNanos = caughtUpNanos;
+  private long checkpointNanos = caughtUpNanos;
 
   LinkLogAppender(
       RaftServer.Division server,
       LeaderState state,
       FollowerInfo follower,
-      LinkRaftServerRpc peers) {
+      LinkRaftServerRpc serverRpc) {
     super(server, state, follower);
-    this.peers = peers;
-    this.batches = new RaftLogBatchReader(server);
-    this.rest = new FollowerAppendBatcher(server, follower);
-    this.leadership = peers.leadership(server.getMemberId().getGroupId());
-    this.followers = peers.followers(server.getMemberId().getGroupId());
+    this.serverRpc = serverRpc;
+    this.batchReader = new RaftLogBatchReader(server);
+    this.batcher = new FollowerAppendBatcher(server, follower);
+    this.leadershipVerifier = serverRpc.leadership(server.getMemberId().getGroupId());
+    this.followerAppenders = serverRpc.followers(server.getMemberId().getGroupId());
   }
 
   @Override
   public long getCallId() {
-    return nextCall.get();
+    return nextCallId.get();
   }
 
   @Override
@@ -120,40 +129,47 @@ final class LinkLogAppender extends LogAppenderBase {
 
   @Override
   public boolean hasPendingDataRequests() {
-    return unanswered.isPresent();
+    return unansweredBatch.isPresent();
   }
 
-  /** Ratis tells of every step of the log and of commits: most of it is no reason to wake up. */
+  /**
+   * Ratis calls this on every log append and commit; most calls need not wake the appender's
+   * thread.
+   */
   @Override
   public void notifyLogAppender() {
-    boolean hasNews = hasToAppend() && !(isResting && restNanos() > 0);
-    if (!isFailing && (hasNews || !afterwards.isEmpty() || getHeartbeatWaitTimeMs() <= 0)) {
+    boolean hasEntriesDue = hasToAppend() && !(isDelayingAppends && batchDelayNanos() > 0);
+    if (!isFailing
+        && (hasEntriesDue || !deferredTasks.isEmpty() || getHeartbeatWaitTimeMs() <= 0)) {
       wakeUp();
     }
   }
 
   void wakeUp() {
-    if (wake.availablePermits() == 0) {
-      wake.release();
+    if (wakeSignal.availablePermits() == 0) {
+      wakeSignal.release();
     }
   }
 
   private boolean hasToAppend() {
-    return !isAppending && (unanswered.isPresent() || hasAppendEntries());
+    return !isBatchInFlight && (unansweredBatch.isPresent() || hasAppendEntries());
   }
 
-  /** For how long entries may gather for this follower, since the other makes the majority. */
-  private long restNanos() {
-    return unanswered.isPresent()
+  /**
+   * For how long appends to this follower may be delayed, because the other follower forms the
+   * quorum.
+   */
+  private long batchDelayNanos() {
+    return unansweredBatch.isPresent()
         ? 0
-        : followers
+        : followerAppenders
             .quorumSubstitute(this)
             .filter(other -> !other.isFailing)
-            .map(other -> rest.delayNanos(other.rest))
+            .map(other -> batcher.delayNanos(other.batcher))
             .orElse(0L);
   }
 
-  /** Whether the follower has all that the log had a few seconds ago. */
+  /** Whether the follower has every entry that the log had a few seconds ago. */
   boolean isInSync() {
     return getFollower().getMatchIndex() >= getRaftLog().getNextIndex() - 1
         || System.nanoTime() - caughtUpNanos < MAX_LAG_NANOS;
@@ -161,21 +177,21 @@ final class LinkLogAppender extends LogAppenderBase {
 
   private void noteProgress() {
     long match = getFollower().getMatchIndex();
-    if (match >= markIndex) {
-      long reachedNanos = markNanos;
-      markNanos = System.nanoTime();
-      markIndex = getRaftLog().getNextIndex() - 1;
-      caughtUpNanos = match >= markIndex ? markNanos : reachedNanos;
+    if (match >= checkpointIndex) {
+      long reachedNanos = checkpointNanos;
+      checkpointNanos = System.nanoTime();
+      checkpointIndex = getRaftLog().getNextIndex() - 1;
+      caughtUpNanos = match >= checkpointIndex ? checkpointNanos : reachedNanos;
     }
   }
 
   @Override
   public void run() throws InterruptedException {
-    followers.begin(this);
+    followerAppenders.begin(this);
     try {
       sendAll();
     } finally {
-      followers.end(this);
+      followerAppenders.end(this);
     }
   }
 
@@ -183,19 +199,19 @@ final class LinkLogAppender extends LogAppenderBase {
     while (isRunning()) {
       long waitMillis = RETRY_DELAY_MILLIS;
       try {
-        takeTurn();
+        runOnce();
         waitMillis = waitMillis();
       } catch (IOException | RuntimeException e) {
         retryAfter(e);
       }
-      if (wake.tryAcquire(waitMillis, TimeUnit.MILLISECONDS)) {
-        wake.drainPermits();
+      if (wakeSignal.tryAcquire(waitMillis, TimeUnit.MILLISECONDS)) {
+        wakeSignal.drainPermits();
       }
     }
   }
 
-  private void takeTurn() throws IOException {
-    for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
+  private void runOnce() throws IOException {
+    for (Runnable next = deferredTasks.poll(); next != null; next = deferredTasks.poll()) {
       next.run();
     }
     noteProgress();
@@ -209,8 +225,8 @@ final class LinkLogAppender extends LogAppenderBase {
     isFailing = true;
     pause(RETRY_DELAY_MILLIS);
     long now = System.nanoTime();
-    if (isRunning() && now - warnedNanos >= WARNING_INTERVAL_NANOS) {
-      warnedNanos = now;
+    if (isRunning() && now - lastWarningNanos >= WARNING_INTERVAL_NANOS) {
+      lastWarningNanos = now;
       log.warn(
           "{}: cannot replicate to {}; retrying",
           getServer().getMemberId(),
@@ -224,8 +240,8 @@ final class LinkLogAppender extends LogAppenderBase {
   }
 
   private long waitMillis() {
-    isResting = false;
-    if (!afterwards.isEmpty()) {
+    isDelayingAppends = false;
+    if (!deferredTasks.isEmpty()) {
       return 0;
     }
     long pause = TimeUnit.NANOSECONDS.toMillis(pausedUntilNanos - System.nanoTime());
@@ -233,59 +249,68 @@ final class LinkLogAppender extends LogAppenderBase {
       return pause + 1;
     }
     long untilHeartbeat = getHeartbeatWaitTimeMs();
-    // The answer to the last one, or its being late, wakes this up.
-    long idle = untilHeartbeat <= 0 && isBeating ? RETRY_DELAY_MILLIS : Math.max(untilHeartbeat, 0);
-    if (!hasToAppend() || (untilHeartbeat <= 0 && isBeating && restNanos() <= 0)) {
+    // The reply to the last heartbeat, or its timeout, wakes the thread.
+    long idle =
+        untilHeartbeat <= 0 && isHeartbeatInFlight
+            ? RETRY_DELAY_MILLIS
+            : Math.max(untilHeartbeat, 0);
+    if (!hasToAppend() || (untilHeartbeat <= 0 && isHeartbeatInFlight && batchDelayNanos() <= 0)) {
       return idle;
     }
-    isResting = true;
-    long nanos = restNanos();
+    isDelayingAppends = true;
+    long nanos = batchDelayNanos();
     return nanos <= 0 ? 0 : Math.min(idle, TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
   }
 
   private void send() throws IOException {
-    boolean rests = restNanos() > 0;
-    if ((rests || !hasToAppend()) && getHeartbeatWaitTimeMs() > 0) {
+    boolean isDelayed = batchDelayNanos() > 0;
+    if ((isDelayed || !hasToAppend()) && getHeartbeatWaitTimeMs() > 0) {
       return;
     }
-    // In this order: an answer takes the piece away before it says that none is on its way.
-    boolean onlyBeats = isAppending;
-    Optional<AppendEntriesRequestProto> again = onlyBeats ? Optional.empty() : unanswered;
-    if (again.isPresent() && (isBeating || getHeartbeatWaitTimeMs() > 0)) {
-      append(again.get());
+    // Read in this order: a reply clears the unanswered batch before it clears the in-flight flag.
+    boolean isHeartbeatOnly = isBatchInFlight;
+    Optional<AppendEntriesRequestProto> batchToResend =
+        isHeartbeatOnly ? Optional.empty() : unansweredBatch;
+    if (batchToResend.isPresent() && (isHeartbeatInFlight || getHeartbeatWaitTimeMs() > 0)) {
+      append(batchToResend.get());
       return;
     }
-    if (!onlyBeats && again.isEmpty()) {
+    if (!isHeartbeatOnly && batchToResend.isEmpty()) {
       Optional<TermIndex> snapshot = snapshotToFetch();
       if (snapshot.isPresent()) {
         offerSnapshot(snapshot.get());
         return;
       }
     }
-    if (onlyBeats && isBeating) {
+    if (isHeartbeatOnly && isHeartbeatInFlight) {
       return;
     }
-    long known = getRaftLog().getNextIndex() - 1;
+    long lastLogIndex = getRaftLog().getNextIndex() - 1;
     AppendEntriesRequestProto request =
-        nextRequest(onlyBeats || rests || again.isPresent() || getHeartbeatWaitTimeMs() <= 0);
+        nextRequest(
+            isHeartbeatOnly
+                || isDelayed
+                || batchToResend.isPresent()
+                || getHeartbeatWaitTimeMs() <= 0);
     if (!isHeartbeat(request)) {
-      AppendEntriesRequestProto piece = rest.prepared(request, lastIndex(request) >= known);
-      unanswered = Optional.of(piece);
+      AppendEntriesRequestProto batch =
+          batcher.prepared(request, lastIndex(request) >= lastLogIndex);
+      unansweredBatch = Optional.of(batch);
 
-      append(piece);
-    } else if (!isBeating) {
-      isBeating = true;
-      ask(request);
+      append(batch);
+    } else if (!isHeartbeatInFlight) {
+      isHeartbeatInFlight = true;
+      sendRequest(request);
     }
   }
 
   /** The next entries; a heartbeat if one is wanted, or the log was truncated just now. */
   private AppendEntriesRequestProto nextRequest(boolean isHeartbeat) throws IOException {
-    long call = nextCall.getAndIncrement();
+    long call = nextCallId.getAndIncrement();
     if (!isHeartbeat) {
       long next = getFollower().getNextIndex();
-      Optional<TermIndex> previous = batches.before(next);
-      List<LogEntryProto> entries = batches.from(next);
+      Optional<TermIndex> previous = batchReader.before(next);
+      List<LogEntryProto> entries = batchReader.from(next);
       if (!entries.isEmpty() && (previous.isPresent() || needsNoPrevious(next))) {
         return getLeaderState()
             .newAppendEntriesRequestProto(getFollower(), entries, previous.orElse(null), call);
@@ -294,32 +319,36 @@ final class LinkLogAppender extends LogAppenderBase {
     return newAppendEntriesRequest(call, true);
   }
 
-  /** Whether the follower takes entries from this index on without the one before being named. */
+  /**
+   * Whether the follower accepts entries from this index on without being given the previous entry.
+   */
   private boolean needsNoPrevious(long next) {
     return next == RaftLog.LEAST_VALID_LOG_INDEX || next == getFollower().getSnapshotIndex() + 1;
   }
 
-  private void append(AppendEntriesRequestProto piece) {
-    isAppending = true;
-    rest.sent();
-    ask(piece);
+  private void append(AppendEntriesRequestProto batch) {
+    isBatchInFlight = true;
+    batcher.sent();
+    sendRequest(batch);
   }
 
-  private void ask(AppendEntriesRequestProto request) {
+  private void sendRequest(AppendEntriesRequestProto request) {
     if (isHeartbeat(request)) {
-      // A piece waits for the follower's disk: who wants to hear of a heartbeat does not.
+      // Only a heartbeat resets the trigger: a batch waits for the follower's disk, which a
+      // requested heartbeat must not.
       resetHeartbeatTrigger();
     }
-    long question = leadership.lastRequestNumber();
+    long confirmationNumber = leadershipVerifier.lastRequestNumber();
     Timestamp sent = Timestamp.currentTime();
     getFollower().updateLastRpcSendTime(isHeartbeat(request));
     try {
       var unused =
-          peers
+          serverRpc
               .appendEntriesAsync(request)
-              .whenComplete((reply, failure) -> answered(request, question, sent, reply, failure));
+              .whenComplete(
+                  (reply, failure) -> onReply(request, confirmationNumber, sent, reply, failure));
     } catch (RuntimeException e) {
-      answered(request, question, sent, AppendEntriesReplyProto.getDefaultInstance(), e);
+      onReply(request, confirmationNumber, sent, AppendEntriesReplyProto.getDefaultInstance(), e);
       throw e;
     }
   }
@@ -328,51 +357,51 @@ final class LinkLogAppender extends LogAppenderBase {
     return request.getEntriesCount() == 0;
   }
 
-  /** Of a thread of the links, which must not wait. */
-  private void answered(
+  /** Handles a reply or a failure. Runs on a link thread, which must not block. */
+  private void onReply(
       AppendEntriesRequestProto request,
-      long question,
+      long confirmationNumber,
       Timestamp sent,
       AppendEntriesReplyProto reply,
       Throwable failure) {
     try {
       if (failure != null) {
-        failed(failure);
+        onFailure(failure);
       } else {
-        heard();
+        recordResponse();
         if (reply.getResult() != AppendResult.NOT_LEADER) {
           getFollower().updateLastRespondedAppendEntriesSendTime(sent);
-          leadership.recordAck(
-              getFollowerId(), question, getServer().getId(), getServer().getRaftConf());
+          leadershipVerifier.recordAck(
+              getFollowerId(), confirmationNumber, getServer().getId(), getServer().getRaftConf());
         }
-        judge(request, reply);
+        handleResult(request, reply);
       }
     } catch (RuntimeException e) {
       log.error("{}: cannot process a reply", this, e);
     } finally {
       if (isHeartbeat(request)) {
-        isBeating = false;
+        isHeartbeatInFlight = false;
       } else {
-        isAppending = false;
+        isBatchInFlight = false;
       }
-      followers.wakeAll();
+      followerAppenders.wakeAll();
     }
   }
 
-  private void heard() {
-    failures.set(0);
+  private void recordResponse() {
+    consecutiveFailures.set(0);
     isFailing = false;
     getFollower().updateLastRpcResponseTime();
   }
 
-  private void failed(Throwable why) {
-    log.debug("{}: cannot append", this, why);
-    boolean isThere =
-        why instanceof PeerRefusedException || why.getCause() instanceof PeerRefusedException;
+  private void onFailure(Throwable cause) {
+    log.debug("{}: cannot append", this, cause);
+    boolean isRejection =
+        cause instanceof PeerRefusedException || cause.getCause() instanceof PeerRefusedException;
     pause(
-        isThere
+        isRejection
             ? REFUSED_RETRY_DELAY_MILLIS
-            : failures.incrementAndGet() > FAST_RETRIES
+            : consecutiveFailures.incrementAndGet() > FAST_RETRIES
                 ? RETRY_DELAY_MILLIS
                 : INITIAL_RETRY_DELAY_MILLIS);
     isFailing = true;
@@ -382,18 +411,18 @@ final class LinkLogAppender extends LogAppenderBase {
     pausedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  private void judge(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+  private void handleResult(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
     switch (reply.getResult()) {
       case SUCCESS -> {
         getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
         if (!isHeartbeat(request)) {
-          taken(Math.min(reply.getMatchIndex(), lastIndex(request)));
+          onBatchAcknowledged(Math.min(reply.getMatchIndex(), lastIndex(request)));
         }
         getLeaderState().onAppendEntriesReply(this, reply);
       }
       case NOT_LEADER -> {
         pause(INITIAL_RETRY_DELAY_MILLIS);
-        afterwards.add(
+        deferredTasks.add(
             () -> {
               if (!onFollowerTerm(reply.getTerm())) {
                 getLeaderState().onAppendEntriesReply(this, reply);
@@ -404,7 +433,7 @@ final class LinkLogAppender extends LogAppenderBase {
         long first = RaftLog.INVALID_LOG_INDEX;
         if (!isHeartbeat(request)) {
           first = request.getEntries(0).getIndex();
-          unanswered = Optional.empty();
+          unansweredBatch = Optional.empty();
         }
         getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
         getLeaderState().onAppendEntriesReply(this, reply);
@@ -413,23 +442,23 @@ final class LinkLogAppender extends LogAppenderBase {
     }
   }
 
-  /** The last piece is on the follower's disk, up to and with this entry. */
-  private void taken(long last) {
-    rest.acknowledged();
-    unanswered = Optional.empty();
+  /** Records that the last batch is on the follower's disk, up to and including this index. */
+  private void onBatchAcknowledged(long last) {
+    batcher.acknowledged();
+    unansweredBatch = Optional.empty();
     getFollower().updateNextIndex(last + 1);
     if (getFollower().updateMatchIndex(last)) {
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
 
-  private static long lastIndex(AppendEntriesRequestProto piece) {
-    return piece.getEntries(piece.getEntriesCount() - 1).getIndex();
+  private static long lastIndex(AppendEntriesRequestProto batch) {
+    return batch.getEntries(batch.getEntriesCount() - 1).getIndex();
   }
 
   /**
-   * The first entry that the log still has, where the follower needs one before it, or where it is
-   * new and must fetch the whole partition first.
+   * Returns the log's first available entry if the follower must fetch a snapshot, because it needs
+   * an earlier entry or is new.
    */
   private Optional<TermIndex> snapshotToFetch() {
     FollowerInfo follower = getFollower();
@@ -441,7 +470,7 @@ final class LinkLogAppender extends LogAppenderBase {
     long next = follower.getNextIndex();
     // An append names the entry before its first, which may be the last one truncated (RATIS-2487).
     boolean lacksPrevious =
-        next == start && !needsNoPrevious(next) && batches.before(next).isEmpty();
+        next == start && !needsNoPrevious(next) && batchReader.before(next).isEmpty();
     boolean isBehind =
         next < raftLog.getNextIndex()
             && (next < start || start == RaftLog.INVALID_LOG_INDEX || lacksPrevious);
@@ -456,19 +485,22 @@ final class LinkLogAppender extends LogAppenderBase {
                         getServer().getInfo().getCurrentTerm(), raftLog.getNextIndex())));
   }
 
-  /** Tells the follower to fetch it, which it does by itself, and hears how far it is. */
+  /**
+   * Tells the follower to fetch a snapshot, which it does by itself, and handles its progress
+   * report.
+   */
   private void offerSnapshot(TermIndex firstAvailable) {
     pause(SNAPSHOT_POLL_INTERVAL_MILLIS);
     resetHeartbeatTrigger();
     getFollower().updateLastRpcSendTime(false);
     InstallSnapshotReplyProto reply;
     try {
-      reply = peers.installSnapshot(newInstallSnapshotNotificationRequest(firstAvailable));
+      reply = serverRpc.installSnapshot(newInstallSnapshotNotificationRequest(firstAvailable));
     } catch (IOException e) {
-      failed(e);
+      onFailure(e);
       return;
     }
-    heard();
+    recordResponse();
     FollowerInfo follower = getFollower();
     switch (reply.getResult()) {
       case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
@@ -485,8 +517,8 @@ final class LinkLogAppender extends LogAppenderBase {
               .event()
               .notifySnapshotInstalled(InstallSnapshotResult.SUCCESS, index, follower.getPeer());
         }
-        // Where there is no entry to send it may have caught up: the leader would look for that
-        // only when its own time is up.
+        // With no entry to send, the follower may have caught up now; the leader would otherwise
+        // notice that only at its own timeout.
         getLeaderState().onFollowerSuccessAppendEntries(follower);
         pausedUntilNanos = System.nanoTime();
       }

@@ -6,10 +6,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.flush.FlushConsolidationHand
 
 /** The channel pipeline setup shared by both ends of a link. */
 final class LinkPipeline {
-  /**
-   * The largest that is ever sent is an answer of 32 MB to a read of many keys; a piece of a log
-   * has 1 MB.
-   */
+  /** The largest frame is a 32 MB reply to a read of many keys; a batch of log entries has 1 MB. */
   private static final int MAX_FRAME_BYTES = 33 << 20;
 
   private static final int MAX_CONSOLIDATED_FLUSHES = 64;
@@ -17,7 +14,7 @@ final class LinkPipeline {
   private LinkPipeline() {}
 
   static void addFrames(ChannelPipeline pipeline) {
-    // What several partitions say in one moment goes out in one write.
+    // Frames that several partitions send at the same moment go out in one write.
     pipeline.addLast(new FlushConsolidationHandler(MAX_CONSOLIDATED_FLUSHES, true));
     pipeline.addLast(
         new LengthFieldBasedFrameDecoder(

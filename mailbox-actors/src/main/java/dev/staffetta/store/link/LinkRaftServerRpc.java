@@ -49,68 +49,71 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(10);
 
-  private final PeerLinkPool links;
+  private final PeerLinkPool linkPool;
   private final LinkListener listener;
-  private final FastElectionTrigger succession;
-  private final Duration timeout;
+  private final FastElectionTrigger fastElection;
+  private final Duration requestTimeout;
 
-  private final Map<RaftGroupId, LeadershipVerifier> leaderships = new ConcurrentHashMap<>();
+  private final Map<RaftGroupId, LeadershipVerifier> leadershipVerifiers =
+      new ConcurrentHashMap<>();
 
-  private final Map<RaftGroupId, FollowerAppenders> followers = new ConcurrentHashMap<>();
+  private final Map<RaftGroupId, FollowerAppenders> appendersByGroup = new ConcurrentHashMap<>();
 
-  /** Where peers are by the configurations of the groups. */
-  private final Map<RaftPeerId, String> configured = new ConcurrentHashMap<>();
+  /** Peer addresses from the groups' configurations. */
+  private final Map<RaftPeerId, String> configuredAddresses = new ConcurrentHashMap<>();
 
-  /** Where they are by their own word, which is newer. */
-  private final Map<RaftPeerId, String> told = new ConcurrentHashMap<>();
+  /** Peer addresses that the nodes announced themselves; they are newer, and take precedence. */
+  private final Map<RaftPeerId, String> announcedAddresses = new ConcurrentHashMap<>();
 
-  LinkRaftServerRpc(RaftServer server, PeerLinkPool links, InetSocketAddress listensAt) {
-    this.links = links;
+  LinkRaftServerRpc(RaftServer server, PeerLinkPool linkPool, InetSocketAddress bindAddress) {
+    this.linkPool = linkPool;
     this.listener =
-        new LinkListener(server, links, listensAt, GREETING_TIMEOUT, peer -> lost(peer));
-    this.succession =
+        new LinkListener(
+            server, linkPool, bindAddress, GREETING_TIMEOUT, peer -> onLeaderDisconnected(peer));
+    this.fastElection =
         new FastElectionTrigger(
             server, listener.appendGuard(), new LinkedPeers(), listener.threads());
-    this.timeout =
+    this.requestTimeout =
         Duration.ofMillis(
             RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
                 .toLong(TimeUnit.MILLISECONDS));
   }
 
-  private void lost(RaftPeerId leader) {
-    succession.onLeaderConnectionLost(leader);
+  private void onLeaderDisconnected(RaftPeerId leader) {
+    fastElection.onLeaderConnectionLost(leader);
   }
 
-  /** Whether this node leads a partition. */
+  /** The verifier of this node's leadership of a partition. */
   LeadershipVerifier leadership(RaftGroupId partition) {
-    return leaderships.computeIfAbsent(
+    return leadershipVerifiers.computeIfAbsent(
         partition, p -> new LeadershipVerifier(followers(p)::sendHeartbeats));
   }
 
   FollowerAppenders followers(RaftGroupId partition) {
-    return followers.computeIfAbsent(partition, p -> new FollowerAppenders());
+    return appendersByGroup.computeIfAbsent(partition, p -> new FollowerAppenders());
   }
 
   /**
-   * Has every follower of a partition that this node leads be sent each entry at once, for some
-   * seconds.
+   * Suspends the batching of appends to the followers of a partition that this node leads, for a
+   * few seconds.
    *
-   * @return completes, on a thread that must not wait, when those that keep up have had the time
+   * @return completes, on a thread that must not block, once the followers that keep up have had
+   *     time to receive the batched entries
    */
   public static CompletionStage<Void> suspendBatching(RaftServer server, RaftGroupId partition) {
-    return server.getServerRpc() instanceof LinkRaftServerRpc others
-        ? others.followers(partition).suspendBatching()
+    return server.getServerRpc() instanceof LinkRaftServerRpc serverRpc
+        ? serverRpc.followers(partition).suspendBatching()
         : CompletableFuture.completedStage(null);
   }
 
   /**
-   * Has this node's replica stand for election at once. Nothing happens unless it is a follower in
-   * the term of its last entry, and knows no leader. May block for half a second.
+   * Makes this node's replica stand for election immediately. Does nothing unless it is a follower
+   * in the term of its last entry, and knows no leader. May block for half a second.
    */
   public static void standForElection(RaftServer server, RaftGroupId partition, TermIndex last)
       throws IOException {
-    if (server.getServerRpc() instanceof LinkRaftServerRpc others) {
-      others
+    if (server.getServerRpc() instanceof LinkRaftServerRpc serverRpc) {
+      serverRpc
           .listener
           .appendGuard()
           .startElection(
@@ -123,16 +126,15 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     }
   }
 
-  /** Whether a follower of a partition that this node leads has kept up with the log of late. */
+  /** Whether a follower of a partition that this node leads has recently kept up with the log. */
   public static boolean isInSync(RaftServer server, RaftGroupId partition, String follower) {
-    return server.getServerRpc() instanceof LinkRaftServerRpc others
-        && others.followers(partition).isInSync(RaftPeerId.valueOf(follower));
+    return server.getServerRpc() instanceof LinkRaftServerRpc serverRpc
+        && serverRpc.followers(partition).isInSync(RaftPeerId.valueOf(follower));
   }
 
   /**
-   * Waits until a majority has confirmed that this node leads a partition, where it has others to
-   * ask, and goes on where it may wait for a disk. Of a follower nothing is known here: it goes on
-   * at once.
+   * Runs {@code next}, on a thread that may block, after a quorum has confirmed that this node
+   * leads a partition. On a sole peer or a follower it runs immediately.
    */
   <A> CompletableFuture<A> afterLeadershipConfirmed(
       RaftServer.Division partition, Supplier<CompletableFuture<A>> next) {
@@ -146,19 +148,19 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
             .thenComposeAsync(leads -> next.get(), listener.threads());
   }
 
-  /** Takes in where nodes are now, whatever the groups' configurations say. */
+  /** Records the current node addresses, which override the groups' configurations. */
   public void updateNodeAddresses(Collection<RaftPeer> peers) {
-    peers.forEach(peer -> told.put(peer.getId(), peer.getAddress()));
+    peers.forEach(peer -> announcedAddresses.put(peer.getId(), peer.getAddress()));
   }
 
   @Override
   public void addRaftPeers(Collection<RaftPeer> peers) {
-    peers.forEach(peer -> configured.put(peer.getId(), peer.getAddress()));
+    peers.forEach(peer -> configuredAddresses.put(peer.getId(), peer.getAddress()));
   }
 
   @Override
   public void start() throws IOException {
-    // No peer can be told a port that differs at each start.
+    // Port 0 would differ at each start, so no peer could know it.
     if (listener.address().getPort() != 0) {
       listener.start();
     }
@@ -179,12 +181,12 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     return this;
   }
 
-  /** Who is connected stays so; new connections are refused. */
+  /** Refuses new connections; existing ones stay open. */
   public void stopListening() {
     listener.stopListening();
   }
 
-  /** Nothing is to be done: a link that broke is made again when it is needed. */
+  /** Does nothing: a broken link is reconnected when it is next needed. */
   @Override
   public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
@@ -214,12 +216,12 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    // However the election began, it is not won over a log that may yet be overwritten.
+    // However the election began, it must not be won with a log that may still be overwritten.
     listener
         .appendGuard()
         .requireNoneBefore(request.getCandidateTerm(), request.getServerRequest());
     listener.syncVote(request);
-    return wait(
+    return await(
         ask(
             request.getServerRequest(),
             RaftRequestType.REQUEST_VOTE,
@@ -230,13 +232,13 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
-    return wait(appendEntriesAsync(request));
+    return await(appendEntriesAsync(request));
   }
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    return wait(
+    return await(
         ask(
             request.getServerRequest(),
             RaftRequestType.INSTALL_SNAPSHOT,
@@ -247,7 +249,7 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return wait(
+    return await(
         ask(
             request.getServerRequest(),
             RaftRequestType.START_ELECTION,
@@ -256,23 +258,24 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
   }
 
   private <A> CompletableFuture<A> ask(
-      RaftRpcRequestProto head, RaftRequestType question, MessageLite request, Parser<A> answer) {
-    RaftPeerId peer = RaftPeerId.valueOf(head.getReplyId());
+      RaftRpcRequestProto header, RaftRequestType question, MessageLite request, Parser<A> answer) {
+    RaftPeerId peer = RaftPeerId.valueOf(header.getReplyId());
     Optional<String> address = addressOf(peer);
     if (address.isEmpty()) {
       return CompletableFuture.failedFuture(new IOException(peer + " is at an unknown address"));
     }
-    return links
-        .ask(address.get(), question, request, timeout)
+    return linkPool
+        .ask(address.get(), question, request, requestTimeout)
         .thenApply(
             bytes -> {
-              links.recordContact(peer);
+              linkPool.recordContact(peer);
               return parse(answer, bytes);
             });
   }
 
   private Optional<String> addressOf(RaftPeerId peer) {
-    return Optional.ofNullable(told.get(peer)).or(() -> Optional.ofNullable(configured.get(peer)));
+    return Optional.ofNullable(announcedAddresses.get(peer))
+        .or(() -> Optional.ofNullable(configuredAddresses.get(peer)));
   }
 
   private static <A> A parse(Parser<A> answer, ByteString bytes) {
@@ -283,8 +286,8 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     }
   }
 
-  /** Blocks; of Ratis' own threads. */
-  private static <A> A wait(CompletableFuture<A> answer) throws IOException {
+  /** Waits for a reply. Only for Ratis' own threads, which may block. */
+  private static <A> A await(CompletableFuture<A> answer) throws IOException {
     try {
       return answer.get();
     } catch (InterruptedException e) {
@@ -294,11 +297,11 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
       if (e.getCause() instanceof IOException io) {
         throw io;
       }
-      String why =
+      String reason =
           e.getCause() instanceof TimeoutException
               ? e.getCause().getMessage()
               : String.valueOf(e.getCause());
-      throw new IOException(why, e.getCause());
+      throw new IOException(reason, e.getCause());
     }
   }
 

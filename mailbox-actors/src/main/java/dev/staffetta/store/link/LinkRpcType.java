@@ -17,23 +17,24 @@ import org.apache.ratis.server.leader.LogAppender;
  * servers communicate. Ratis' own clients are not served; {@link PeerLinkPool#send} is our client.
  */
 public final class LinkRpcType implements RpcType {
-  private static final String LINKS = "staffetta.links";
-  private static final String LISTENS_AT = "staffetta.listens-at";
+  private static final String LINKS_PARAMETER = "staffetta.links";
+  private static final String BIND_ADDRESS_PARAMETER = "staffetta.listens-at";
 
-  /** For Ratis. */
+  /** Called by Ratis through reflection. */
   public LinkRpcType() {}
 
   /**
-   * Has a server that is made with these properties and the parameters use our links.
+   * Configures a Raft server to use our links; it must be built with these properties and the
+   * returned parameters.
    *
-   * @param listensAt where it shall be reached
+   * @param bindAddress the address to listen on
    */
   public static Parameters use(
-      RaftProperties properties, PeerLinkPool links, InetSocketAddress listensAt) {
+      RaftProperties properties, PeerLinkPool links, InetSocketAddress bindAddress) {
     RaftConfigKeys.Rpc.setType(properties, new LinkRpcType());
     Parameters parameters = new Parameters();
-    parameters.put(LINKS, links, PeerLinkPool.class);
-    parameters.put(LISTENS_AT, listensAt, InetSocketAddress.class);
+    parameters.put(LINKS_PARAMETER, links, PeerLinkPool.class);
+    parameters.put(BIND_ADDRESS_PARAMETER, bindAddress, InetSocketAddress.class);
     return parameters;
   }
 
@@ -45,11 +46,12 @@ public final class LinkRpcType implements RpcType {
   @Override
   public ServerFactory newFactory(Parameters parameters) {
     return new Factory(
-        parameters.getNonNull(LINKS, PeerLinkPool.class),
-        parameters.getNonNull(LISTENS_AT, InetSocketAddress.class));
+        parameters.getNonNull(LINKS_PARAMETER, PeerLinkPool.class),
+        parameters.getNonNull(BIND_ADDRESS_PARAMETER, InetSocketAddress.class));
   }
 
-  private record Factory(PeerLinkPool links, InetSocketAddress listensAt) implements ServerFactory {
+  private record Factory(PeerLinkPool links, InetSocketAddress bindAddress)
+      implements ServerFactory {
     @Override
     public RpcType getRpcType() {
       return new LinkRpcType();
@@ -64,7 +66,7 @@ public final class LinkRpcType implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new LinkRaftServerRpc(server, links, listensAt);
+      return new LinkRaftServerRpc(server, links, bindAddress);
     }
   }
 }

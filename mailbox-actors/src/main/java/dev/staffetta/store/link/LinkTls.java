@@ -27,14 +27,17 @@ import org.slf4j.LoggerFactory;
 public final class LinkTls {
   private static final Logger log = LoggerFactory.getLogger(LinkTls.class);
 
-  /** A node that takes connections and does not go on, as a stopped one, is given up soon. */
-  private static final long HANDSHAKE_MILLIS = 3_000;
+  /**
+   * The TLS handshake timeout; short, so that a node that accepts connections but does not respond,
+   * such as a suspended one, is detected soon.
+   */
+  private static final long HANDSHAKE_TIMEOUT_MILLIS = 3_000;
 
   /**
-   * What a node shows, and whom it believes.
+   * A node's TLS credentials, and the trust manager for its peers.
    *
-   * @param chain the node's certificate, and what it takes to get from it to the authority. Its
-   *     subject alternative names hold the host by which the peers reach it
+   * @param chain the node's certificate and the intermediates up to the CA. Its subject alternative
+   *     names contain the host by which peers reach the node
    */
   public record Identity(
       PrivateKey key, List<X509Certificate> chain, X509ExtendedTrustManager peers) {
@@ -43,8 +46,8 @@ public final class LinkTls {
     }
   }
 
-  /** Both sides' TLS by one identity. */
-  private record Contexts(Identity identity, SslContext asked, SslContext asking) {
+  /** The server and client TLS contexts for one identity. */
+  private record Contexts(Identity identity, SslContext server, SslContext client) {
     static Contexts of(Identity identity) throws SSLException {
       X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
       return new Contexts(
@@ -62,25 +65,25 @@ public final class LinkTls {
 
   private final Supplier<Identity> identity;
 
-  /** Changes with the identity. */
-  private volatile Contexts last;
+  /** The contexts for the latest identity; rebuilt when it changes. */
+  private volatile Contexts cachedContexts;
 
   /**
-   * By an identity that may become another.
+   * Creates the TLS setup for an identity that may change.
    *
-   * @param identity asked at each connection, so it must not block
+   * @param identity called for each connection, so it must not block
    */
   public LinkTls(Supplier<Identity> identity) throws SSLException {
     this.identity = identity;
-    this.last = Contexts.of(identity.get());
+    this.cachedContexts = Contexts.of(identity.get());
   }
 
-  /** By what a node proves itself with; empty: all is plain. */
+  /** Creates the TLS setup from a node's credentials; empty if links are plaintext. */
   public static Optional<LinkTls> of(Optional<TransportSecurity> security) {
     return security.map(
-        given -> {
+        credentials -> {
           try {
-            return new LinkTls(given::identity);
+            return new LinkTls(credentials::identity);
           } catch (SSLException e) {
             throw new StoreException("the store's TLS cannot be set up: " + e.getMessage(), e);
           }
@@ -88,12 +91,12 @@ public final class LinkTls {
   }
 
   private Contexts current() {
-    Identity now = identity.get();
-    Contexts contexts = last;
-    if (!contexts.identity().equals(now)) {
+    Identity currentIdentity = identity.get();
+    Contexts contexts = cachedContexts;
+    if (!contexts.identity().equals(currentIdentity)) {
       try {
-        contexts = Contexts.of(now);
-        last = contexts;
+        contexts = Contexts.of(currentIdentity);
+        cachedContexts = contexts;
       } catch (SSLException e) {
         log.warn("Raft TLS keeps using the old certificate: {}", e.getMessage());
       }
@@ -109,7 +112,7 @@ public final class LinkTls {
   public SSLEngine newEngine(boolean isClient) {
     Contexts contexts = current();
     SSLEngine engine =
-        (isClient ? contexts.asking() : contexts.asked()).newEngine(ByteBufAllocator.DEFAULT);
+        (isClient ? contexts.client() : contexts.server()).newEngine(ByteBufAllocator.DEFAULT);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm(null);
     engine.setSSLParameters(parameters);
@@ -117,14 +120,14 @@ public final class LinkTls {
   }
 
   SslHandler serverHandler(ByteBufAllocator allocator) {
-    SslHandler handler = current().asked().newHandler(allocator);
-    handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+    SslHandler handler = current().server().newHandler(allocator);
+    handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     return handler;
   }
 
   SslHandler clientHandler(ByteBufAllocator allocator, String host, int port) {
-    SslHandler handler = current().asking().newHandler(allocator, host, port);
-    handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+    SslHandler handler = current().client().newHandler(allocator, host, port);
+    handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     SSLEngine engine = handler.engine();
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");

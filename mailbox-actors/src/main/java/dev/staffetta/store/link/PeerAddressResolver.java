@@ -23,31 +23,38 @@ final class PeerAddressResolver implements AutoCloseable {
     InetAddress find(String host) throws IOException;
   }
 
-  /** Who connects for the first time waits for so long; the search goes on for the next attempt. */
+  /**
+   * The lookup timeout for a host that was never reached; the lookup continues for the next
+   * attempt.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** Much less than an election takes: whoever was reached before is sought where it was. */
+  /**
+   * The lookup timeout for a host that was reached before, after which its last address is used.
+   * Much shorter than an election.
+   */
   private static final Duration TIMEOUT_WITH_FALLBACK = Duration.ofMillis(200);
 
   private final Resolver resolver;
-  private final Map<String, CompletableFuture<InetAddress>> searches = new ConcurrentHashMap<>();
-  private final Map<String, InetAddress> reached = new ConcurrentHashMap<>();
-  private final ExecutorService threads =
+  private final Map<String, CompletableFuture<InetAddress>> runningLookups =
+      new ConcurrentHashMap<>();
+  private final Map<String, InetAddress> lastWorkingAddresses = new ConcurrentHashMap<>();
+  private final ExecutorService lookupExecutor =
       Executors.newCachedThreadPool(new DefaultThreadFactory("store-link-names", true));
 
   PeerAddressResolver(Resolver resolver) {
     this.resolver = resolver;
   }
 
-  /** Notes that a host was reached there. */
+  /** Records the address at which a host was reached. */
   void markReachable(String host, InetAddress address) {
-    reached.put(host, address);
+    lastWorkingAddresses.put(host, address);
   }
 
-  /** The address of a host: the last that worked, where nothing newer is heard in time. */
+  /** Resolves a host, and falls back to its last working address if the lookup fails or is slow. */
   CompletableFuture<InetAddress> find(String host) {
-    CompletableFuture<InetAddress> found = search(host).copy();
-    return Optional.ofNullable(reached.get(host))
+    CompletableFuture<InetAddress> found = lookUp(host).copy();
+    return Optional.ofNullable(lastWorkingAddresses.get(host))
         .map(
             last ->
                 found
@@ -57,34 +64,34 @@ final class PeerAddressResolver implements AutoCloseable {
         .orElseGet(() -> found.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  private CompletableFuture<InetAddress> search(String host) {
-    CompletableFuture<InetAddress> begun = new CompletableFuture<>();
-    CompletableFuture<InetAddress> running = searches.putIfAbsent(host, begun);
+  private CompletableFuture<InetAddress> lookUp(String host) {
+    CompletableFuture<InetAddress> lookup = new CompletableFuture<>();
+    CompletableFuture<InetAddress> running = runningLookups.putIfAbsent(host, lookup);
     if (running != null) {
       return running;
     }
     try {
-      threads.execute(() -> search(host, begun));
+      lookupExecutor.execute(() -> lookUp(host, lookup));
     } catch (RejectedExecutionException e) {
-      searches.remove(host);
-      begun.completeExceptionally(new IOException("the node is stopping", e));
+      runningLookups.remove(host);
+      lookup.completeExceptionally(new IOException("the node is stopping", e));
     }
-    return begun;
+    return lookup;
   }
 
-  private void search(String host, CompletableFuture<InetAddress> begun) {
+  private void lookUp(String host, CompletableFuture<InetAddress> lookup) {
     try {
       InetAddress address = resolver.find(host);
-      searches.remove(host);
-      begun.complete(address);
+      runningLookups.remove(host);
+      lookup.complete(address);
     } catch (IOException | RuntimeException e) {
-      searches.remove(host);
-      begun.completeExceptionally(e);
+      runningLookups.remove(host);
+      lookup.completeExceptionally(e);
     }
   }
 
   @Override
   public void close() {
-    threads.shutdownNow();
+    lookupExecutor.shutdownNow();
   }
 }

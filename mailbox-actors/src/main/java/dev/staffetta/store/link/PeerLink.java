@@ -30,67 +30,75 @@ import org.slf4j.LoggerFactory;
  * One connection to one node, opened on first use and reopened after it breaks. Many requests may
  * be in flight, and replies arrive in any order.
  */
-// What Netty's futures tell of a failure, the channel's end tells too.
+// Any failure that Netty's futures report also shows when the channel closes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerLink {
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
-  /** Between attempts to reach a node that cannot be reached; whoever asks meanwhile fails. */
+  /** The delay between attempts to connect to an unreachable node; requests fail meanwhile. */
   private static final long RECONNECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * How long a node that takes a connection may be silent. A system takes connections for a process
-   * that hangs, and a relay for one that is gone.
+   * How long a node that has accepted a connection may take to greet. The kernel accepts
+   * connections for a hung process, and a proxy for one that is gone.
    */
   private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(1);
 
   /** Longer than an attempt to connect can take. */
   private static final long RECENT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final long REPEATED_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String address;
   private final InetSocketAddress target;
   private final Bootstrap bootstrap;
-  private final PeerAddressResolver names;
+  private final PeerAddressResolver addressResolver;
   private final Optional<LinkTls> tls;
-  private final AtomicLong lastCall = new AtomicLong();
-  private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
+  private final AtomicLong lastCallId = new AtomicLong();
+  private final Map<Long, PendingRequest> pendingRequests = new ConcurrentHashMap<>();
 
   private Optional<Channel> channel = Optional.empty();
-  private Optional<ConnectAttempt> connecting = Optional.empty();
+  private Optional<ConnectAttempt> connectAttempt = Optional.empty();
   private long failedAtNanos;
   private long failingSinceNanos;
 
-  private String failure = "";
+  private String lastConnectError = "";
   private volatile boolean isClosed;
-  private long loggedAtNanos = System.nanoTime() - REPEATED_LOG_NANOS;
-  private volatile long heardNanos;
-  private volatile long usedNanos = System.nanoTime();
+  private long loggedAtNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+  private volatile long lastReceivedNanos;
+  private volatile long lastUsedNanos = System.nanoTime();
 
   /**
    * An attempt to connect.
    *
-   * @param over none while the address is sought
+   * @param connection the channel; empty while the host name is being resolved
    */
-  private record ConnectAttempt(CompletableFuture<Channel> made, Optional<Channel> over) {
+  private record ConnectAttempt(
+      CompletableFuture<Channel> connected, Optional<Channel> connection) {
     boolean isOver(Channel channel) {
-      return over.filter(channel::equals).isPresent();
+      return connection.filter(channel::equals).isPresent();
     }
   }
 
   private record PendingRequest(
-      CompletableFuture<ByteString> answer, Channel over, long sentNanos, long timeoutNanos) {}
+      CompletableFuture<ByteString> answer,
+      Channel connection,
+      long sentNanos,
+      long timeoutNanos) {}
 
   /**
-   * To {@code host:port}.
+   * Creates a link to {@code host:port}.
    *
-   * @param bootstrap of the event loops, without handlers
+   * @param bootstrap configured with the event loops, but without handlers
    */
-  PeerLink(String address, Bootstrap bootstrap, PeerAddressResolver names, Optional<LinkTls> tls) {
+  PeerLink(
+      String address,
+      Bootstrap bootstrap,
+      PeerAddressResolver addressResolver,
+      Optional<LinkTls> tls) {
     this.address = address;
     this.target = parse(address);
-    this.names = names;
+    this.addressResolver = addressResolver;
     this.tls = tls;
     this.bootstrap =
         bootstrap
@@ -98,13 +106,13 @@ final class PeerLink {
             .handler(
                 new ChannelInitializer<SocketChannel>() {
                   @Override
-                  protected void initChannel(SocketChannel made) {
-                    prepare(made);
+                  protected void initChannel(SocketChannel connected) {
+                    prepare(connected);
                   }
                 });
   }
 
-  /** Of {@code host:port}, without a look at the name. */
+  /** Parses {@code host:port} without resolving the name. */
   static InetSocketAddress parse(String address) {
     int colon = address.lastIndexOf(':');
     return InetSocketAddress.createUnresolved(
@@ -112,44 +120,48 @@ final class PeerLink {
         Integer.parseInt(address.substring(colon + 1)));
   }
 
-  private void prepare(SocketChannel made) {
+  private void prepare(SocketChannel socket) {
     tls.ifPresent(
         t ->
-            made.pipeline()
-                .addLast(t.clientHandler(made.alloc(), target.getHostString(), target.getPort())));
-    made.pipeline().addLast(new ClientHandshake());
-    LinkPipeline.addFrames(made.pipeline());
-    made.pipeline().addLast(new ReplyHandler());
+            socket
+                .pipeline()
+                .addLast(
+                    t.clientHandler(socket.alloc(), target.getHostString(), target.getPort())));
+    socket.pipeline().addLast(new ClientHandshake());
+    LinkPipeline.addFrames(socket.pipeline());
+    socket.pipeline().addLast(new ReplyHandler());
   }
 
   /**
-   * Asks.
+   * Sends a request.
    *
-   * @return the answer's payload; fails with {@link PeerRefusedException}, {@link
-   *     TimeoutException}, or when the node cannot be reached or the connection breaks
+   * @return the reply's payload; fails with {@link PeerRefusedException}, {@link TimeoutException},
+   *     or when the node cannot be reached or the connection breaks
    */
   CompletableFuture<ByteString> ask(
-      RaftRequestType question, MessageLite payload, Duration timeout) {
-    usedNanos = System.nanoTime();
+      RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    lastUsedNanos = System.nanoTime();
     CompletableFuture<Channel> open = open();
     if (open.isDone() && !open.isCompletedExceptionally()) {
-      return send(open.join(), question, payload, timeout);
+      return send(open.join(), requestType, payload, timeout);
     }
-    return open.thenCompose(over -> send(over, question, payload, timeout));
+    return open.thenCompose(connection -> send(connection, requestType, payload, timeout));
   }
 
   private CompletableFuture<ByteString> send(
-      Channel over, RaftRequestType question, MessageLite payload, Duration timeout) {
-    long call = lastCall.incrementAndGet();
+      Channel connection, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    long call = lastCallId.incrementAndGet();
     CompletableFuture<ByteString> answer = new CompletableFuture<>();
-    pending.put(call, new PendingRequest(answer, over, System.nanoTime(), timeout.toNanos()));
+    pendingRequests.put(
+        call, new PendingRequest(answer, connection, System.nanoTime(), timeout.toNanos()));
     if (isClosed) {
-      // Looked at after it was noted: so either this or close() sees the other.
+      // Checked after the request was registered, so that either this method or close() fails it.
       fail(call, stopping());
       return answer;
     }
-    ByteBuf frame = LinkFrame.encode(over.alloc(), question.code(), call, payload);
-    over.writeAndFlush(frame)
+    ByteBuf frame = LinkFrame.encode(connection.alloc(), requestType.code(), call, payload);
+    connection
+        .writeAndFlush(frame)
         .addListener(
             written -> {
               if (!written.isSuccess()) {
@@ -159,10 +171,10 @@ final class PeerLink {
     return answer;
   }
 
-  private void fail(long call, Throwable why) {
-    PendingRequest asked = pending.remove(call);
-    if (asked != null) {
-      asked.answer.completeExceptionally(why);
+  private void fail(long call, Throwable cause) {
+    PendingRequest request = pendingRequests.remove(call);
+    if (request != null) {
+      request.answer.completeExceptionally(cause);
     }
   }
 
@@ -173,172 +185,181 @@ final class PeerLink {
     if (channel.isPresent()) {
       return CompletableFuture.completedFuture(channel.get());
     }
-    boolean isFailing = !failure.isEmpty();
-    if (connecting.isPresent() || (isFailing && isPausing())) {
-      return isFailing ? unreachable() : connecting.orElseThrow().made;
+    boolean isFailing = !lastConnectError.isEmpty();
+    if (connectAttempt.isPresent() || (isFailing && isInReconnectDelay())) {
+      return isFailing ? unreachable() : connectAttempt.orElseThrow().connected;
     }
-    CompletableFuture<Channel> made = new CompletableFuture<>();
-    connecting = Optional.of(new ConnectAttempt(made, Optional.empty()));
+    CompletableFuture<Channel> connected = new CompletableFuture<>();
+    connectAttempt = Optional.of(new ConnectAttempt(connected, Optional.empty()));
     var unused =
-        names
+        addressResolver
             .find(target.getHostString())
             .whenComplete(
-                (where, unknown) -> {
-                  if (unknown == null) {
-                    connect(where, made);
+                (hostAddress, lookupFailure) -> {
+                  if (lookupFailure == null) {
+                    connect(hostAddress, connected);
                   } else {
-                    cannotReach(attempt -> attempt.made == made, notFound(unknown));
+                    failAttempt(attempt -> attempt.connected == connected, notFound(lookupFailure));
                   }
                 });
-    return isFailing ? unreachable() : made;
+    return isFailing ? unreachable() : connected;
   }
 
-  /** Who asks a node that was not there last time does not wait to hear whether it is back. */
+  /**
+   * Fails immediately: a request to a node that was unreachable last time does not wait for the
+   * reconnect.
+   */
   private CompletableFuture<Channel> unreachable() {
-    return CompletableFuture.failedFuture(new IOException(failure));
+    return CompletableFuture.failedFuture(new IOException(lastConnectError));
   }
 
-  private IOException notFound(Throwable why) {
+  private IOException notFound(Throwable cause) {
     return new IOException(
-        why instanceof TimeoutException
+        cause instanceof TimeoutException
             ? "DNS lookup of " + target.getHostString() + " timed out"
             : "the name " + target.getHostString() + " is not found",
-        why);
+        cause);
   }
 
-  private boolean isPausing() {
+  private boolean isInReconnectDelay() {
     return System.nanoTime() - failedAtNanos < RECONNECT_DELAY_NANOS;
   }
 
-  private void connect(InetAddress where, CompletableFuture<Channel> made) {
+  private void connect(InetAddress hostAddress, CompletableFuture<Channel> connected) {
     ChannelFuture attempt;
     try {
-      attempt = bootstrap.connect(where, target.getPort());
+      attempt = bootstrap.connect(hostAddress, target.getPort());
     } catch (RejectedExecutionException e) {
-      cannotReach(begun -> begun.made == made, new IOException("the node is stopping", e));
+      failAttempt(
+          candidate -> candidate.connected == connected,
+          new IOException("the node is stopping", e));
       return;
     }
-    Channel over = attempt.channel();
+    Channel connection = attempt.channel();
     synchronized (this) {
-      connecting = Optional.of(new ConnectAttempt(made, Optional.of(over)));
+      connectAttempt = Optional.of(new ConnectAttempt(connected, Optional.of(connection)));
     }
-    over.closeFuture().addListener(closed -> ended(over));
+    connection.closeFuture().addListener(closed -> onChannelClosed(connection));
     attempt.addListener(
         done -> {
           if (done.isSuccess()) {
-            greet(over);
+            greet(connection);
           } else {
-            cannotReach(begun -> begun.isOver(over), done.cause());
+            failAttempt(candidate -> candidate.isOver(connection), done.cause());
           }
         });
   }
 
-  /** Through TLS the greeting is written once both sides have shown who they are. */
-  private void greet(Channel over) {
-    over.writeAndFlush(LinkFrame.greeting(over.alloc()))
+  /** Sends the greeting; with TLS, it is written once the handshake is complete. */
+  private void greet(Channel connection) {
+    connection
+        .writeAndFlush(LinkFrame.greeting(connection.alloc()))
         .addListener(
             written -> {
               if (!written.isSuccess()) {
-                cannotReach(begun -> begun.isOver(over), written.cause());
-                over.close();
+                failAttempt(candidate -> candidate.isOver(connection), written.cause());
+                connection.close();
               }
             });
   }
 
-  private void reached(Channel over) {
-    heardNanos = System.nanoTime();
+  private void onConnected(Channel connection) {
+    lastReceivedNanos = System.nanoTime();
     Optional<CompletableFuture<Channel>> waiting;
     boolean isWanted;
     synchronized (this) {
-      waiting = endOfAttempt(begun -> begun.isOver(over));
+      waiting = takeAttempt(candidate -> candidate.isOver(connection));
       isWanted = waiting.isPresent() && !isClosed;
       if (isWanted) {
-        channel = Optional.of(over);
-        if (!failure.isEmpty()) {
+        channel = Optional.of(connection);
+        if (!lastConnectError.isEmpty()) {
           log.info("{} is reachable again", address);
         }
-        failure = "";
+        lastConnectError = "";
       }
     }
     if (isWanted) {
-      names.markReachable(
-          target.getHostString(), ((InetSocketAddress) over.remoteAddress()).getAddress());
-      waiting.ifPresent(made -> made.complete(over));
+      addressResolver.markReachable(
+          target.getHostString(), ((InetSocketAddress) connection.remoteAddress()).getAddress());
+      waiting.ifPresent(connected -> connected.complete(connection));
     } else {
-      over.close();
-      waiting.ifPresent(made -> made.completeExceptionally(stopping()));
+      connection.close();
+      waiting.ifPresent(connected -> connected.completeExceptionally(stopping()));
     }
   }
 
-  private void cannotReach(Predicate<ConnectAttempt> isMeant, Throwable why) {
-    IOException told =
-        new IOException(address + " cannot be reached: " + LinkFailureFormatter.describe(why), why);
+  private void failAttempt(Predicate<ConnectAttempt> isThisAttempt, Throwable cause) {
+    IOException error =
+        new IOException(
+            address + " cannot be reached: " + LinkFailureFormatter.describe(cause), cause);
     Optional<CompletableFuture<Channel>> waiting;
     synchronized (this) {
-      waiting = endOfAttempt(isMeant);
+      waiting = takeAttempt(isThisAttempt);
       if (waiting.isPresent()) {
         if (!hasFailedRecently()) {
           failingSinceNanos = System.nanoTime();
         }
-        failure = String.valueOf(told.getMessage());
+        lastConnectError = String.valueOf(error.getMessage());
         failedAtNanos = System.nanoTime();
-        if (failedAtNanos - loggedAtNanos >= REPEATED_LOG_NANOS) {
+        if (failedAtNanos - loggedAtNanos >= WARNING_INTERVAL_NANOS) {
           loggedAtNanos = failedAtNanos;
-          log.warn("{}", failure);
+          log.warn("{}", lastConnectError);
         }
       }
     }
-    waiting.ifPresent(made -> made.completeExceptionally(told));
+    waiting.ifPresent(connected -> connected.completeExceptionally(error));
   }
 
-  /** Those who wait for this attempt, if they do still. */
-  private Optional<CompletableFuture<Channel>> endOfAttempt(Predicate<ConnectAttempt> isMeant) {
-    Optional<ConnectAttempt> ended = connecting.filter(isMeant);
+  /** Ends the current connect attempt if it matches, and returns its future. */
+  private Optional<CompletableFuture<Channel>> takeAttempt(
+      Predicate<ConnectAttempt> isThisAttempt) {
+    Optional<ConnectAttempt> ended = connectAttempt.filter(isThisAttempt);
     if (ended.isPresent()) {
-      connecting = Optional.empty();
+      connectAttempt = Optional.empty();
     }
-    return ended.map(ConnectAttempt::made);
+    return ended.map(ConnectAttempt::connected);
   }
 
-  private void ended(Channel over) {
+  private void onChannelClosed(Channel connection) {
     Runnable unexplained =
         () ->
-            cannotReach(
-                begun -> begun.isOver(over),
+            failAttempt(
+                candidate -> candidate.isOver(connection),
                 new IOException(
                     "it accepts connections but does not complete the node handshake: it is"
                         + " starting, is hung, or has different TLS settings"));
     try {
-      // What went wrong in TLS is told only after the end.
-      over.eventLoop().execute(unexplained);
+      // Defer the generic error, because a TLS failure is reported only after the channel has
+      // closed.
+      connection.eventLoop().execute(unexplained);
     } catch (RejectedExecutionException e) {
       unexplained.run();
     }
     synchronized (this) {
-      if (channel.filter(over::equals).isPresent()) {
+      if (channel.filter(connection::equals).isPresent()) {
         channel = Optional.empty();
       }
     }
-    IOException why = new IOException("the connection to " + address + " is lost");
-    pending.forEach(
-        (call, asked) -> {
-          if (asked.over.equals(over)) {
-            fail(call, why);
+    IOException cause = new IOException("the connection to " + address + " is lost");
+    pendingRequests.forEach(
+        (call, request) -> {
+          if (request.connection.equals(connection)) {
+            fail(call, cause);
           }
         });
   }
 
   /**
-   * Gives up what has waited too long. A connection on which nothing was heard meanwhile is given
-   * up with it: what waits to be written to it is memory.
+   * Fails the requests that have timed out. A connection that has been silent since such a request
+   * was sent is closed too, because its queued writes take memory.
    */
   void expireRequests(long nowNanos) {
-    pending.forEach(
-        (call, asked) -> {
-          if (nowNanos - asked.sentNanos >= asked.timeoutNanos) {
+    pendingRequests.forEach(
+        (call, request) -> {
+          if (nowNanos - request.sentNanos >= request.timeoutNanos) {
             fail(call, new TimeoutException("no answer from " + address));
-            if (heardNanos - asked.sentNanos < 0) {
-              asked.over.close();
+            if (lastReceivedNanos - request.sentNanos < 0) {
+              request.connection.close();
             }
           }
         });
@@ -352,24 +373,24 @@ final class PeerLink {
    * Whether all attempts to connect have failed for this long. If the last one did, tries again.
    */
   synchronized boolean hasFailedFor(Duration time) {
-    if (!failure.isEmpty()) {
+    if (!lastConnectError.isEmpty()) {
       var unused = open();
     }
     return hasFailedRecently() && System.nanoTime() - failingSinceNanos >= time.toNanos();
   }
 
   private boolean hasFailedRecently() {
-    return !failure.isEmpty() && System.nanoTime() - failedAtNanos < RECENT_FAILURE_NANOS;
+    return !lastConnectError.isEmpty() && System.nanoTime() - failedAtNanos < RECENT_FAILURE_NANOS;
   }
 
-  /** Whether nothing was asked for so long, and nothing is on its way. */
+  /** Whether the link has not been used since the given time, and no request is pending. */
   boolean isIdleSince(long nanos) {
-    return usedNanos - nanos < 0 && pending.isEmpty();
+    return lastUsedNanos - nanos < 0 && pendingRequests.isEmpty();
   }
 
   /**
-   * Asks nothing more. All who wait hear of it now: the event loops, which would tell them, end
-   * too, and Ratis does not stop before each of its threads has its answer.
+   * Closes the link, and fails all pending requests now: the event loops, which would otherwise do
+   * so, are stopping too, and Ratis does not stop until each of its threads has its reply.
    */
   void close() {
     Optional<Channel> open;
@@ -377,10 +398,10 @@ final class PeerLink {
     synchronized (this) {
       isClosed = true;
       open = channel;
-      waiting = endOfAttempt(any -> true);
+      waiting = takeAttempt(any -> true);
     }
-    waiting.ifPresent(made -> made.completeExceptionally(stopping()));
-    pending.keySet().forEach(call -> fail(call, stopping()));
+    waiting.ifPresent(connected -> connected.completeExceptionally(stopping()));
+    pendingRequests.keySet().forEach(call -> fail(call, stopping()));
     open.ifPresent(Channel::close);
   }
 
@@ -395,13 +416,13 @@ final class PeerLink {
 
     @Override
     void greeted(ChannelHandlerContext context) {
-      reached(context.channel());
+      onConnected(context.channel());
     }
 
     @Override
     void refused(ChannelHandlerContext context, boolean isNode) {
-      cannotReach(
-          begun -> begun.isOver(context.channel()),
+      failAttempt(
+          candidate -> candidate.isOver(context.channel()),
           new IOException(
               isNode
                   ? "it runs an incompatible version: install the same version on all nodes"
@@ -412,25 +433,25 @@ final class PeerLink {
   private final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-      heardNanos = System.nanoTime();
+      lastReceivedNanos = System.nanoTime();
       LinkFrame frame = LinkFrame.decode(bytes);
-      PendingRequest asked = pending.remove(frame.call());
-      if (asked == null) {
+      PendingRequest request = pendingRequests.remove(frame.call());
+      if (request == null) {
         return;
       }
       if (frame.code() == LinkFrame.ANSWER) {
-        asked.answer.complete(frame.payload());
+        request.answer.complete(frame.payload());
       } else {
-        asked.answer.completeExceptionally(
+        request.answer.completeExceptionally(
             new PeerRefusedException(frame.payload().toStringUtf8()));
       }
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable why) {
-      log.debug("Connection to {} failed", address, why);
-      // The other side's word on a certificate comes after the handshake.
-      cannotReach(begun -> begun.isOver(context.channel()), why);
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      log.debug("Connection to {} failed", address, cause);
+      // The peer's rejection of a certificate arrives only after the handshake.
+      failAttempt(candidate -> candidate.isOver(context.channel()), cause);
       context.close();
     }
   }

@@ -35,53 +35,54 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
  * for client requests, so that a megabyte of mail does not delay a vote.
  */
 public final class PeerLinkPool implements AutoCloseable {
-  private static final int THREADS = 2;
-  private static final int CONNECT_MILLIS = 1_000;
-  private static final long SWEEP_MILLIS = 100;
+  private static final int EVENT_LOOP_THREADS = 2;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+  private static final long SWEEP_INTERVAL_MILLIS = 100;
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-  private final EventLoopGroup loops =
-      new NioEventLoopGroup(THREADS, new DefaultThreadFactory("store-link", true));
+  private final EventLoopGroup eventLoops =
+      new NioEventLoopGroup(EVENT_LOOP_THREADS, new DefaultThreadFactory("store-link", true));
   private final Optional<LinkTls> tls;
-  private final PeerAddressResolver names;
-  private final Map<String, PeerLink> ofRaft = new ConcurrentHashMap<>();
-  private final Map<String, PeerLink> ofClients = new ConcurrentHashMap<>();
+  private final PeerAddressResolver addressResolver;
+  private final Map<String, PeerLink> raftLinks = new ConcurrentHashMap<>();
+  private final Map<String, PeerLink> clientLinks = new ConcurrentHashMap<>();
 
-  /** When a node's Raft server last said anything, by {@link System#nanoTime}. */
-  private final Map<RaftPeerId, Long> heard = new ConcurrentHashMap<>();
+  /** When each node's Raft server was last heard from, by {@link System#nanoTime}. */
+  private final Map<RaftPeerId, Long> lastContactNanos = new ConcurrentHashMap<>();
 
   private final Bootstrap bootstrap =
       new Bootstrap()
-          .group(loops)
+          .group(eventLoops)
           .channel(NioSocketChannel.class)
           .option(ChannelOption.TCP_NODELAY, true)
           .option(ChannelOption.SO_KEEPALIVE, true)
-          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
           .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WriteBufferWaterMark.DEFAULT);
 
-  /** Those of a node, plain or with its certificate. */
+  /** Creates a node's pool; without {@code tls}, its connections are plaintext. */
   public PeerLinkPool(Optional<LinkTls> tls) {
     this(tls, InetAddress::getByName);
   }
 
   PeerLinkPool(Optional<LinkTls> tls, PeerAddressResolver.Resolver resolver) {
     this.tls = tls;
-    this.names = new PeerAddressResolver(resolver);
+    this.addressResolver = new PeerAddressResolver(resolver);
     var unused =
-        loops
+        eventLoops
             .next()
-            .scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            .scheduleWithFixedDelay(
+                this::sweep, SWEEP_INTERVAL_MILLIS, SWEEP_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
-   * Sends a client's request to the server at {@code host:port}.
+   * Sends a client request to the server at {@code host:port}.
    *
-   * @return fails when there was no answer in time: what became of it is not known
+   * @return fails if there was no reply in time, in which case the outcome is unknown
    */
   public CompletableFuture<RaftClientReply> send(
       String address, RaftClientRequest request, Duration timeout) {
     if (request instanceof GroupInfoRequest info) {
-      return askOfClient(
+      return sendClientRequest(
               address,
               RaftRequestType.GROUP_INFO,
               ClientProtoUtils.toGroupInfoRequestProto(info),
@@ -89,12 +90,12 @@ public final class PeerLinkPool implements AutoCloseable {
           .thenApply(PeerLinkPool::groupInfo);
     }
     return (request instanceof SetConfigurationRequest change
-            ? askOfClient(
+            ? sendClientRequest(
                 address,
                 RaftRequestType.SET_CONFIGURATION,
                 ClientProtoUtils.toSetConfigurationRequestProto(change),
                 timeout)
-            : askOfClient(
+            : sendClientRequest(
                 address,
                 RaftRequestType.CLIENT,
                 ClientProtoUtils.toRaftClientRequestProto(request),
@@ -102,25 +103,25 @@ public final class PeerLinkPool implements AutoCloseable {
         .thenApply(PeerLinkPool::reply);
   }
 
-  private CompletableFuture<ByteString> askOfClient(
-      String address, RaftRequestType question, MessageLite payload, Duration timeout) {
-    return link(ofClients, address).ask(question, payload, timeout);
+  private CompletableFuture<ByteString> sendClientRequest(
+      String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    return link(clientLinks, address).ask(requestType, payload, timeout);
   }
 
-  /** As Raft servers among themselves. */
+  /** Sends a request from this node's Raft server to another. */
   CompletableFuture<ByteString> ask(
-      String address, RaftRequestType question, MessageLite payload, Duration timeout) {
-    return link(ofRaft, address).ask(question, payload, timeout);
+      String address, RaftRequestType requestType, MessageLite payload, Duration timeout) {
+    return link(raftLinks, address).ask(requestType, payload, timeout);
   }
 
-  /** Notes that a node's Raft server has said something, asked or by itself. */
+  /** Records that a request or a reply has arrived from a node's Raft server. */
   void recordContact(RaftPeerId node) {
-    heard.put(node, System.nanoTime());
+    lastContactNanos.put(node, System.nanoTime());
   }
 
-  /** Whether a node's Raft server has said anything within this time. */
+  /** Whether a node's Raft server has sent anything within the given time. */
   public boolean hasHeardFrom(String node, Duration within) {
-    Long at = heard.get(RaftPeerId.valueOf(node));
+    Long at = lastContactNanos.get(RaftPeerId.valueOf(node));
     return at != null && System.nanoTime() - at < within.toNanos();
   }
 
@@ -130,13 +131,16 @@ public final class PeerLinkPool implements AutoCloseable {
    */
   public boolean isUnreachable(String address, Duration time) {
     List<PeerLink> links =
-        Stream.of(ofRaft, ofClients).map(all -> all.get(address)).filter(Objects::nonNull).toList();
+        Stream.of(raftLinks, clientLinks)
+            .map(all -> all.get(address))
+            .filter(Objects::nonNull)
+            .toList();
     return links.stream().noneMatch(PeerLink::isConnected)
         && links.stream().anyMatch(link -> link.hasFailedFor(time));
   }
 
   private PeerLink link(Map<String, PeerLink> links, String address) {
-    return links.computeIfAbsent(address, to -> new PeerLink(to, bootstrap, names, tls));
+    return links.computeIfAbsent(address, to -> new PeerLink(to, bootstrap, addressResolver, tls));
   }
 
   private static RaftClientReply reply(ByteString bytes) {
@@ -157,9 +161,9 @@ public final class PeerLinkPool implements AutoCloseable {
 
   private void sweep() {
     long now = System.nanoTime();
-    ofRaft.values().forEach(link -> link.expireRequests(now));
-    ofClients.values().forEach(link -> link.expireRequests(now));
-    ofClients
+    raftLinks.values().forEach(link -> link.expireRequests(now));
+    clientLinks.values().forEach(link -> link.expireRequests(now));
+    clientLinks
         .values()
         .removeIf(
             link -> {
@@ -172,24 +176,24 @@ public final class PeerLinkPool implements AutoCloseable {
   }
 
   EventLoopGroup loops() {
-    return loops;
+    return eventLoops;
   }
 
   Optional<LinkTls> tls() {
     return tls;
   }
 
-  /** May be called twice. */
+  /** Closes all links. Idempotent. */
   @Override
   public void close() {
-    ofRaft.values().forEach(PeerLink::close);
-    ofClients.values().forEach(PeerLink::close);
-    names.close();
-    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    raftLinks.values().forEach(PeerLink::close);
+    clientLinks.values().forEach(PeerLink::close);
+    addressResolver.close();
+    var unused = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
-  /** Waits until nothing of a closed one is connected, and nothing listens. */
+  /** Waits until all connections and listeners of the closed pool are gone. */
   public void awaitClosed() {
-    var unused = loops.terminationFuture().awaitUninterruptibly();
+    var unused = eventLoops.terminationFuture().awaitUninterruptibly();
   }
 }

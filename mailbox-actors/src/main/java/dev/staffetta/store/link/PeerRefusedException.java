@@ -7,7 +7,7 @@ import java.io.Serial;
 public final class PeerRefusedException extends IOException {
   @Serial private static final long serialVersionUID = 1;
 
-  PeerRefusedException(String why) {
-    super(why);
+  PeerRefusedException(String reason) {
+    super(reason);
   }
 }

@@ -9,55 +9,54 @@ import java.time.Duration;
 
 /** Probes a node's machine to find out whether the node's process has exited. */
 public final class ProcessExitProbe {
-  /** For a machine to answer, and for it to close all that an ended process had open. */
+  /** How long a machine may take to answer, and to close the sockets of an exited process. */
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-  /** A connection that is kept for so long is one of a process that lives. */
+  /** A connection that stays open for this long belongs to a live process. */
   private static final int ALIVE_THRESHOLD_MILLIS = 100;
 
   private static final int RETRY_DELAY_MILLIS = 10;
 
   private ProcessExitProbe() {}
 
-  /** What a machine says of an address. */
+  /** The result of one connection attempt. */
   private enum ProbeResult {
-    /** Nothing listens there. */
+    /** The connection was refused: nothing listens at the address. */
     GONE,
-    /** Somebody takes connections, and closes them at once. */
+    /** The connection was accepted, and closed immediately. */
     ENDING,
-    /** Anything else, or nothing. */
+    /** Any other result, including no response. */
     OTHER
   }
 
   /**
-   * Whether the machine answers and says that nothing listens at the address. A machine that says
-   * nothing proves nothing, nor does a process that hangs. Blocks for a second at most, and for a
-   * look at the name.
+   * Whether the machine refuses connections to the address. An unresponsive machine proves nothing,
+   * nor does a hung process. Blocks for at most a second, plus the name lookup.
    *
-   * @param port of a listener that waits for what the other side says first
+   * @param port the port of a listener that waits for the client to speak first
    */
   public static boolean hasExited(String host, int port) {
-    long began = System.nanoTime();
-    ProbeResult word = ask(host, port);
-    while (word == ProbeResult.ENDING && System.nanoTime() - began < TIMEOUT.toNanos()) {
+    long startNanos = System.nanoTime();
+    ProbeResult result = probe(host, port);
+    while (result == ProbeResult.ENDING && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
       try {
         Thread.sleep(RETRY_DELAY_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
       }
-      word = ask(host, port);
+      result = probe(host, port);
     }
-    return word == ProbeResult.GONE;
+    return result == ProbeResult.GONE;
   }
 
-  private static ProbeResult ask(String host, int port) {
+  private static ProbeResult probe(String host, int port) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(host, port), (int) TIMEOUT.toMillis());
       socket.setSoTimeout(ALIVE_THRESHOLD_MILLIS);
       return isClosed(socket) ? ProbeResult.ENDING : ProbeResult.OTHER;
     } catch (ConnectException e) {
-      // It is thrown for a network that is out of reach too.
+      // ConnectException is also thrown for an unreachable network.
       return String.valueOf(e.getMessage()).contains("refused")
           ? ProbeResult.GONE
           : ProbeResult.OTHER;

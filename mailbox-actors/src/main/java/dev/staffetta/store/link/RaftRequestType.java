@@ -16,7 +16,7 @@ enum RaftRequestType {
   START_ELECTION(3),
   INSTALL_SNAPSHOT(4),
   READ_INDEX(5),
-  /** A write or a read of whoever is not a replica's leader. */
+  /** A client's read or write request, sent to a partition's leader. */
   CLIENT(6),
   SET_CONFIGURATION(7),
   GROUP_INFO(8);

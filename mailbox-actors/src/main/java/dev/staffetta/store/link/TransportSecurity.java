@@ -5,6 +5,6 @@ package dev.staffetta.store.link;
  * connection, so that certificates can be renewed without a restart.
  */
 public interface TransportSecurity {
-  /** As it is now. Must not block. */
+  /** The current credentials. Must not block. */
   LinkTls.Identity identity();
 }

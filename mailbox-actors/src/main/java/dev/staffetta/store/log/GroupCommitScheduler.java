@@ -24,140 +24,153 @@ public final class GroupCommitScheduler implements Executor {
 
   static final Duration MAX_ROUND_DELAY = Duration.ofMillis(25);
 
-  /** How often it is decided anew whether there are rounds. */
+  /** How often the scheduler decides whether to use rounds. */
   static final Duration LOAD_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** Of all processors together, from 0 to 1, by whatever process. */
+  /** The system-wide CPU load, from 0 to 1, at which the CPUs count as busy. */
   private static final double BUSY_CPU_LOAD = 0.93;
 
-  /** Fewer writers have little to share. */
+  /** With fewer concurrent writers, rounds gain little. */
   private static final int MIN_WRITERS = 3;
 
-  private final Executor thread;
-  private final Executor atLatest;
-  private final DoubleSupplier load;
-  private final LongSupplier nanos;
+  private final Executor writerThread;
+  private final Executor delayedExecutor;
+  private final DoubleSupplier cpuLoad;
+  private final LongSupplier nanoTime;
 
-  /** What goes with the next round. Guarded by this, as are all below. */
-  private List<Runnable> held = new ArrayList<>();
+  /** The sends that wait for the next round. Guarded by this, as are all fields below. */
+  private List<Runnable> nextRound = new ArrayList<>();
 
-  /** Writes that came since the last round. */
-  private int came;
+  /** The number of writes queued since the last round. */
+  private int writesSinceLastRound;
 
-  /** So many make a round. */
-  private int enough = 1;
+  /** The number of writes that starts a round. */
+  private int writesPerRound = 1;
 
-  /** Writes without an answer, and the most that there were since the last look. */
-  private int open;
+  /** The number of uncompleted writes. */
+  private int pendingWrites;
 
-  private int mostOpen;
-  private long lookedNanos;
+  private int peakPendingWrites;
+  private long lastLoadCheckNanos;
 
   /**
-   * @param atLatest runs on the thread, after {@link #MAX_ROUND_DELAY}
-   * @param load how busy the processors were since it was last asked, from 0 to 1; may block
+   * Creates a scheduler.
+   *
+   * @param delayedExecutor runs a task on the writer thread after {@link #MAX_ROUND_DELAY}
+   * @param cpuLoad the CPU load since the last call, from 0 to 1; may block
    */
   GroupCommitScheduler(
-      Executor thread, Executor atLatest, DoubleSupplier load, LongSupplier nanos) {
-    this.thread = thread;
-    this.atLatest = atLatest;
-    this.load = load;
-    this.nanos = nanos;
-    this.lookedNanos = nanos.getAsLong();
+      Executor writerThread,
+      Executor delayedExecutor,
+      DoubleSupplier cpuLoad,
+      LongSupplier nanoTime) {
+    this.writerThread = writerThread;
+    this.delayedExecutor = delayedExecutor;
+    this.cpuLoad = cpuLoad;
+    this.nanoTime = nanoTime;
+    this.lastLoadCheckNanos = nanoTime.getAsLong();
   }
 
   /**
-   * By the load of this machine, or of what the process may use of it.
+   * Creates a scheduler that follows the CPU load of this machine, or of the process's share of it.
    *
-   * @param thread where entries are made, a task at a time
+   * @param writerThread the single thread that builds entries
    */
-  public static GroupCommitScheduler on(Executor thread) {
+  public static GroupCommitScheduler on(Executor writerThread) {
     return new GroupCommitScheduler(
-        thread,
+        writerThread,
         CompletableFuture.delayedExecutor(
-            MAX_ROUND_DELAY.toMillis(), TimeUnit.MILLISECONDS, thread),
+            MAX_ROUND_DELAY.toMillis(), TimeUnit.MILLISECONDS, writerThread),
         ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
             ? system::getCpuLoad
             : () -> 0,
         System::nanoTime);
   }
 
-  /** At once, on the thread where entries are made. */
+  /** Runs a task on the writer thread without waiting for a round. */
   @Override
   public void execute(Runnable task) {
-    thread.execute(task);
+    writerThread.execute(task);
   }
 
-  /** Has an entry sent with the next round. */
+  /** Schedules an entry to be sent with the next round. */
   void withNextRound(Runnable send) {
     List<Runnable> round;
     boolean isFirst;
     synchronized (this) {
-      round = held;
+      round = nextRound;
       isFirst = round.isEmpty();
       round.add(send);
     }
     if (!sendIfEnough() && isFirst) {
-      atLatest.execute(() -> sendLate(round));
+      delayedExecutor.execute(() -> sendLate(round));
     }
   }
 
-  /** A write waits for an entry, which is on its way or goes with the next round. */
+  /**
+   * Records a queued write, which waits for an entry that is in flight or goes with the next round.
+   */
   void onWriteQueued() {
-    long now = nanos.getAsLong();
+    long now = nanoTime.getAsLong();
     int writers = 0;
     synchronized (this) {
-      came++;
-      mostOpen = Math.max(mostOpen, ++open);
-      if (now - lookedNanos >= LOAD_CHECK_INTERVAL.toNanos()) {
-        // After a pause, what was before it says nothing.
-        writers = now - lookedNanos < 2 * LOAD_CHECK_INTERVAL.toNanos() ? mostOpen : open;
-        enough = writers < MIN_WRITERS ? 1 : enough;
-        mostOpen = open;
-        lookedNanos = now;
+      writesSinceLastRound++;
+      peakPendingWrites = Math.max(peakPendingWrites, ++pendingWrites);
+      if (now - lastLoadCheckNanos >= LOAD_CHECK_INTERVAL.toNanos()) {
+        // After an idle period, the earlier peak is meaningless.
+        writers =
+            now - lastLoadCheckNanos < 2 * LOAD_CHECK_INTERVAL.toNanos()
+                ? peakPendingWrites
+                : pendingWrites;
+        writesPerRound = writers < MIN_WRITERS ? 1 : writesPerRound;
+        peakPendingWrites = pendingWrites;
+        lastLoadCheckNanos = now;
       }
     }
     if (writers >= MIN_WRITERS) {
       int half = (writers + 1) / 2;
-      thread.execute(() -> want(load.getAsDouble() >= BUSY_CPU_LOAD ? half : 1));
+      writerThread.execute(
+          () -> setWritesPerRound(cpuLoad.getAsDouble() >= BUSY_CPU_LOAD ? half : 1));
     }
     var unused = sendIfEnough();
   }
 
-  /** One that came has its answer. */
+  /** Records that a queued write has completed. */
   synchronized void onWriteCompleted() {
-    open--;
+    pendingWrites--;
   }
 
-  private synchronized void want(int writes) {
-    enough = writes;
+  private synchronized void setWritesPerRound(int writes) {
+    writesPerRound = writes;
   }
 
   private boolean sendIfEnough() {
     List<Runnable> round;
     synchronized (this) {
-      if (held.isEmpty() || (came < enough && enough > 1)) {
+      if (nextRound.isEmpty() || (writesSinceLastRound < writesPerRound && writesPerRound > 1)) {
         return false;
       }
       round = takeRound();
     }
-    thread.execute(() -> round.forEach(Runnable::run));
+    writerThread.execute(() -> round.forEach(Runnable::run));
     return true;
   }
 
-  @SuppressWarnings("ReferenceEquality") // The very list: else that round has gone.
+  @SuppressWarnings(
+      "ReferenceEquality") // Compares by identity: a different list means that this round has
+                           // already been sent.
   private void sendLate(List<Runnable> round) {
     List<Runnable> late;
     synchronized (this) {
-      late = held == round ? takeRound() : List.of();
+      late = nextRound == round ? takeRound() : List.of();
     }
     late.forEach(Runnable::run);
   }
 
   private List<Runnable> takeRound() {
-    List<Runnable> round = held;
-    held = new ArrayList<>();
-    came = 0;
+    List<Runnable> round = nextRound;
+    nextRound = new ArrayList<>();
+    writesSinceLastRound = 0;
     return round;
   }
 }

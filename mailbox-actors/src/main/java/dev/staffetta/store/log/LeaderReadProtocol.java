@@ -24,15 +24,15 @@ import org.apache.ratis.protocol.Message;
 
 /** The requests and replies for reading the values of keys at the leader. */
 public final class LeaderReadProtocol {
-  /** What fits a frame between nodes with room to spare. */
+  /** The size limit of a reply, which fits into a link frame with room to spare. */
   private static final int MAX_ANSWER_BYTES = WriteBatch.MAX_BYTES;
 
   private LeaderReadProtocol() {}
 
   /**
-   * Asks for the values of keys.
+   * Builds a request for the values of keys.
    *
-   * @param partitions how many the sender knows of; 0: it knows of no split
+   * @param partitions the partition count known to the sender, or 0 if it knows of no split
    */
   public static Message question(List<byte[]> keys, int partitions) {
     KeyQuery.Builder query = KeyQuery.newBuilder().setPartitions(partitions);
@@ -40,14 +40,14 @@ public final class LeaderReadProtocol {
     return message(query.build().toByteArray());
   }
 
-  /** Asks for the first key that begins with each prefix. */
+  /** Builds a request for the first key that begins with each prefix. */
   public static Message firstKeys(List<byte[]> prefixes, int partitions) {
     KeyQuery.Builder query = KeyQuery.newBuilder().setPartitions(partitions);
     prefixes.forEach(prefix -> query.addPrefixes(UnsafeByteOperations.unsafeWrap(prefix)));
     return message(query.build().toByteArray());
   }
 
-  /** Asks for the first pairs of a range. */
+  /** Builds a request for the first pairs of a range. */
   public static Message scan(KeyRange range, int limit, int partitions) {
     KeyQuery.Scan.Builder scan =
         KeyQuery.Scan.newBuilder()
@@ -58,7 +58,7 @@ public final class LeaderReadProtocol {
         KeyQuery.newBuilder().setPartitions(partitions).setScan(scan).build().toByteArray());
   }
 
-  /** The reply to a {@link #scan}. */
+  /** Decodes the reply to a {@link #scan}. */
   public static List<KeyValueScan.Pair> pairs(Message answer) {
     List<Optional<byte[]>> values = values(answer);
     return IntStream.range(0, values.size() / 2)
@@ -69,23 +69,26 @@ public final class LeaderReadProtocol {
         .toList();
   }
 
-  /** Answers from a replica, on an executor that may block; nothing asked, nothing answered. */
+  /**
+   * Answers a request from a replica, on an executor that may block. An empty request gets an empty
+   * reply.
+   */
   static CompletableFuture<Message> answer(
-      Message question, ReplicaStore replica, Executor readers) {
-    if (question.getContent().isEmpty()) {
+      Message request, ReplicaStore replica, Executor readExecutor) {
+    if (request.getContent().isEmpty()) {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
     try {
-      return CompletableFuture.supplyAsync(() -> answer(question, replica), readers);
+      return CompletableFuture.supplyAsync(() -> answer(request, replica), readExecutor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private static Message answer(Message question, ReplicaStore replica) {
+  private static Message answer(Message request, ReplicaStore replica) {
     KeyQuery query;
     try {
-      query = KeyQuery.parseFrom(question.getContent().asReadOnlyByteBuffer());
+      query = KeyQuery.parseFrom(request.getContent().asReadOnlyByteBuffer());
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException("malformed key read request", e);
     }
@@ -93,7 +96,7 @@ public final class LeaderReadProtocol {
         query.getPartitions() < replica.epoch()
             ? KeyAnswer.getDefaultInstance()
             : answer(query, new OwnKeysReader(replica));
-    // Once more, since a split may have been applied during the read.
+    // Check the epoch again, since a split may have been applied during the read.
     int epoch = replica.epoch();
     return message(
         (query.getPartitions() < epoch
@@ -110,7 +113,7 @@ public final class LeaderReadProtocol {
       Optional<byte[]> found = replica.get(key.toByteArray());
       found.ifPresent(v -> value.setValue(UnsafeByteOperations.unsafeWrap(v)));
       bytes += found.map(v -> v.length).orElse(0);
-      requireSmall(bytes);
+      requireWithinLimit(bytes);
       answer.addValues(value);
     }
     for (ByteString prefix : query.getPrefixesList()) {
@@ -134,7 +137,7 @@ public final class LeaderReadProtocol {
         KeyValueScan.Pair pair = scan.next();
         for (byte[] part : List.of(pair.key(), pair.value())) {
           bytes += part.length;
-          requireSmall(bytes);
+          requireWithinLimit(bytes);
           answer.addValues(
               KeyAnswer.Value.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(part)));
         }
@@ -142,7 +145,7 @@ public final class LeaderReadProtocol {
     }
   }
 
-  private static void requireSmall(long bytes) {
+  private static void requireWithinLimit(long bytes) {
     if (bytes > MAX_ANSWER_BYTES) {
       throw new StoreException("more than " + MAX_ANSWER_BYTES + " bytes were asked for at once");
     }

@@ -40,17 +40,20 @@ final class LogEntryApplier {
   /** The format of a {@link LogEntry} with batches. */
   static final int FORMAT = 2;
 
-  /** That of a split. */
+  /** The format of a split entry. */
   static final int SPLIT_FORMAT = 3;
 
-  /** That of batches with compressed chunks, and the highest that this code reads. */
+  /** The format of an entry with compressed chunks, and the highest that this release reads. */
   static final int COMPRESSED_FORMAT = 4;
 
   private final ReplicaStore store;
   private final ReplicaChanges changes;
 
-  /** What earlier batches of the entry changed: not yet in LevelDB. Empty: deleted. */
-  private final TreeMap<byte[], Optional<Supplier<byte[]>>> pending =
+  /**
+   * The changes by earlier batches of this entry, which are not in LevelDB yet. An empty value
+   * means deleted.
+   */
+  private final TreeMap<byte[], Optional<Supplier<byte[]>>> pendingChanges =
       new TreeMap<>(Arrays::compareUnsigned);
 
   private LogEntryApplier(ReplicaStore store) {
@@ -75,7 +78,7 @@ final class LogEntryApplier {
   /**
    * Applies an entry's batches.
    *
-   * @param onVerificationRequest runs afterwards if the entry wrote one
+   * @param onVerificationRequest runs afterwards if the entry wrote a verification request
    */
   static Answers apply(
       ReplicaStore store, TermIndex position, LogEntry entry, Runnable onVerificationRequest)
@@ -98,30 +101,33 @@ final class LogEntryApplier {
     return input;
   }
 
-  private Answer apply(Batch batch, boolean moreFollow) throws InvalidProtocolBufferException {
+  private Answer apply(Batch batch, boolean hasMoreBatches) throws InvalidProtocolBufferException {
     return batch.hasStaged()
-        ? applyStaged(batch.getStaged(), moreFollow)
-        : applyWhole(batch, moreFollow);
+        ? applyStaged(batch.getStaged(), hasMoreBatches)
+        : applyWhole(batch, hasMoreBatches);
   }
 
-  /** The pieces go, whether the batch is applied or not. */
-  private Answer applyStaged(Staged staged, boolean moreFollow)
+  /**
+   * Reassembles and applies a staged batch. Its parts are deleted, whether the batch is applied or
+   * not.
+   */
+  private Answer applyStaged(Staged staged, boolean hasMoreBatches)
       throws InvalidProtocolBufferException {
     byte[] id = staged.getId().toByteArray();
-    List<ByteString> pieces = new ArrayList<>(staged.getPieces());
+    List<ByteString> parts = new ArrayList<>(staged.getPieces());
     for (int i = 0; i < staged.getPieces(); i++) {
       byte[] key = StoreKeys.staged(id, i);
-      Optional<byte[]> piece = get(key);
-      if (piece.isEmpty()) {
+      Optional<byte[]> part = get(key);
+      if (part.isEmpty()) {
         return Answer.newBuilder().setLost(true).build();
       }
-      pieces.add(UnsafeByteOperations.unsafeWrap(piece.get()));
-      change(key, Optional.empty(), moreFollow);
+      parts.add(UnsafeByteOperations.unsafeWrap(part.get()));
+      change(key, Optional.empty(), hasMoreBatches);
     }
-    return applyWhole(Batch.parseFrom(ByteString.copyFrom(pieces)), moreFollow);
+    return applyWhole(Batch.parseFrom(ByteString.copyFrom(parts)), hasMoreBatches);
   }
 
-  private Answer applyWhole(Batch batch, boolean moreFollow) {
+  private Answer applyWhole(Batch batch, boolean hasMoreBatches) {
     // The epoch check: this batch may be for names that have gone to another partition.
     if (batch.getPartitions() < store.epoch()) {
       return Answer.newBuilder().setLost(true).setPartitions(store.epoch()).build();
@@ -134,9 +140,10 @@ final class LogEntryApplier {
     for (Change change : batch.getChangesList()) {
       byte[] key = change.getKey().toByteArray();
       if (change.hasCompressed()) {
-        putCompressed(key, ChunkValue.of(change.getCompressed()), moreFollow);
+        putCompressed(key, ChunkValue.of(change.getCompressed()), hasMoreBatches);
       } else {
-        change(key, change.hasAdded() ? sum(key, change.getAdded()) : value(change), moreFollow);
+        change(
+            key, change.hasAdded() ? sum(key, change.getAdded()) : value(change), hasMoreBatches);
       }
     }
     return Answer.getDefaultInstance();
@@ -153,21 +160,21 @@ final class LogEntryApplier {
         : Optional.of(ByteBuffer.wrap(new byte[Long.BYTES]).putLong(sum).array());
   }
 
-  private void change(byte[] key, Optional<byte[]> value, boolean moreFollow) {
+  private void change(byte[] key, Optional<byte[]> value, boolean hasMoreBatches) {
     if (value.isPresent()) {
       changes.put(key, value.get());
     } else {
       changes.delete(key);
     }
-    if (moreFollow) {
-      pending.put(key, value.map(bytes -> () -> bytes));
+    if (hasMoreBatches) {
+      pendingChanges.put(key, value.map(bytes -> () -> bytes));
     }
   }
 
-  private void putCompressed(byte[] key, ChunkValue value, boolean moreFollow) {
+  private void putCompressed(byte[] key, ChunkValue value, boolean hasMoreBatches) {
     changes.putChunk(key, value);
-    if (moreFollow) {
-      pending.put(key, Optional.of(value::plain));
+    if (hasMoreBatches) {
+      pendingChanges.put(key, Optional.of(value::plain));
     }
   }
 
@@ -185,17 +192,18 @@ final class LogEntryApplier {
   }
 
   private Optional<byte[]> get(byte[] key) {
-    Optional<Supplier<byte[]>> changed = pending.get(key);
+    Optional<Supplier<byte[]>> changed = pendingChanges.get(key);
     return changed != null ? changed.map(Supplier::get) : store.get(key);
   }
 
   private boolean noneIn(KeyRange range) {
-    if (pending.subMap(range.from(), range.to()).values().stream().anyMatch(Optional::isPresent)) {
+    if (pendingChanges.subMap(range.from(), range.to()).values().stream()
+        .anyMatch(Optional::isPresent)) {
       return false;
     }
     try (KeyValueScan scan = store.scan(range)) {
       while (scan.hasNext()) {
-        if (!pending.containsKey(scan.next().key())) {
+        if (!pendingChanges.containsKey(scan.next().key())) {
           return false;
         }
       }

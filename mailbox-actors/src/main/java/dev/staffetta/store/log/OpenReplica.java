@@ -15,7 +15,7 @@ public record OpenReplica(
     VolumeCompactor compactor,
     InlineChunkMigrator migrator,
     ReplicaScrubber scrubber) {
-  /** Closes the store if it fails. */
+  /** Creates the background tasks for a store, and closes the store if that fails. */
   static OpenReplica of(
       String name,
       ReplicaStore store,

@@ -60,42 +60,45 @@ import org.slf4j.LoggerFactory;
  * truncates the log by itself.
  */
 public final class PartitionStateMachine extends BaseStateMachine {
-  /** What the replica tells; called on Ratis' threads, must not block. */
+  /** Receives the replica's events. Called on Ratis' threads; must not block. */
   public interface Listener {
-    /** An entry of this size is in LevelDB. */
+    /** Called when an entry of this size has been applied to LevelDB. */
     void applied(int bytes);
 
     /**
-     * Creates the new partition's replica from this one, which has all before the entry. Blocks.
+     * Creates the new partition's replica from this one, which has applied everything before the
+     * split entry. Blocks.
      */
     void splitting(SplitEntry split, ReplicaStore store, TermIndex position) throws IOException;
 
-    /** The replica's data shows that there are at least so many partitions. May block. */
+    /**
+     * Called when the replica's data shows that there are at least this many partitions. May block.
+     */
     void hasEpoch(int partitions) throws IOException;
 
     /** This replica leads from now on, in this term. */
     void onLeader(long term);
 
-    /** Another replica leads, or none that is known. */
+    /** Called when another replica is the leader, or no leader is known. */
     void onFollower(Optional<String> leader);
 
     /** The replicas on other nodes. */
     List<RaftPeer> otherPeers();
 
-    /** Whether there is room on the disk for more than what makes room. */
+    /** Whether the disk has room for writes other than those that free space. */
     boolean hasRoom();
 
-    /** What is on the disk is not what was written; on any thread, may be called again. */
-    void damaged(String how);
+    /** Reports corrupt data on disk. May be called on any thread, and repeatedly. */
+    void damaged(String reason);
 
-    /** The log could not be written: nothing more can be promised. */
+    /** Reports that the log could not be written, so durability can no longer be guaranteed. */
     void logFailed(Throwable cause);
 
-    /** All that is to be applied is, and the log is closed next. */
+    /** Called after the last entry has been applied, just before the log is closed. */
     void onClosing();
   }
 
-  /** What the replicas of a node have in common. */
+  /** The settings and services shared by all replicas of a node. */
   public record Setup(
       ReplicaStore.Options options,
       StoreSettings.Volumes volumes,
@@ -105,44 +108,44 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   private static final Logger log = LoggerFactory.getLogger(PartitionStateMachine.class);
 
-  /** Between two questions of a leader whether a transfer has come to its end. */
+  /** The pause between a leader's polls for the end of a snapshot transfer. */
   private static final long TRANSFER_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** How long a replica that came may wait until Ratis puts it into its place. */
+  /** How long a received snapshot may wait for Ratis to install it. */
   private static final long INSTALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final ReplicaStore.Options options;
-  private final StoreSettings.Volumes volumes;
-  private final OpenLevelDbTracker levels;
-  private final Executor readers;
+  private final StoreSettings.Volumes volumeSettings;
+  private final OpenLevelDbTracker openDatabases;
+  private final Executor readExecutor;
   private final SnapshotTransferManager transfers;
   private final Listener listener;
 
-  /** Keeps a sync apart from the installation of a received replica. */
+  /** Prevents a sync from running during the installation of a received snapshot. */
   private final Object installLock = new Object();
 
-  /** Set once in initialize, before any other call, and again by a reinitialize. */
-  private volatile Optional<OpenReplica> opened = Optional.empty();
+  /** Set in initialize, before any other call, and again in reinitialize. */
+  private volatile Optional<OpenReplica> openReplica = Optional.empty();
 
   private volatile ReplicaDirectory directory;
 
   /** Ratis' own files and their lock. */
-  private volatile Optional<RaftStorage> storage = Optional.empty();
+  private volatile Optional<RaftStorage> raftStorage = Optional.empty();
 
-  private volatile SnapshotSource source;
-  private volatile SnapshotReceiver receiver;
+  private volatile SnapshotSource snapshotSource;
+  private volatile SnapshotReceiver snapshotReceiver;
 
-  /** What the log need not have any more. */
-  private volatile Optional<TermIndex> snapshot = Optional.empty();
+  /** The last entry that is durable in LevelDB; the log is not needed up to it. */
+  private volatile Optional<TermIndex> durablePosition = Optional.empty();
 
-  /** When a replica came whole that has not got its place yet. */
-  private volatile Optional<Long> receivedNanos = Optional.empty();
+  /** When a snapshot was completely received; present until it is installed. */
+  private volatile Optional<Long> snapshotReceivedNanos = Optional.empty();
 
   public PartitionStateMachine(Setup setup, Listener listener) {
     this.options = setup.options();
-    this.volumes = setup.volumes();
-    this.levels = setup.levels();
-    this.readers = setup.readers();
+    this.volumeSettings = setup.volumes();
+    this.openDatabases = setup.levels();
+    this.readExecutor = setup.readers();
     this.transfers = setup.transfers();
     this.listener = listener;
   }
@@ -154,26 +157,27 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   /** This replica's data with its background tasks; empty until it is open. */
   public Optional<OpenReplica> opened() {
-    return opened;
+    return openReplica;
   }
 
   private OpenReplica requireOpened() {
-    return opened.orElseThrow(() -> new ClosedReplicaException("the partition is not open yet"));
+    return openReplica.orElseThrow(
+        () -> new ClosedReplicaException("the partition is not open yet"));
   }
 
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage files)
       throws IOException {
     super.initialize(server, group, files);
-    storage = Optional.of(files);
+    raftStorage = Optional.of(files);
     directory = new ReplicaDirectory(files.getStorageDir().getRoot().toPath());
-    source =
+    snapshotSource =
         new SnapshotSource(
             listener.toString(),
             transfers,
             this::store,
             round -> requireOpened().scrubber().digest(round));
-    receiver =
+    snapshotReceiver =
         new SnapshotReceiver(listener.toString(), group, transfers, options.levelDb(), this::store);
     directory.recover();
     getLifeCycle()
@@ -190,11 +194,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
     ReplicaStore store =
         ReplicaStore.open(
             directory.level(), directory.volumes(), options, peers, listener::damaged);
-    levels.track(store.level());
-    opened =
-        Optional.of(OpenReplica.of(listener.toString(), store, volumes, peers, listener::damaged));
-    snapshot = store.applied();
-    long next = snapshot.map(TermIndex::getIndex).orElse(-1L) + 1;
+    openDatabases.track(store.level());
+    openReplica =
+        Optional.of(
+            OpenReplica.of(listener.toString(), store, volumeSettings, peers, listener::damaged));
+    durablePosition = store.applied();
+    long next = durablePosition.map(TermIndex::getIndex).orElse(-1L) + 1;
     OptionalLong first = directory.firstLogIndex();
     if (first.isPresent() && first.getAsLong() > next) {
       throw new DamagedReplicaException(
@@ -205,15 +210,17 @@ public final class PartitionStateMachine extends BaseStateMachine {
               + (first.getAsLong() - 1)
               + ", and so does the log");
     }
-    snapshot.ifPresent(this::setLastAppliedTermIndex);
+    durablePosition.ifPresent(this::setLastAppliedTermIndex);
     listener.hasEpoch(store.epoch());
   }
 
-  /** Ratis opens the log when this replica has been initialized. */
+  /**
+   * Repairs the tail of the Raft log, which Ratis opens after this state machine is initialized.
+   */
   private void prepareLog(String node) throws IOException {
     Path files = directory.current();
     List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
-    long applied = snapshot.map(TermIndex::getIndex).orElse(-1L);
+    long applied = durablePosition.map(TermIndex::getIndex).orElse(-1L);
     if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
       log.warn("{}: LevelDB is ahead of the Raft log, discarding the log", listener);
       store().sync();
@@ -223,7 +230,10 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
   }
 
-  /** On the leader: what is sent from another node has not seen this node's disk yet. */
+  /**
+   * Checks the disk space on the leader, because a write forwarded from another node has not been
+   * checked against this node's disk.
+   */
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
     TransactionContext transaction = super.startTransaction(request);
@@ -264,14 +274,17 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
   }
 
-  /** The child comes first: after a crash in between, the entry is applied again and finds it. */
+  /**
+   * Creates the child first: after a crash in between, the entry is applied again and finds the
+   * child.
+   */
   private void split(SplitEntry split, ReplicaStore store, TermIndex position) throws IOException {
     listener.splitting(split, store, position);
     split.applyTo(store, split.parent(), position);
     log.info("{}: split, partition {} begins", listener, split.child());
   }
 
-  /** An entry that is Ratis' own: nothing to apply, but it counts. */
+  /** Records one of Ratis' own entries as applied; it changes no data. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     TermIndex position = TermIndex.valueOf(term, index);
@@ -281,74 +294,76 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
   }
 
-  /** A linearizable query: by the time it is answered, all that was acknowledged is applied. */
+  /** Answers a linearizable query: by then, every acknowledged write has been applied. */
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return LeaderReadProtocol.answer(request, store(), readers);
+    return LeaderReadProtocol.answer(request, store(), readExecutor);
   }
 
-  /** A {@code SnapshotRequest} of a replica that fetches all that is here. */
+  /** Answers a {@code SnapshotRequest} from a replica that is fetching a snapshot of this one. */
   @Override
   public CompletableFuture<Message> queryStale(Message request, long minIndex) {
-    return source
+    return snapshotSource
         .answer(request.getContent().asReadOnlyByteBuffer())
         .thenApply(reply -> Message.valueOf(UnsafeByteOperations.unsafeWrap(reply)));
   }
 
   /**
-   * The leader's log begins behind what is here: all that it has is fetched. Asked again when it
-   * failed, by whoever leads then; when it came, Ratis calls {@link #pause} and {@link
-   * #reinitialize}.
+   * Fetches a snapshot, because the leader's log no longer has the entries that this replica needs.
+   * After a failure, the current leader asks again; after success, Ratis calls {@link #pause} and
+   * {@link #reinitialize}.
    */
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RaftProtos.RoleInfoProto role, TermIndex firstInLog) {
     RaftProtos.RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
-    return receiver
+    return snapshotReceiver
         .receive(directory, ProtoUtils.toRaftPeer(leader), firstInLog.getIndex() - 1)
-        // Null is Ratis' word for nothing newer than what is here.
+        // Ratis takes null to mean that there is nothing newer than the local state.
         .thenApply(
             received -> {
               if (received.getIndex() <= getLastAppliedTermIndex().getIndex()) {
-                receiver.discardReceived(directory, received);
+                snapshotReceiver.discardReceived(directory, received);
                 return null;
               }
-              receivedNanos = Optional.of(System.nanoTime());
+              snapshotReceivedNanos = Optional.of(System.nanoTime());
               return received;
             });
   }
 
   /**
-   * While a replica is being received, Ratis' leader asks without a pause whether it is there, and
-   * each time writes the configuration to the disk here and calls this: so here is the pause. It is
-   * the question's own thread.
+   * Throttles the leader's polling during a snapshot transfer. Ratis' leader polls without a pause,
+   * and each poll writes the configuration to the local disk and calls this method, on the
+   * request's own thread.
    */
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftProtos.RaftConfigurationProto configuration) {
-    if (receiver.isWanted()) {
+    if (snapshotReceiver.isWanted()) {
       LockSupport.parkNanos(TRANSFER_POLL_INTERVAL_NANOS);
     }
   }
 
   /** The indexes of the snapshots whose receivers need the log after them. */
   public List<Long> snapshotsBeingSent() {
-    SnapshotSource open = source;
+    SnapshotSource open = snapshotSource;
     return open == null ? List.of() : open.activeSnapshots();
   }
 
   /**
-   * Whether a replica came that Ratis does not put into its place. That is so when a leader with a
-   * longer log follows just then: it does not ask for it, and Ratis takes no entries before it was
-   * asked. A restart helps.
+   * Whether a received snapshot has waited too long for Ratis to install it. That happens when a
+   * leader with a longer log takes office just then: it does not poll for the snapshot, and Ratis
+   * accepts no entries until it is polled. Restarting the replica fixes it.
    */
   public boolean isStuck() {
-    return receivedNanos.filter(at -> System.nanoTime() - at > INSTALL_TIMEOUT_NANOS).isPresent();
+    return snapshotReceivedNanos
+        .filter(at -> System.nanoTime() - at > INSTALL_TIMEOUT_NANOS)
+        .isPresent();
   }
 
-  /** How far a snapshot that is being received has come. */
+  /** The progress of the snapshot that is being received. */
   public Optional<PartitionStatus.Transfer> receiving() {
-    SnapshotReceiver open = receiver;
+    SnapshotReceiver open = snapshotReceiver;
     return open == null ? Optional.empty() : open.progress();
   }
 
@@ -358,23 +373,23 @@ public final class PartitionStateMachine extends BaseStateMachine {
       TermIndex applied = getLastAppliedTermIndex();
       if (applied.getIndex() >= 0) {
         store().sync();
-        snapshot = Optional.of(applied);
+        durablePosition = Optional.of(applied);
       }
     }
   }
 
-  /** The last entry that the log is not needed for; -1: none. */
+  /** The index of the last entry that is durable without the log, or -1 if there is none. */
   public long durableIndex() {
-    return snapshot.map(TermIndex::getIndex).orElse(-1L);
+    return durablePosition.map(TermIndex::getIndex).orElse(-1L);
   }
 
   @Override
   public SnapshotInfo getLatestSnapshot() {
-    // Null is Ratis' word for none.
-    return snapshot.map(at -> new FileListSnapshotInfo(List.of(), at)).orElse(null);
+    // Ratis expects null if there is no snapshot.
+    return durablePosition.map(at -> new FileListSnapshotInfo(List.of(), at)).orElse(null);
   }
 
-  /** Called for every piece of a snapshot that is received: may be called twice. */
+  /** Ratis calls this for every chunk of a received snapshot, so it must be idempotent. */
   @Override
   public void pause() {
     if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -387,11 +402,11 @@ public final class PartitionStateMachine extends BaseStateMachine {
   public void reinitialize() throws IOException {
     if (getLifeCycleState() == LifeCycle.State.PAUSED) {
       getLifeCycle().transition(LifeCycle.State.STARTING);
-      source.endAll();
+      snapshotSource.endAll();
       synchronized (installLock) {
         requireOpened().close();
         directory.installReceived();
-        receivedNanos = Optional.empty();
+        snapshotReceivedNanos = Optional.empty();
         open();
       }
       getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -415,19 +430,22 @@ public final class PartitionStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     syncTerm();
-    // Ratis waits for a transfer that was begun, while another leader may do with its log.
-    receiver.interrupt("the leader has changed");
+    // Ratis would wait for a transfer in progress, although the new leader's log may be sufficient.
+    snapshotReceiver.interrupt("the leader has changed");
     if (!member.getPeerId().equals(leader)) {
       listener.onFollower(Optional.ofNullable(leader).map(RaftPeerId::toString));
     }
   }
 
-  /** Ratis names a term's leader after it has stored the term, and before it takes any entry. */
+  /**
+   * Fsyncs the term. Ratis announces a term's leader after it has stored the term, and before it
+   * accepts any entry.
+   */
   private void syncTerm() {
     // An interrupt would close the channel before the fsync; it is kept for the caller.
     boolean isInterrupted = Thread.interrupted();
     try {
-      RaftMetadata.sync(storage.orElseThrow());
+      RaftMetadata.sync(raftStorage.orElseThrow());
     } catch (NoSuchFileException | ClosedByInterruptException e) {
       throw new StoreException(listener + " is being closed", e);
     } catch (IOException e) {
@@ -453,23 +471,26 @@ public final class PartitionStateMachine extends BaseStateMachine {
   @Override
   public void close() throws IOException {
     listener.onClosing();
-    if (receiver != null) {
-      receiver.close();
-      source.endAll();
+    if (snapshotReceiver != null) {
+      snapshotReceiver.close();
+      snapshotSource.endAll();
     }
-    Optional<OpenReplica> open = opened;
+    Optional<OpenReplica> open = openReplica;
     if (open.isPresent()) {
       open.get().close();
     }
   }
 
-  /** The group could not be opened: Ratis closes nothing of it, and keeps its lock. */
+  /**
+   * Releases the resources of a group that could not be opened; Ratis closes nothing of it, and
+   * keeps its lock.
+   */
   public void abandon() throws IOException {
     try {
       close();
     } finally {
-      if (storage.isPresent()) {
-        storage.get().close();
+      if (raftStorage.isPresent()) {
+        raftStorage.get().close();
       }
     }
   }

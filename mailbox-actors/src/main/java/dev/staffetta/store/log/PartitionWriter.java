@@ -27,47 +27,50 @@ import java.util.function.Function;
  * thread, one task at a time.
  */
 public final class PartitionWriter {
-  /** What carries an entry to the log and its answers back. */
+  /** Submits an entry to the Raft log, and returns the state machine's answers. */
   public interface Log extends Function<byte[], CompletionStage<ByteBuffer>> {}
 
   /**
-   * How large an entry can be: what a Raft appender takes at once is 1 MiB, and it adds some bytes
+   * The maximum size of an entry: a Raft appender sends at most 1 MiB at once, and adds some bytes
    * of its own.
    */
   public static final int MAX_ENTRY_BYTES = (1 << 20) - (16 << 10);
 
-  /** So much costs more than its entry does, and waits for no round. */
+  /**
+   * Once this much is queued, the data costs more than the entry, so it is sent without waiting for
+   * a round.
+   */
   private static final int IMMEDIATE_SEND_BYTES = 256 << 10;
 
   private record QueuedWrite(
-      Batch batch, int bytes, boolean makesRoom, CompletableFuture<Void> done) {}
+      Batch batch, int bytes, boolean freesSpace, CompletableFuture<Void> done) {}
 
-  private final String name;
+  private final String partitionName;
   private final long maxQueuedBytes;
-  private final Log raft;
-  private final GroupCommitScheduler gathering;
+  private final Log raftLog;
+  private final GroupCommitScheduler groupCommit;
 
-  private final LongAdder entries = new LongAdder();
-  private final LongAdder batches = new LongAdder();
-  private final LongAdder bytes = new LongAdder();
+  private final LongAdder sentEntries = new LongAdder();
+  private final LongAdder sentBatches = new LongAdder();
+  private final LongAdder sentBytes = new LongAdder();
   private final LongAdder answeredEntries = new LongAdder();
-  private final LongAdder nanosToAnswer = new LongAdder();
+  private final LongAdder totalLatencyNanos = new LongAdder();
 
-  /** Guarded by this, as are the four below. */
+  /** Guarded by this, as are the four fields below. */
   private final ArrayDeque<QueuedWrite> queue = new ArrayDeque<>();
 
-  private List<QueuedWrite> sent = List.of();
+  private List<QueuedWrite> writesInFlight = List.of();
 
   private long queuedBytes;
-  private boolean onItsWay;
-  private String closedBecause = "";
+  private boolean isSending;
+  private String closeReason = "";
 
   public PartitionWriter(
-      String name, long maxQueuedBytes, Log raft, GroupCommitScheduler gathering) {
-    this.name = name;
+      String partitionName, long maxQueuedBytes, Log raftLog, GroupCommitScheduler groupCommit) {
+    this.partitionName = partitionName;
     this.maxQueuedBytes = maxQueuedBytes;
-    this.raft = raft;
-    this.gathering = gathering;
+    this.raftLog = raftLog;
+    this.groupCommit = groupCommit;
   }
 
   /** Writes a batch of any size; completes when it is durable, on the writer's thread. */
@@ -80,9 +83,9 @@ public final class PartitionWriter {
   /**
    * Queues a batch that fits an entry.
    *
-   * @param makesRoom whether it may be written when the disk is nearly full
+   * @param freesSpace whether it may be written when the disk is nearly full
    */
-  CompletionStage<Void> write(Batch batch, boolean makesRoom) {
+  CompletionStage<Void> write(Batch batch, boolean freesSpace) {
     int size = batch.getSerializedSize();
     if (size > MAX_ENTRY_BYTES) {
       return CompletableFuture.failedFuture(
@@ -92,97 +95,97 @@ public final class PartitionWriter {
     CompletableFuture<Void> done = new CompletableFuture<>();
     boolean isFirst;
     synchronized (this) {
-      if (!closedBecause.isEmpty()) {
-        return CompletableFuture.failedFuture(unavailable(closedBecause));
+      if (!closeReason.isEmpty()) {
+        return CompletableFuture.failedFuture(unavailable(closeReason));
       }
       if (queuedBytes + size > maxQueuedBytes) {
         return CompletableFuture.failedFuture(unavailable("too many writes are waiting"));
       }
-      queue.add(new QueuedWrite(batch, size, makesRoom, done));
+      queue.add(new QueuedWrite(batch, size, freesSpace, done));
       queuedBytes += size;
-      isFirst = !onItsWay;
-      onItsWay = true;
+      isFirst = !isSending;
+      isSending = true;
     }
     if (isFirst) {
       sendSoon();
     }
-    gathering.onWriteQueued();
-    var unused = done.whenComplete((written, failure) -> gathering.onWriteCompleted());
+    groupCommit.onWriteQueued();
+    var unused = done.whenComplete((written, failure) -> groupCommit.onWriteCompleted());
     return done;
   }
 
   private void sendSoon() {
     if (queuedBytes() >= IMMEDIATE_SEND_BYTES) {
-      gathering.execute(this::sendNext);
+      groupCommit.execute(this::sendNext);
     } else {
-      gathering.withNextRound(this::sendNext);
+      groupCommit.withNextRound(this::sendNext);
     }
   }
 
-  /** If not, nothing is on its way any more. */
+  /** Ends the entry in flight, and returns whether more writes are queued. */
   private synchronized boolean hasMore() {
-    sent = List.of();
-    onItsWay = !queue.isEmpty();
-    return onItsWay;
+    writesInFlight = List.of();
+    isSending = !queue.isEmpty();
+    return isSending;
   }
 
-  /** Refuses what waits and what comes; what is on its way gets its own answer. */
-  public void close(String because) {
-    refuse(because, true, false);
+  /** Rejects queued and future writes; the entry in flight still gets its own answer. */
+  public void close(String reason) {
+    refuse(reason, true, false);
   }
 
-  /** Refuses all: what is on its way too, of which nothing more will be heard. */
-  public void abort(String because) {
-    refuse(because, true, true);
+  /** Rejects all writes, including those in flight, which will never be answered. */
+  public void abort(String reason) {
+    refuse(reason, true, true);
   }
 
-  /** Refuses what waits and what is on its way; what comes later is taken. */
-  public void failPending(String because) {
-    refuse(because, false, true);
+  /** Rejects the writes that are queued or in flight; later writes are accepted. */
+  public void failPending(String reason) {
+    refuse(reason, false, true);
   }
 
-  private void refuse(String because, boolean forEver, boolean withSent) {
+  private void refuse(String reason, boolean isPermanent, boolean includesInFlight) {
     List<QueuedWrite> refused;
     synchronized (this) {
-      if (forEver && closedBecause.isEmpty()) {
-        closedBecause = because;
+      if (isPermanent && closeReason.isEmpty()) {
+        closeReason = reason;
       }
       refused = new ArrayList<>(queue);
       queue.clear();
       queuedBytes = 0;
-      if (withSent) {
-        refused.addAll(sent);
+      if (includesInFlight) {
+        refused.addAll(writesInFlight);
       }
     }
-    refused.forEach(w -> w.done().completeExceptionally(unavailable(because)));
+    refused.forEach(w -> w.done().completeExceptionally(unavailable(reason)));
   }
 
-  /** Entries sent. */
+  /** The number of entries sent. */
   public long entries() {
-    return entries.sum();
+    return sentEntries.sum();
   }
 
-  /** Batches in them. */
+  /** The number of batches in the entries sent. */
   public long batches() {
-    return batches.sum();
+    return sentBatches.sum();
   }
 
-  /** Bytes in them. */
+  /** The total size of the entries sent. */
   public long bytes() {
-    return bytes.sum();
+    return sentBytes.sum();
   }
 
-  /** Entries that were answered, whatever the answer. */
+  /** The number of entries that were answered, successfully or not. */
   public long answeredEntries() {
     return answeredEntries.sum();
   }
 
-  /** From their way into the log to their answers. */
+  /** The total latency of the answered entries, from submission to answer. */
   public long nanosToAnswer() {
-    return nanosToAnswer.sum();
+    return totalLatencyNanos.sum();
   }
 
-  /** Bytes that wait. */
+  /** The size of the queued writes. */
   public synchronized long queuedBytes() {
     return queuedBytes;
   }
@@ -198,64 +201,65 @@ public final class PartitionWriter {
                 taken.stream().anyMatch(w -> w.batch().getHasCompressed())
                     ? LogEntryApplier.COMPRESSED_FORMAT
                     : LogEntryApplier.FORMAT)
-            .setMakesRoom(taken.stream().allMatch(QueuedWrite::makesRoom));
+            .setMakesRoom(taken.stream().allMatch(QueuedWrite::freesSpace));
     taken.forEach(w -> entry.addBatches(w.batch()));
     byte[] data = entry.build().toByteArray();
-    entries.increment();
-    batches.add(taken.size());
-    bytes.add(data.length);
+    sentEntries.increment();
+    sentBatches.add(taken.size());
+    sentBytes.add(data.length);
     long sentAtNanos = System.nanoTime();
     CompletionStage<Answers> answered;
     try {
-      answered = raft.apply(data).thenApply(PartitionWriter::parse);
+      answered = raftLog.apply(data).thenApply(PartitionWriter::parse);
     } catch (RuntimeException e) {
       answered = CompletableFuture.failedFuture(e);
     }
     answered.whenCompleteAsync(
         (answers, failure) -> {
           answeredEntries.increment();
-          nanosToAnswer.add(System.nanoTime() - sentAtNanos);
+          totalLatencyNanos.add(System.nanoTime() - sentAtNanos);
           if (failure != null) {
             taken.forEach(w -> w.done().completeExceptionally(failure));
           } else {
-            giveOut(taken, answers);
+            completeWrites(taken, answers);
           }
           if (hasMore()) {
             sendSoon();
           }
         },
-        gathering);
+        groupCommit);
   }
 
   /**
-   * What makes room and what does not never go together: the one may be refused.
+   * Takes the writes for the next entry. Writes that free space are never combined with others,
+   * which may be rejected.
    *
-   * @return nothing: nothing waits, and nothing is on its way any more
+   * @return empty if the queue is empty, in which case nothing is in flight any more
    */
   private synchronized List<QueuedWrite> takeWhatFits() {
     List<QueuedWrite> taken = new ArrayList<>();
     int size = 0;
     while (!queue.isEmpty()) {
-      // A length, a tag, and the format's number come on top.
+      // Add the overhead of a length, a tag and the format number.
       size += queue.peek().bytes() + 8;
       if (!taken.isEmpty()
-          && (size > MAX_ENTRY_BYTES || queue.peek().makesRoom() != taken.get(0).makesRoom())) {
+          && (size > MAX_ENTRY_BYTES || queue.peek().freesSpace() != taken.get(0).freesSpace())) {
         break;
       }
       QueuedWrite next = queue.remove();
       queuedBytes -= next.bytes();
       taken.add(next);
     }
-    onItsWay = !taken.isEmpty();
-    sent = taken;
+    isSending = !taken.isEmpty();
+    writesInFlight = taken;
     return taken;
   }
 
-  private void giveOut(List<QueuedWrite> taken, Answers answers) {
+  private void completeWrites(List<QueuedWrite> taken, Answers answers) {
     for (int i = 0; i < taken.size(); i++) {
       QueuedWrite waiting = taken.get(i);
       if (i >= answers.getAnswersCount()) {
-        // Applied before a restart, which did not keep what came of it.
+        // The entry was applied before a restart, which did not keep its result.
         waiting.done().completeExceptionally(unavailable("the outcome of the write is unknown"));
         continue;
       }
@@ -281,15 +285,15 @@ public final class PartitionWriter {
   }
 
   private String describe(Batch batch, int requirement) {
-    return name
+    return partitionName
         + " refused a write: "
         + (requirement < batch.getRequirementsCount()
             ? batch.getRequirements(requirement).getKind() + " does not hold"
             : "its requirement " + requirement + " does not hold");
   }
 
-  private Refusal unavailable(String because) {
-    return new Refusal(Refusal.Code.UNAVAILABLE, name + ": " + because);
+  private Refusal unavailable(String reason) {
+    return new Refusal(Refusal.Code.UNAVAILABLE, partitionName + ": " + reason);
   }
 
   private static Answers parse(ByteBuffer answers) {

@@ -15,9 +15,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * The log entry that splits a partition.
  *
- * @param layout after the split; the new partition is its last
- * @param founders the replicas of the new partition
- * @param cluster with its lineage
+ * @param layout the layout after the split, whose last partition is the new one
+ * @param founders the initial replicas of the new partition
+ * @param cluster the cluster's name with its lineage
  */
 public record SplitEntry(PartitionLayout layout, List<Founder> founders, String cluster) {
   /** A node, and the id of its data directory. */
@@ -39,7 +39,7 @@ public record SplitEntry(PartitionLayout layout, List<Founder> founders, String 
         split.getCluster());
   }
 
-  /** As a whole {@link LogEntry}. */
+  /** Serializes the split as a complete {@link LogEntry}. */
   public byte[] toBytes() {
     Split.Builder split =
         Split.newBuilder()

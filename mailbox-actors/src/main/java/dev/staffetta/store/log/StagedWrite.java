@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
  */
 record StagedWrite(
     ByteString id, ByteString data, boolean makesRoom, int partitions, boolean hasCompressed) {
-  /** Half an entry, so that others find room in it. */
-  private static final int PIECE_BYTES = PartitionWriter.MAX_ENTRY_BYTES / 2;
+  /** The size of a part: half an entry, which leaves room for other writes. */
+  private static final int PART_BYTES = PartitionWriter.MAX_ENTRY_BYTES / 2;
 
   static StagedWrite of(WriteBatch batch) {
     UUID id = UUID.randomUUID();
@@ -36,17 +36,21 @@ record StagedWrite(
         batch.toProto().getHasCompressed());
   }
 
-  /** Completes as the whole batch does. */
+  /**
+   * Writes the parts and then the batch that reassembles them; completes with the result of the
+   * whole batch.
+   */
   CompletionStage<Void> write(PartitionWriter writer) {
-    return writePieces(writer, 0).thenCompose(pieces -> writer.write(whole(pieces), makesRoom));
+    return writeParts(writer, 0)
+        .thenCompose(partCount -> writer.write(reassemblyBatch(partCount), makesRoom));
   }
 
-  private CompletionStage<Integer> writePieces(PartitionWriter writer, int number) {
-    int from = number * PIECE_BYTES;
+  private CompletionStage<Integer> writeParts(PartitionWriter writer, int number) {
+    int from = number * PART_BYTES;
     if (from >= data.size()) {
       return CompletableFuture.completedFuture(number);
     }
-    ByteString piece = data.substring(from, Math.min(data.size(), from + PIECE_BYTES));
+    ByteString part = data.substring(from, Math.min(data.size(), from + PART_BYTES));
     Batch batch =
         Batch.newBuilder()
             .setPartitions(partitions)
@@ -54,14 +58,14 @@ record StagedWrite(
                 Change.newBuilder()
                     .setKey(
                         UnsafeByteOperations.unsafeWrap(StoreKeys.staged(id.toByteArray(), number)))
-                    .setValue(piece))
+                    .setValue(part))
             .build();
-    return writer.write(batch, makesRoom).thenCompose(done -> writePieces(writer, number + 1));
+    return writer.write(batch, makesRoom).thenCompose(done -> writeParts(writer, number + 1));
   }
 
-  private Batch whole(int pieces) {
+  private Batch reassemblyBatch(int partCount) {
     return Batch.newBuilder()
-        .setStaged(Staged.newBuilder().setId(id).setPieces(pieces))
+        .setStaged(Staged.newBuilder().setId(id).setPieces(partCount))
         .setHasCompressed(hasCompressed)
         .build();
   }

@@ -12,20 +12,25 @@ import java.util.function.Supplier;
  * partition replaces its cache whenever its replica or its leader changes. Thread-safe.
  */
 final class BarrierCache {
-  /** Early enough that a busy replica always has a recent barrier. */
+  /**
+   * The age at which a barrier is renewed: early enough that a busy replica always has a recent
+   * one.
+   */
   private static final long RENEW_AFTER_NANOS = RecentRead.MAX_AGE.toNanos() / 2;
 
   private final Supplier<CompletionStage<Void>> barrier;
   private final boolean isLeader;
   private final LongSupplier nanoTime;
 
-  /** When the last barrier that passed was requested. Guarded by this, as is the next. */
-  private OptionalLong passed = OptionalLong.empty();
+  /** When the last successful barrier was requested. Guarded by this, as is the next field. */
+  private OptionalLong lastPassedNanos = OptionalLong.empty();
 
-  private CompletableFuture<Void> pending = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> pendingBarrier = CompletableFuture.completedFuture(null);
 
   /**
-   * @param isLeader whether the replica leads for as long as this cache is used
+   * Creates an empty cache.
+   *
+   * @param isLeader whether the replica is the leader for as long as this cache is used
    */
   BarrierCache(Supplier<CompletionStage<Void>> barrier, boolean isLeader, LongSupplier nanoTime) {
     this.barrier = barrier;
@@ -42,8 +47,8 @@ final class BarrierCache {
   }
 
   /**
-   * When a barrier was requested that has passed, if that was within {@link RecentRead#MAX_AGE}.
-   * Never waits: a follower learns of a barrier only with the next heartbeat.
+   * When the last successful barrier was requested, if that was within {@link RecentRead#MAX_AGE}.
+   * Never waits, because a follower's barrier completes only with the next heartbeat.
    */
   OptionalLong recent() {
     if (!isYoungerThan(passed(), RENEW_AFTER_NANOS)) {
@@ -58,32 +63,32 @@ final class BarrierCache {
   }
 
   private synchronized OptionalLong passed() {
-    return passed;
+    return lastPassedNanos;
   }
 
   private CompletionStage<Void> renew() {
-    CompletableFuture<Void> mine = new CompletableFuture<>();
+    CompletableFuture<Void> renewal = new CompletableFuture<>();
     synchronized (this) {
-      if (!pending.isDone()) {
-        return pending.copy();
+      if (!pendingBarrier.isDone()) {
+        return pendingBarrier.copy();
       }
-      pending = mine;
+      pendingBarrier = renewal;
     }
     // Outside the lock, because Raft's threads take it to complete a barrier.
-    long requested = nanoTime.getAsLong();
+    long requestedNanos = nanoTime.getAsLong();
     barrier
         .get()
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
                 synchronized (this) {
-                  passed = OptionalLong.of(requested);
+                  lastPassedNanos = OptionalLong.of(requestedNanos);
                 }
-                mine.complete(null);
+                renewal.complete(null);
               } else {
-                mine.completeExceptionally(failure);
+                renewal.completeExceptionally(failure);
               }
             });
-    return mine.copy();
+    return renewal.copy();
   }
 }

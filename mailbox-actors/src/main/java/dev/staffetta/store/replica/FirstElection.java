@@ -16,38 +16,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the leader of a partition that has split stand for election in the new one, as soon as a
- * quorum has opened it. Its writes would otherwise wait for an election timeout, which still
+ * Makes the leader of a partition that has split stand for election in the new partition, as soon
+ * as a quorum has opened it. Its writes would otherwise wait for an election timeout, which still
  * applies if this fails.
  */
 final class FirstElection {
   private static final Logger log = LoggerFactory.getLogger(FirstElection.class);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final Duration GIVE_UP_AFTER = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final RaftServer server;
-  private final BlockingRaftClient clients;
-  private final Executor later;
+  private final BlockingRaftClient raftClient;
+  private final Executor pollExecutor;
 
   /**
-   * Of one server.
+   * Creates the helper for one Raft server.
    *
-   * @param blocking where other nodes are asked
+   * @param blockingExecutor runs the blocking requests to other nodes
    */
-  FirstElection(RaftServer server, BlockingRaftClient clients, Executor blocking) {
+  FirstElection(RaftServer server, BlockingRaftClient raftClient, Executor blockingExecutor) {
     this.server = server;
-    this.clients = clients;
-    this.later =
+    this.raftClient = raftClient;
+    this.pollExecutor =
         CompletableFuture.delayedExecutor(
-            POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, blocking);
+            POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, blockingExecutor);
   }
 
-  /** Begins for a replica that was just opened with everything up to an entry. Does not block. */
+  /**
+   * Starts polling the peers of a replica that was just opened with everything up to {@code last}.
+   * Does not block.
+   */
   void begin(Partition child, TermIndex last) {
     List<RaftPeer> peers = child.peers();
     AtomicInteger missing = new AtomicInteger(peers.size() / 2 + 1);
-    long deadline = System.nanoTime() + GIVE_UP_AFTER.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (RaftPeer peer : peers) {
       whenOpen(
           child,
@@ -57,33 +60,33 @@ final class FirstElection {
             // A lone replica may have elected itself by now.
             if (missing.decrementAndGet() == 0
                 && PartitionInspector.status(child).term() == last.getTerm()) {
-              stand(child, last);
+              standForElection(child, last);
             }
           });
     }
   }
 
-  private void whenOpen(Partition child, RaftPeer peer, long deadline, Runnable then) {
-    later.execute(
+  private void whenOpen(Partition child, RaftPeer peer, long deadline, Runnable action) {
+    pollExecutor.execute(
         () -> {
           if (peer.getId().equals(server.getId()) || isOpen(child, peer)) {
-            then.run();
+            action.run();
           } else if (System.nanoTime() - deadline < 0) {
-            whenOpen(child, peer, deadline, then);
+            whenOpen(child, peer, deadline, action);
           }
         });
   }
 
   private boolean isOpen(Partition child, RaftPeer peer) {
     try {
-      return clients.info(child.id(), peer).getRoleInfoProto().hasFollowerInfo();
+      return raftClient.info(child.id(), peer).getRoleInfoProto().hasFollowerInfo();
     } catch (IOException | RuntimeException e) {
       log.debug("{} is not open on {} yet", child, peer, e);
       return false;
     }
   }
 
-  private void stand(Partition child, TermIndex last) {
+  private void standForElection(Partition child, TermIndex last) {
     try {
       LinkRaftServerRpc.standForElection(server, child.id(), last);
     } catch (IOException | RuntimeException e) {

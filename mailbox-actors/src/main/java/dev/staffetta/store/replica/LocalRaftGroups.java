@@ -83,31 +83,34 @@ record LocalRaftGroups(
     }
     List<String> peers = peersOnDisk(partitions);
     requireFixedPort(peers, settings);
-    BootstrapMarker founding = BootstrapMarker.of(setup.directory());
-    boolean founds = founding.decide(setup.founds());
-    // A newcomer is alone too, but not for long, and must not hurry to elections.
-    boolean alone =
-        (founds || !peers.isEmpty()) && peers.stream().allMatch(identity.node()::equals);
+    BootstrapMarker bootstrapMarker = BootstrapMarker.of(setup.directory());
+    boolean isBootstrap = bootstrapMarker.decide(setup.founds());
+    // A joining node has no peers either, but soon will, so it must not use the short election
+    // timeouts.
+    boolean isSingleNode =
+        (isBootstrap || !peers.isEmpty()) && peers.stream().allMatch(identity.node()::equals);
     PeerLinkPool links = new PeerLinkPool(LinkTls.of(setup.transport()));
-    RaftServer server = build(setup, identity, links, partitions, alone);
+    RaftServer server = build(setup, identity, links, partitions, isSingleNode);
     StorePeer self = new StorePeer(identity.node(), settings.raft().host(), settings.raft().port());
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(daemon("store-timer"));
-    BlockingRaftClient clients = new BlockingRaftClient(links);
+    BlockingRaftClient raftClient = new BlockingRaftClient(links);
     RaftMembershipManager membership =
         new RaftMembershipManager(server, self, settings.writeTimeout());
-    RaftRequestRouter routes = new RaftRequestRouter(server, links, () -> neighbours(partitions));
-    ExecutorService changing = oneThread("store-groups");
+    RaftRequestRouter routes = new RaftRequestRouter(server, links, () -> replicaPeers(partitions));
+    ExecutorService changing = singleThreadExecutor("store-groups");
     SnapshotTransferManager transfers =
         SnapshotTransferManager.of(
-            settings.transfers(), clients, new DiskSpaceReservations(settings, setup.freeBytes()));
+            settings.transfers(),
+            raftClient,
+            new DiskSpaceReservations(settings, setup.freeBytes()));
     PartitionSplitter splitter =
         new PartitionSplitter(
             setup.directory(),
             identity,
             table,
             membership,
-            new FirstElection(server, clients, setup.readers()),
+            new FirstElection(server, raftClient, setup.readers()),
             changing);
     LocalRaftGroups groups =
         new LocalRaftGroups(
@@ -124,13 +127,13 @@ record LocalRaftGroups(
                 partitions,
                 membership,
                 routes,
-                clients,
+                raftClient,
                 transfers,
                 changing,
                 setup.clock(),
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
             new ReplicaMaintenance(partitions, settings, transfers, setup.clock()),
-            oneThread("store-writer"),
+            singleThreadExecutor("store-writer"),
             changing,
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
             timer);
@@ -145,12 +148,13 @@ record LocalRaftGroups(
             splitter);
     table.connect(partition -> partition.connect(services));
     try {
-      // Peers are heard only then: what they would say to a group half open is an error.
-      groups.openThoseOnDisk(alone);
+      // Start listening only after the groups are open: a peer's request to a half-open group
+      // causes an error.
+      groups.openExistingGroups(isSingleNode);
       server.start();
-      if (founds) {
-        groups.found();
-        founding.done();
+      if (isBootstrap) {
+        groups.bootstrapMissingGroups();
+        bootstrapMarker.done();
       }
     } catch (IOException | RuntimeException | Error e) {
       groups.close();
@@ -181,8 +185,8 @@ record LocalRaftGroups(
     return new PartitionTable(
         identity.layout(),
         i -> {
-          // Older partitions keep their larger part of the cache until the next start.
-          LevelDbStore.OpenOptions shape =
+          // Older partitions keep their larger share of the cache until the next start.
+          LevelDbStore.OpenOptions openOptions =
               new LevelDbStore.OpenOptions(
                   library,
                   settings.levelDb().writeBufferBytes(),
@@ -196,13 +200,13 @@ record LocalRaftGroups(
                   directory.resolve(identity.group(i).getUuid().toString()), "partition " + i),
               setup,
               new ReplicaStore.Options(
-                  shape, settings.volumes().sizeBytes(), usesVolumes, setup.clock()),
+                  openOptions, settings.volumes().sizeBytes(), usesVolumes, setup.clock()),
               levels);
         });
   }
 
-  /** Whoever has a replica of anything that has one here. */
-  private static List<RaftPeer> neighbours(List<Partition> partitions) {
+  /** The peers of all local replicas. */
+  private static List<RaftPeer> replicaPeers(List<Partition> partitions) {
     return partitions.stream()
         .flatMap(p -> p.replica().stream())
         .flatMap(replica -> replica.peers().stream())
@@ -214,7 +218,7 @@ record LocalRaftGroups(
     return partitions.stream().flatMap(p -> p.directory().peers().stream()).distinct().toList();
   }
 
-  /** Peers remember the port: one that is another after each start would not be found. */
+  /** Peers remember this node's port, so they would not find one that changes at each start. */
   private static void requireFixedPort(List<String> peers, StoreSettings settings) {
     if (peers.size() > 1 && settings.raft().port() == 0) {
       throw new StoreException(
@@ -228,13 +232,13 @@ record LocalRaftGroups(
       StoreIdentity identity,
       PeerLinkPool links,
       List<Partition> partitions,
-      boolean alone)
+      boolean isSingleNode)
       throws IOException {
     Path directory = setup.directory().resolve("raft");
-    // Ratis would open every group it finds there, and none if one of them cannot be: it is shown
-    // an empty place first, and then each group is added by itself.
+    // Ratis would open every group in its storage directory, and none if one of them fails. So it
+    // starts with an empty directory, and each group is added separately.
     RaftProperties properties =
-        RaftSettings.of(setup.settings(), directory.resolve("nothing-here"), alone);
+        RaftSettings.of(setup.settings(), directory.resolve("nothing-here"), isSingleNode);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(identity.node()))
@@ -255,10 +259,10 @@ record LocalRaftGroups(
   }
 
   /**
-   * Opens the groups on the disk. One that cannot be opened is left alone if it has other peers: it
-   * has to be replaced, and nothing else is held up by it.
+   * Opens the groups on disk. One that cannot be opened is skipped if it has other peers: it has to
+   * be replaced, and must not hold up the rest.
    */
-  private void openThoseOnDisk(boolean alone) {
+  private void openExistingGroups(boolean isSingleNode) {
     // Listed before any is opened: a split that one of them replays opens the new group itself.
     List<Partition> onDisk =
         partitions().stream()
@@ -274,7 +278,7 @@ record LocalRaftGroups(
             partition.discard("it cannot be opened");
             partition.setDamaged(DamagedReplicaException.indicatesDamage(e));
             partition.setUnhealthyReason(
-                Optional.of(partition + " cannot be opened: " + innermost(e).getMessage()));
+                Optional.of(partition + " cannot be opened: " + rootCause(e).getMessage()));
             log.warn("{} cannot be opened", partition, e);
           }
         });
@@ -282,16 +286,16 @@ record LocalRaftGroups(
       partition
           .unhealthyReason()
           .ifPresent(
-              ailment -> {
-                if (alone || partition.directory().peers().equals(List.of(self.node()))) {
-                  throw new StoreException(ailment);
+              reason -> {
+                if (isSingleNode || partition.directory().peers().equals(List.of(self.node()))) {
+                  throw new StoreException(reason);
                 }
-                log.warn("{}; other nodes have replicas: continuing without it", ailment);
+                log.warn("{}; other nodes have replicas: continuing without it", reason);
               });
     }
   }
 
-  private static Throwable innermost(Throwable failure) {
+  private static Throwable rootCause(Throwable failure) {
     Throwable inner = failure;
     while (inner.getCause() != null) {
       inner = inner.getCause();
@@ -299,28 +303,28 @@ record LocalRaftGroups(
     return inner;
   }
 
-  /** Makes the groups that are not there, with this node as their only peer. */
-  private void found() {
-    // Listed before any is made: a child would wait for the split of its new, empty parent.
+  /** Creates the missing groups, with this node as their only peer. */
+  private void bootstrapMissingGroups() {
+    // Listed before any is created: a child would wait for the split of its new, empty parent.
     List<Partition> missing =
         partitions().stream()
             .filter(p -> !p.awaitsSplit() && p.replica().isEmpty() && !p.directory().exists())
             .toList();
-    List<CompletableFuture<Void>> made = missing.stream().map(membership::bootstrap).toList();
+    List<CompletableFuture<Void>> created = missing.stream().map(membership::bootstrap).toList();
     try {
-      made.forEach(CompletableFuture::join);
+      created.forEach(CompletableFuture::join);
     } catch (CompletionException e) {
-      throw new StoreException("cannot create a partition: " + innermost(e).getMessage(), e);
+      throw new StoreException("cannot create a partition: " + rootCause(e).getMessage(), e);
     }
   }
 
-  /** Waits until this node leads the partitions that nobody else can lead. */
+  /** Waits until this node leads the partitions of which it is the only peer. */
   void awaitLeaders(long time, TimeUnit unit) {
-    List<Replica> lone =
+    List<Replica> soleReplicas =
         partitions().stream().flatMap(p -> p.replica().stream()).filter(Replica::isAlone).toList();
     try {
       CompletableFuture.allOf(
-              lone.stream()
+              soleReplicas.stream()
                   .map(r -> r.whenLeaderKnown().toCompletableFuture())
                   .toArray(CompletableFuture<?>[]::new))
           .get(time, unit);
@@ -332,7 +336,7 @@ record LocalRaftGroups(
           "no leader within "
               + unit.toSeconds(time)
               + " s for "
-              + lone.stream()
+              + soleReplicas.stream()
                   .filter(r -> !r.whenLeaderKnown().toCompletableFuture().isDone())
                   .map(Replica::toString)
                   .collect(Collectors.joining(", ")),
@@ -342,7 +346,7 @@ record LocalRaftGroups(
     }
   }
 
-  /** Newcomers look for this node where the configuration says it is. */
+  /** Records this node's address in the groups' configurations, where joining nodes look for it. */
   void updateOwnAddress() {
     try {
       partitions().stream()
@@ -351,11 +355,11 @@ record LocalRaftGroups(
           .forEach(CompletableFuture::join);
     } catch (CompletionException e) {
       throw new StoreException(
-          "cannot record the address of this node: " + innermost(e).getMessage(), e);
+          "cannot record the address of this node: " + rootCause(e).getMessage(), e);
     }
   }
 
-  /** Returns when nothing is open any more: then the directory may be opened again. */
+  /** Closes everything, and returns when the directory may be opened again. */
   void close() {
     renewal.close();
     maintenance.stop();
@@ -372,8 +376,9 @@ record LocalRaftGroups(
     routes.awaitClosed();
   }
 
-  private static ExecutorService oneThread(String name) {
-    // Also what comes while it shuts down is run: a promise is never forgotten.
+  private static ExecutorService singleThreadExecutor(String name) {
+    // Tasks submitted during shutdown run on the caller's thread, so that no future is left
+    // incomplete.
     return new ThreadPoolExecutor(
         1,
         1,

@@ -25,27 +25,28 @@ record LogRetentionPolicy(Budget forAbsent, Budget forActive) {
   /**
    * The last index that may be deleted.
    *
-   * @param durable the last entry that the state machine has synced
+   * @param durableIndex the last entry that the state machine has synced
    * @param segments oldest first
    */
-  long purgeIndex(long durable, List<Segment> segments, List<Claim> claims) {
-    long purge = durable;
+  long purgeIndex(long durableIndex, List<Segment> segments, List<Claim> claims) {
+    long purge = durableIndex;
     for (Claim claim : claims) {
       Budget budget = claim.isActive() ? forActive : forAbsent;
-      // An append names the entry before its first, so that one is kept too.
+      // An append refers to the entry before its first, so that entry is kept too.
       purge =
-          Math.min(purge, Math.max(claim.index() - 1, lastOverBudget(durable, segments, budget)));
+          Math.min(
+              purge, Math.max(claim.index() - 1, lastOverBudget(durableIndex, segments, budget)));
     }
     return purge;
   }
 
   /** Segments that are not synced yet must stay in any case, and do not count. */
-  private static long lastOverBudget(long durable, List<Segment> segments, Budget budget) {
+  private static long lastOverBudget(long durableIndex, List<Segment> segments, Budget budget) {
     long bytes = 0;
     long entries = 0;
     for (int i = segments.size() - 1; i >= 0; i--) {
       Segment segment = segments.get(i);
-      if (segment.last() <= durable) {
+      if (segment.last() <= durableIndex) {
         bytes += segment.bytes();
         entries += segment.last() - segment.first() + 1;
         if (bytes > budget.bytes() || entries > budget.entries()) {
