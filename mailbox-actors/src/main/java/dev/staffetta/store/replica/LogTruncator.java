@@ -18,17 +18,17 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Deletes the beginning of one replica's Raft log, as far as {@link LogRetentionPolicy} allows.
- * Followers retain the log as the leader does, since one of them leads next; they learn the
- * progress of the others from the leader's appends. Used by one thread.
+ * Followers retain the log as the leader does, since one of them will be the next leader; they
+ * learn the other replicas' progress from the leader's appends. Not thread-safe.
  */
 final class LogTruncator {
   /** A replica whose commit index has not moved for this long counts as absent. */
   private static final long PROGRESS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** About what Ratis keeps in the heap for each entry of a log. */
+  /** The approximate heap space that Ratis uses for each log entry. */
   private static final long HEAP_BYTES_PER_ENTRY = 150;
 
-  /** The logs that are kept for absent replicas may take one part in this many of the heap. */
+  /** The logs kept for absent replicas may use at most the maximum heap size divided by this. */
   private static final int HEAP_SHARE_DIVISOR = 16;
 
   private static final int ACTIVE_ENTRY_FACTOR = 4;
@@ -38,7 +38,7 @@ final class LogTruncator {
   private final StoreSettings settings;
   private final Path logDirectory;
   private final PartitionStateMachine stateMachine;
-  private Map<RaftPeerId, Progress> progress = Map.of();
+  private Map<RaftPeerId, Progress> progressByPeer = Map.of();
 
   LogTruncator(StoreSettings settings, Path logDirectory, PartitionStateMachine stateMachine) {
     this.settings = settings;
@@ -47,22 +47,22 @@ final class LogTruncator {
   }
 
   /**
-   * Deletes what may be deleted.
+   * Deletes as much of the log as the retention policy allows.
    *
-   * @param availableBytes on the disk, above the mark at which mail is refused; with none, nothing
-   *     is kept for other replicas
-   * @param partitions how many share the limits
+   * @param availableBytes free disk space above the threshold at which mail is refused; if there is
+   *     none, nothing is kept for other replicas
+   * @param partitions the number of partitions that share the limits
    */
   void truncate(RaftServer.Division division, long availableBytes, int partitions)
       throws IOException {
     List<Claim> claims = claims(division);
-    long durable = stateMachine.durableIndex();
+    long durableIndex = stateMachine.durableIndex();
     long start = division.getRaftLog().getStartIndex();
-    if (start < 0 || durable < start) {
+    if (start < 0 || durableIndex < start) {
       return;
     }
     List<Segment> segments = closedSegments();
-    long purge = policy(availableBytes, partitions).purgeIndex(durable, segments, claims);
+    long purge = policy(availableBytes, partitions).purgeIndex(durableIndex, segments, claims);
     if (!segments.isEmpty() && purge >= segments.get(0).last()) {
       var unused = division.getRaftLog().purge(purge);
     }
@@ -96,12 +96,12 @@ final class LogTruncator {
     committed.forEach(
         (peer, index) -> {
           Progress before =
-              progress.getOrDefault(peer, new Progress(index, now - PROGRESS_TIMEOUT_NANOS));
+              progressByPeer.getOrDefault(peer, new Progress(index, now - PROGRESS_TIMEOUT_NANOS));
           Progress after = index > before.index() ? new Progress(index, now) : before;
           current.put(peer, after);
           claims.add(new Claim(index, now - after.sinceNanos() < PROGRESS_TIMEOUT_NANOS));
         });
-    progress = current;
+    progressByPeer = current;
     for (long snapshot : stateMachine.snapshotsBeingSent()) {
       boolean isInstalled = committed.values().stream().allMatch(index -> index >= snapshot);
       if (!isInstalled) {

@@ -41,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class Partition implements Replica.ReplicaListener, ReplicaReader, PartitionGroup {
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
 
-  /** What the partitions of a node share. They are built before it, since the server needs them. */
+  /**
+   * The services that a node's partitions share. The partitions are built first, since the Raft
+   * server needs them.
+   */
   record Services(
       RaftServer server,
       RaftRequestRouter routes,
@@ -52,17 +55,17 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       PartitionSplitter splitter) {}
 
   private final int number;
-  private final RaftGroupId group;
+  private final RaftGroupId groupId;
   private final RaftGroupDirectory directory;
   private final ReplicaManager.Setup setup;
-  private final ReplicaStore.Options options;
-  private final OpenLevelDbTracker levels;
+  private final ReplicaStore.Options storeOptions;
+  private final OpenLevelDbTracker openDatabases;
 
-  /** The total of all replicas that this node has had. */
+  /** The bytes applied by all replicas of this partition that this node has had. */
   private final LongAdder appliedBytes = new LongAdder();
 
-  // Both are set once by connect, before the partition is used.
-  private volatile Services node;
+  // Set once by connect, like the client, before the partition is used.
+  private volatile Services nodeServices;
   private volatile PartitionClient client;
 
   /** Changed only on the thread that adds and removes Raft groups. */
@@ -71,7 +74,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** Whether the replica on disk must be discarded and fetched again. */
   private volatile boolean damaged;
 
-  /** The damage that was last logged of a replica that has no peers. */
+  /** The last damage logged for a replica that has no peers, so that it is not logged again. */
   private volatile String lastDamage = "";
 
   /** Why the replica on disk does not run. */
@@ -81,21 +84,21 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   Partition(
       int number,
-      RaftGroupId group,
+      RaftGroupId groupId,
       RaftGroupDirectory directory,
       ReplicaManager.Setup setup,
-      ReplicaStore.Options options,
-      OpenLevelDbTracker levels) {
+      ReplicaStore.Options storeOptions,
+      OpenLevelDbTracker openDatabases) {
     this.number = number;
-    this.group = group;
+    this.groupId = groupId;
     this.directory = directory;
     this.setup = setup;
-    this.options = options;
-    this.levels = levels;
+    this.storeOptions = storeOptions;
+    this.openDatabases = openDatabases;
   }
 
   void connect(Services services) {
-    node = services;
+    nodeServices = services;
     client = new PartitionClient(this, setup.settings(), services);
   }
 
@@ -109,7 +112,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   @Override
   public RaftGroupId id() {
-    return group;
+    return groupId;
   }
 
   RaftGroupDirectory directory() {
@@ -117,7 +120,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   }
 
   ReplicaStore.Options options() {
-    return options;
+    return storeOptions;
   }
 
   Optional<Replica> replica() {
@@ -127,8 +130,8 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** The data of the replica, if it is running. */
   Optional<OpenReplica> opened() {
     return replica
-        .filter(here -> here.isOpen() && unhealthyReason.isEmpty())
-        .flatMap(here -> here.stateMachine().opened());
+        .filter(localReplica -> localReplica.isOpen() && unhealthyReason.isEmpty())
+        .flatMap(localReplica -> localReplica.stateMachine().opened());
   }
 
   public boolean hasRunningReplica() {
@@ -159,7 +162,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return new OwnKeysReader(store()).scan(range);
   }
 
-  /** The replica's data as it is now; must be closed. */
+  /** Returns a point-in-time view of the replica's data, which must be closed. */
   public ReplicaView view() {
     return store().view().withoutForeignKeys();
   }
@@ -167,20 +170,24 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** Creates the replica and the state machine of a group that Ratis is about to open. */
   PartitionStateMachine attach() {
     StoreSettings settings = setup.settings();
-    Replica fresh =
+    Replica newReplica =
         new Replica(
-            node.server(),
-            group,
+            nodeServices.server(),
+            groupId,
             directory,
             new PartitionStateMachine.Setup(
-                options, settings.volumes(), levels, setup.readers(), node.transfers()),
+                storeOptions,
+                settings.volumes(),
+                openDatabases,
+                setup.readers(),
+                nodeServices.transfers()),
             settings,
-            node.logTruncator(),
+            nodeServices.logTruncator(),
             this);
     client.resetBarriers(false);
-    replica = Optional.of(fresh);
+    replica = Optional.of(newReplica);
     unhealthyReason = Optional.empty();
-    return fresh.stateMachine();
+    return newReplica.stateMachine();
   }
 
   /** Drops the replica, and fails the pending writes. */
@@ -222,27 +229,27 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   /** See {@link PartitionSplitter#exclude}. */
   void excludeFromSplit() throws IOException {
-    node.splitter().exclude(this);
+    nodeServices.splitter().exclude(this);
   }
 
   boolean awaitsSplit() {
-    return node.splitter().awaitsSplit(this);
+    return nodeServices.splitter().awaitsSplit(this);
   }
 
   @Override
   public void splitting(SplitEntry split, ReplicaStore store, TermIndex position)
       throws IOException {
-    node.splitter().createChild(this, split, store, position);
+    nodeServices.splitter().createChild(this, split, store, position);
   }
 
   @Override
   public void hasEpoch(int partitions) throws IOException {
-    node.splitter().recordPartitions(partitions);
+    nodeServices.splitter().recordPartitions(partitions);
   }
 
   @Override
   public int partitions() {
-    return node.splitter().layout().count();
+    return nodeServices.splitter().layout().count();
   }
 
   @Override
@@ -250,7 +257,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     if (isCurrent(source)) {
       client.resetBarriers(true);
       setup.listener().onLeader(number, term);
-      node.commits().execute(this::dropStaged);
+      nodeServices.commits().execute(this::dropStaged);
     }
   }
 
@@ -276,14 +283,14 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return hasRoom;
   }
 
-  /** Without room on the disk, only writes that free space are accepted. */
+  /** Sets whether the disk has room; without it, only writes that free space are accepted. */
   public void setHasRoom(boolean room) {
     hasRoom = room;
   }
 
   @Override
   public long availableBytes() {
-    return hasRoom ? node.transfers().room().availableBytes() : 0;
+    return hasRoom ? nodeServices.transfers().room().availableBytes() : 0;
   }
 
   /** Marks the replica for a rebuild. If it is the only one, it keeps serving what it can read. */
@@ -328,7 +335,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return replica.filter(current -> current == source).isPresent();
   }
 
-  /** A batch that was staged under an earlier leader is never completed. */
+  /** Deletes the parts of batches staged under an earlier leader, which will never be completed. */
   private void dropStaged() {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     try (KeyValueScan staged = scan(KeyFamily.STAGED.range())) {

@@ -26,26 +26,34 @@ import org.apache.ratis.protocol.Message;
  * the leader wherever it is. {@code Store} documents the guarantees. Thread-safe.
  */
 public final class PartitionClient {
-  /** Passes every epoch check; for the partition's own records, which no split moves. */
+  /**
+   * A partition count that passes every epoch check; for the partition's own records, which no
+   * split moves.
+   */
   static final int ANY_LAYOUT = PartitionLayout.MAX_PARTITIONS;
 
   private final Partition partition;
-  private final RaftRequestSubmitter local;
-  private final RaftRequestSubmitter leader;
+  private final RaftRequestSubmitter localSubmitter;
+  private final RaftRequestSubmitter leaderSubmitter;
   private final PartitionWriter localWriter;
   private final PartitionWriter leaderWriter;
   private final LongAdder quorumReads = new LongAdder();
 
   private volatile BarrierCache barriers;
 
-  PartitionClient(Partition partition, StoreSettings settings, Partition.Services node) {
+  PartitionClient(Partition partition, StoreSettings settings, Partition.Services services) {
     this.partition = partition;
     Duration timeout = settings.writeTimeout();
-    local = RaftRequestSubmitter.toOwnServer(partition, node.server(), timeout, node.timer());
-    leader = RaftRequestSubmitter.toLeader(partition, node.routes(), timeout, node.timer());
+    localSubmitter =
+        RaftRequestSubmitter.toOwnServer(partition, services.server(), timeout, services.timer());
+    leaderSubmitter =
+        RaftRequestSubmitter.toLeader(partition, services.routes(), timeout, services.timer());
     String name = partition.toString();
-    localWriter = new PartitionWriter(name, settings.queueBytes(), local::write, node.commits());
-    leaderWriter = new PartitionWriter(name, settings.queueBytes(), leader::write, node.commits());
+    localWriter =
+        new PartitionWriter(name, settings.queueBytes(), localSubmitter::write, services.commits());
+    leaderWriter =
+        new PartitionWriter(
+            name, settings.queueBytes(), leaderSubmitter::write, services.commits());
     resetBarriers(false);
   }
 
@@ -55,32 +63,35 @@ public final class PartitionClient {
         : localWriter.write(batch);
   }
 
-  /** Routed even if this node is the leader: it may lose leadership before the entry is sent. */
+  /**
+   * Writes through the leader route even if this node is the leader, because it may lose leadership
+   * before the entry is sent.
+   */
   public CompletionStage<Void> writeAtLeader(WriteBatch batch) {
     return leaderWriter.write(batch);
   }
 
   public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys, int partitions) {
-    return ask(leader, LeaderReadProtocol.question(keys, partitions))
+    return quorumRead(leaderSubmitter, LeaderReadProtocol.question(keys, partitions))
         .thenApply(LeaderReadProtocol::values);
   }
 
   public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
       List<byte[]> prefixes, int partitions) {
-    return ask(leader, LeaderReadProtocol.firstKeys(prefixes, partitions))
+    return quorumRead(leaderSubmitter, LeaderReadProtocol.firstKeys(prefixes, partitions))
         .thenApply(LeaderReadProtocol::values);
   }
 
   public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(
       KeyRange range, int limit, int partitions) {
-    return ask(leader, LeaderReadProtocol.scan(range, limit, partitions))
+    return quorumRead(leaderSubmitter, LeaderReadProtocol.scan(range, limit, partitions))
         .thenApply(LeaderReadProtocol::pairs);
   }
 
   public CompletionStage<Void> barrier() {
     return partition.replica().isEmpty()
         ? CompletableFuture.failedFuture(partition.unavailable("it has no replica here"))
-        : ask(local, Message.EMPTY).thenAccept(nothing -> {});
+        : quorumRead(localSubmitter, Message.EMPTY).thenAccept(nothing -> {});
   }
 
   public CompletionStage<Void> barrierOncePerTerm() {
@@ -104,10 +115,10 @@ public final class PartitionClient {
 
   /** Submits a whole log entry, ahead of the queued writes. */
   CompletionStage<ByteBuffer> writeEntry(byte[] entry) {
-    return local.write(entry);
+    return localSubmitter.write(entry);
   }
 
-  /** Has every replica verify its data; completes with the round that they will report. */
+  /** Asks every replica to verify its data; completes with the round that they will report. */
   CompletionStage<Long> requestVerification() {
     return getAtLeader(List.of(StoreKeys.verificationRequest()), ANY_LAYOUT)
         .thenCompose(
@@ -126,13 +137,13 @@ public final class PartitionClient {
     return localWriter;
   }
 
-  /** Call it whenever the replica or its leader changes. */
+  /** Discards the cached barriers. Call it whenever the replica or its leader changes. */
   void resetBarriers(boolean isLeader) {
     barriers = new BarrierCache(this::barrier, isLeader, System::nanoTime);
   }
 
-  private CompletionStage<Message> ask(RaftRequestSubmitter server, Message question) {
+  private CompletionStage<Message> quorumRead(RaftRequestSubmitter submitter, Message query) {
     quorumReads.increment();
-    return server.ask(question);
+    return submitter.ask(query);
   }
 }

@@ -20,8 +20,9 @@ public final class PartitionInspector {
   private PartitionInspector() {}
 
   public static PartitionStatus status(Partition partition) {
-    Optional<Replica> here = partition.replica();
-    Optional<DivisionInfo> info = here.flatMap(Replica::division).map(RaftServer.Division::getInfo);
+    Optional<Replica> replica = partition.replica();
+    Optional<DivisionInfo> info =
+        replica.flatMap(Replica::division).map(RaftServer.Division::getInfo);
     // Read before the leader: after an election in between, the leader is newer than the term,
     // which the next status corrects.
     long term = info.map(DivisionInfo::getCurrentTerm).orElse(0L);
@@ -30,15 +31,15 @@ public final class PartitionInspector {
         partition.number(),
         partition.hasRunningReplica(),
         partition.unhealthyReason(),
-        here.map(Replica::peers).orElse(List.of()).stream().map(StorePeer::of).toList(),
+        replica.map(Replica::peers).orElse(List.of()).stream().map(StorePeer::of).toList(),
         info.map(DivisionInfo::getLeaderId).map(RaftPeerId::toString),
         partition.leads(),
-        here.map(Replica::followers).orElse(List.of()),
+        replica.map(Replica::followers).orElse(List.of()),
         term,
-        here.map(r -> r.stateMachine().getLastAppliedTermIndex().getIndex()).orElse(0L),
-        here.map(Replica::committedIndex).orElse(0L),
-        here.map(Replica::diskBytes).orElse(0L),
-        here.flatMap(r -> r.stateMachine().receiving()),
+        replica.map(r -> r.stateMachine().getLastAppliedTermIndex().getIndex()).orElse(0L),
+        replica.map(Replica::committedIndex).orElse(0L),
+        replica.map(Replica::diskBytes).orElse(0L),
+        replica.flatMap(r -> r.stateMachine().receiving()),
         writer.entries(),
         writer.batches(),
         writer.bytes(),

@@ -46,15 +46,15 @@ final class PartitionSplitter {
   private final PartitionTable table;
   private final RaftMembershipManager membership;
   private final FirstElection firstElection;
-  private final Executor changing;
+  private final Executor groupChangeExecutor;
 
-  /** Keeps a split and the thread that changes groups from both creating a directory. */
+  /** Prevents a split and the group-change thread from both creating a replica's directory. */
   private final Object creationLock = new Object();
 
   /**
-   * For a store's directory.
+   * Creates the splitter for a store's directory.
    *
-   * @param changing where groups are opened and removed
+   * @param groupChangeExecutor the executor on which groups are opened and removed
    */
   PartitionSplitter(
       Path directory,
@@ -62,13 +62,13 @@ final class PartitionSplitter {
       PartitionTable table,
       RaftMembershipManager membership,
       FirstElection firstElection,
-      Executor changing) {
+      Executor groupChangeExecutor) {
     this.directory = directory;
     this.identity = identity;
     this.table = table;
     this.membership = membership;
     this.firstElection = firstElection;
-    this.changing = changing;
+    this.groupChangeExecutor = groupChangeExecutor;
   }
 
   PartitionLayout layout() {
@@ -76,7 +76,7 @@ final class PartitionSplitter {
   }
 
   /** See {@link ReplicaManager#split}. */
-  CompletionStage<Void> propose(int count, Map<String, String> directories) {
+  CompletionStage<Void> propose(int count, Map<String, String> directoryIds) {
     PartitionLayout layout = table.layout();
     if (count <= layout.count()) {
       return CompletableFuture.completedStage(null);
@@ -88,14 +88,14 @@ final class PartitionSplitter {
             && parent.leads()
             && parent.opened().filter(open -> open.store().usesVolumes()).isPresent()
             && parent.replica().filter(here -> here.allPeers().size() == peers.size()).isPresent()
-            && peers.stream().map(StorePeer::node).allMatch(directories::containsKey);
+            && peers.stream().map(StorePeer::node).allMatch(directoryIds::containsKey);
     if (!isReady) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.UNAVAILABLE, parent + " cannot be split on this node now"));
     }
     List<SplitEntry.Founder> founders =
         peers.stream()
-            .map(peer -> new SplitEntry.Founder(peer, directories.get(peer.node())))
+            .map(peer -> new SplitEntry.Founder(peer, directoryIds.get(peer.node())))
             .toList();
     // Followers learn from the next entry that this one is committed, sooner than from a heartbeat.
     WriteBatch next = WriteBatch.builder().delete(StoreKeys.unused()).build().routedAmong(count);
@@ -105,7 +105,7 @@ final class PartitionSplitter {
         .thenCompose(applied -> parent.client().write(next));
   }
 
-  /** Learns of partitions that this node has or may get replicas of. Blocks. */
+  /** Records the number of partitions that this node has or may get replicas of. Blocks. */
   void recordPartitions(int count) throws IOException {
     if (count > identity.layout().count()) {
       identity.markPartitions(directory, count);
@@ -113,7 +113,10 @@ final class PartitionSplitter {
     }
   }
 
-  /** Creates and opens the new partition's replica, if this node is to. On the applying thread. */
+  /**
+   * Creates and opens the new partition's replica, if this node is one of its initial replicas.
+   * Runs on the thread that applies the log.
+   */
   void createChild(Partition parent, SplitEntry split, ReplicaStore store, TermIndex position)
       throws IOException {
     recordPartitions(split.layout().count());
@@ -133,7 +136,7 @@ final class PartitionSplitter {
     store.checkpoint(files.level(), files.volumes());
     try (ReplicaStore copy =
         ReplicaStore.open(
-            files.level(), files.volumes(), child.options(), ChunkSource.NONE, how -> {})) {
+            files.level(), files.volumes(), child.options(), ChunkSource.NONE, damage -> {})) {
       for (KeyFamily family : KeyFamily.values()) {
         // These keys name no owner, so they cannot be left to the clean-up.
         if (family.split() == KeyFamily.Split.KEEP_IN_PARENT) {
@@ -144,8 +147,8 @@ final class PartitionSplitter {
     }
     staging.initialize(peers(parent, split), position);
     if (adopt(child, staging)) {
-      boolean stands = parent.leads();
-      changing.execute(() -> open(child, position, stands));
+      boolean standsForElection = parent.leads();
+      groupChangeExecutor.execute(() -> open(child, position, standsForElection));
     } else {
       ReplicaDirectory.delete(staging.root());
     }
@@ -172,7 +175,10 @@ final class PartitionSplitter {
     }
   }
 
-  /** After a recovery from one node, the entry names nodes that are gone. */
+  /**
+   * The peers of the new partition. After a single-node recovery the entry names nodes that are
+   * gone, so the parent's peers are used.
+   */
   private List<RaftPeer> peers(Partition parent, SplitEntry split) {
     return split.cluster().equals(identity.cluster())
         ? split.founders().stream().map(founder -> founder.peer().toRaft()).toList()
@@ -191,13 +197,13 @@ final class PartitionSplitter {
     }
   }
 
-  private void open(Partition child, TermIndex position, boolean stands) {
+  private void open(Partition child, TermIndex position, boolean standsForElection) {
     if (child.replica().isPresent() || !child.directory().exists()) {
       return;
     }
     try {
       membership.reopen(child);
-      if (stands) {
+      if (standsForElection) {
         firstElection.begin(child, position);
       }
     } catch (RuntimeException e) {

@@ -15,8 +15,8 @@ public final class PartitionTable {
   private final List<IntConsumer> splitListeners = new CopyOnWriteArrayList<>();
   private final IntFunction<Partition> factory;
 
-  /** Guarded by this. */
-  private Consumer<Partition> connection = partition -> {};
+  /** Prepares each newly added partition for use. Guarded by this. */
+  private Consumer<Partition> initializer = partition -> {};
 
   private volatile PartitionLayout layout;
 
@@ -28,11 +28,14 @@ public final class PartitionTable {
 
   /** Prepares the present partitions for use, and each later one before it is listed. */
   synchronized void connect(Consumer<Partition> connect) {
-    connection = connect;
+    initializer = connect;
     partitions.forEach(connect);
   }
 
-  /** A live view, by number; never shorter than {@link #layout} says. */
+  /**
+   * A live view of the partitions, indexed by number; never shorter than the count of {@link
+   * #layout}.
+   */
   public List<Partition> all() {
     return Collections.unmodifiableList(partitions);
   }
@@ -42,13 +45,14 @@ public final class PartitionTable {
   }
 
   /**
-   * Has a listener told the number of each partition that is found to have split; must be quick.
+   * Registers a listener for the number of each partition that is found to have split. It must not
+   * block.
    */
   public void onSplit(IntConsumer listener) {
     splitListeners.add(listener);
   }
 
-  /** Learns that there are at least so many partitions. Does not block. */
+  /** Records that there are at least {@code count} partitions. Does not block. */
   public void growTo(int count) {
     if (count <= layout.count()) {
       return;
@@ -58,7 +62,7 @@ public final class PartitionTable {
       before = partitions.size();
       for (int number = before; number < count; number++) {
         Partition added = factory.apply(number);
-        connection.accept(added);
+        initializer.accept(added);
         partitions.add(added);
       }
       layout = layout.withCount(partitions.size());

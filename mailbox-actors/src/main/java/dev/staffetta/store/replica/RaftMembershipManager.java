@@ -46,52 +46,58 @@ import org.slf4j.LoggerFactory;
 final class RaftMembershipManager {
   private static final Logger log = LoggerFactory.getLogger(RaftMembershipManager.class);
 
-  /** While a lead is handed over, which takes some 100 ms, the leader refuses writes. */
-  private static final long TRANSFER_MILLIS = 1_500;
+  /**
+   * The timeout of a leadership transfer. A transfer takes about 100 ms, during which the leader
+   * rejects writes.
+   */
+  private static final long TRANSFER_TIMEOUT_MILLIS = 1_500;
 
-  /** In Ratis' word on a failed transfer: that it is still pending, and always will be. */
+  /**
+   * Fragments of Ratis' error messages that show that a failed transfer is still pending, and will
+   * stay so.
+   */
   private static final List<String> STUCK_TRANSFER_MESSAGES =
       List.of("COMPLETED_EXCEPTIONALLY", "NULL_LOG_APPENDER", "NULL_FOLLOWER");
 
   private final RaftServer server;
   private final StorePeer self;
-  private final Duration timeout;
-  private final ClientId client = ClientId.randomId();
-  private final AtomicLong lastCall = new AtomicLong();
+  private final Duration adminTimeout;
+  private final ClientId clientId = ClientId.randomId();
+  private final AtomicLong lastCallId = new AtomicLong();
 
-  RaftMembershipManager(RaftServer server, StorePeer self, Duration timeout) {
+  RaftMembershipManager(RaftServer server, StorePeer self, Duration adminTimeout) {
     this.server = server;
     this.self = self;
-    this.timeout = timeout;
+    this.adminTimeout = adminTimeout;
   }
 
   /**
-   * Opens a group that is on the disk. Ratis reads the peers from there too, but briefly falls back
-   * on those given here during each snapshot notification. If they were none, an election timeout
-   * at that moment would close the replica.
+   * Opens a group that is on disk. Ratis reads the peers from disk too, but briefly falls back on
+   * the ones passed here during each snapshot notification. If none were passed, an election
+   * timeout at that moment would close the replica.
    */
   CompletableFuture<Void> open(Partition partition) {
     return add(partition, partition.directory().raftPeers(), false);
   }
 
-  /** Makes a group that is not on the disk, with this node as its only peer. */
+  /** Creates a group that is not on disk, with this node as its only peer. */
   CompletableFuture<Void> bootstrap(Partition partition) {
-    return make(partition, List.of(self.toRaft()));
+    return create(partition, List.of(self.toRaft()));
   }
 
-  private CompletableFuture<Void> make(Partition partition, List<RaftPeer> peers) {
+  private CompletableFuture<Void> create(Partition partition, List<RaftPeer> peers) {
     return add(partition, peers, true);
   }
 
-  private CompletableFuture<Void> add(Partition partition, List<RaftPeer> peers, boolean fresh) {
+  private CompletableFuture<Void> add(Partition partition, List<RaftPeer> peers, boolean isNew) {
     return server
         .groupManagementAsync(
             GroupManagementRequest.newAdd(
-                client,
+                clientId,
                 server.getId(),
-                lastCall.incrementAndGet(),
+                lastCallId.incrementAndGet(),
                 RaftGroup.valueOf(partition.id(), peers),
-                fresh))
+                isNew))
         .thenAccept(
             reply -> {
               requireSuccess(reply);
@@ -101,7 +107,8 @@ final class RaftMembershipManager {
   }
 
   /**
-   * Makes an empty replica that waits to be taken in. Blocks; of the thread that changes groups.
+   * Creates an empty replica that waits for the leader to add it. Blocks; runs on the group-change
+   * thread.
    */
   void addReplica(Partition partition) throws IOException {
     partition.excludeFromSplit();
@@ -112,7 +119,7 @@ final class RaftMembershipManager {
     if (partition.replica().isEmpty()) {
       try {
         // A split may have just created it.
-        (partition.directory().exists() ? open(partition) : make(partition, List.of())).join();
+        (partition.directory().exists() ? open(partition) : create(partition, List.of())).join();
       } catch (RuntimeException e) {
         partition.discard("its local replica could not be created");
         throw e;
@@ -120,10 +127,10 @@ final class RaftMembershipManager {
     }
   }
 
-  /** Removes a replica and its files. Blocks; of the thread that changes groups. */
-  void removeReplica(Partition partition, boolean isOut) throws IOException {
+  /** Removes a replica and its files. Blocks; runs on the group-change thread. */
+  void removeReplica(Partition partition, boolean isNoLongerPeer) throws IOException {
     RaftGroupDirectory directory = partition.directory();
-    if (!isOut && isPeer(partition)) {
+    if (!isNoLongerPeer && isPeer(partition)) {
       throw new StoreException(
           server.getId() + " is among the peers of " + partition + ", set others first");
     }
@@ -138,16 +145,16 @@ final class RaftMembershipManager {
     }
     directory.beginRemoval();
     partition.detach("its replica here is being removed");
-    shut(partition, true);
+    removeGroup(partition, true);
     directory.remove();
     partition.setUnhealthyReason(Optional.empty());
     partition.setDamaged(false);
   }
 
-  /** Opens a replica that has died anew. Blocks; of the thread that changes groups. */
+  /** Reopens a replica that has died. Blocks; runs on the group-change thread. */
   void reopen(Partition partition) {
     partition.detach("its replica here is being opened again");
-    shut(partition, false);
+    removeGroup(partition, false);
     try {
       open(partition).join();
       partition.setDamaged(false);
@@ -160,22 +167,22 @@ final class RaftMembershipManager {
     }
   }
 
-  /** Closes a group and leaves its files. Blocks; of the thread that changes groups. */
+  /** Closes a group and keeps its files. Blocks; runs on the group-change thread. */
   void close(Partition partition) {
     partition.detach("its local replica is being rebuilt");
-    shut(partition, false);
+    removeGroup(partition, false);
   }
 
-  private void shut(Partition partition, boolean delete) {
-    if (runs(partition)) {
+  private void removeGroup(Partition partition, boolean delete) {
+    if (isRunning(partition)) {
       RatisCacheEviction.stop(server, partition.id());
       requireSuccess(
           server
               .groupManagementAsync(
                   GroupManagementRequest.newRemove(
-                      client,
+                      clientId,
                       server.getId(),
-                      lastCall.incrementAndGet(),
+                      lastCallId.incrementAndGet(),
                       partition.id(),
                       delete,
                       false))
@@ -183,7 +190,7 @@ final class RaftMembershipManager {
     }
   }
 
-  private boolean runs(Partition partition) {
+  private boolean isRunning(Partition partition) {
     for (RaftGroupId group : server.getGroupIds()) {
       if (group.equals(partition.id())) {
         return true;
@@ -199,35 +206,37 @@ final class RaftMembershipManager {
         .orElseGet(() -> partition.directory().peers().contains(server.getId().toString()));
   }
 
-  /** Makes these the peers of a partition that this node leads. */
+  /** Sets the peers of a partition that this node leads. */
   CompletableFuture<Void> setPeers(Partition partition, List<StorePeer> peers) {
     if (!partition.leads()) {
       throw unavailable(partition, "another node leads it");
     }
-    List<RaftPeer> now = partition.replica().map(Replica::peers).orElse(List.of());
+    List<RaftPeer> currentPeers = partition.replica().map(Replica::peers).orElse(List.of());
     List<RaftPeer> wanted =
         peers.stream()
             .map(peer -> peer.node().equals(self.node()) ? self : peer)
             .map(StorePeer::toRaft)
             .toList();
-    requireGood(partition, now, wanted);
-    List<RaftPeer> noticed = hasMoved(now, wanted) ? otherwise(now, wanted) : wanted;
-    return answered(
+    requireValidChange(partition, currentPeers, wanted);
+    List<RaftPeer> newConfiguration =
+        hasMoved(currentPeers, wanted) ? withFlippedPriority(currentPeers, wanted) : wanted;
+    return callWithTimeout(
         partition,
         () ->
             server.setConfigurationAsync(
                 new SetConfigurationRequest(
-                    client,
+                    clientId,
                     server.getId(),
                     partition.id(),
-                    lastCall.incrementAndGet(),
+                    lastCallId.incrementAndGet(),
                     SetConfigurationRequest.Arguments.newBuilder()
-                        .setServersInNewConf(noticed)
+                        .setServersInNewConf(newConfiguration)
                         .build())));
   }
 
-  private void requireGood(Partition partition, List<RaftPeer> now, List<RaftPeer> wanted) {
-    Set<RaftPeerId> before = ids(now);
+  private void requireValidChange(
+      Partition partition, List<RaftPeer> currentPeers, List<RaftPeer> wanted) {
+    Set<RaftPeerId> before = ids(currentPeers);
     Set<RaftPeerId> after = ids(wanted);
     if (after.size() != wanted.size()) {
       throw new StoreException("a node is named twice among the peers of " + partition);
@@ -241,8 +250,8 @@ final class RaftMembershipManager {
     }
     long newcomers = after.stream().filter(id -> !before.contains(id)).count();
     long remaining = after.size() - newcomers;
-    boolean firstSecond = before.size() == 1 && after.size() == 2 && newcomers == 1;
-    if (newcomers >= remaining && !firstSecond) {
+    boolean isOneToTwo = before.size() == 1 && after.size() == 2 && newcomers == 1;
+    if (newcomers >= remaining && !isOneToTwo) {
       throw new StoreException(
           "from "
               + before
@@ -254,21 +263,22 @@ final class RaftMembershipManager {
     }
   }
 
-  /** Whether they are the same nodes, and one is not where it was. */
-  private static boolean hasMoved(List<RaftPeer> now, List<RaftPeer> wanted) {
-    return ids(now).equals(ids(wanted))
-        && !now.stream()
+  /** Whether both lists have the same nodes, but an address differs. */
+  private static boolean hasMoved(List<RaftPeer> currentPeers, List<RaftPeer> wanted) {
+    return ids(currentPeers).equals(ids(wanted))
+        && !currentPeers.stream()
             .map(StorePeer::of)
             .collect(Collectors.toSet())
             .equals(wanted.stream().map(StorePeer::of).collect(Collectors.toSet()));
   }
 
   /**
-   * Ratis sees no difference in an address, but in a priority. All peers always have the same one,
-   * so which it is says nothing.
+   * Flips the peers' priority, because Ratis ignores a change of address alone. All peers always
+   * have the same priority, so its value has no effect.
    */
-  private static List<RaftPeer> otherwise(List<RaftPeer> now, List<RaftPeer> wanted) {
-    int priority = 1 - now.get(0).getPriority();
+  private static List<RaftPeer> withFlippedPriority(
+      List<RaftPeer> currentPeers, List<RaftPeer> wanted) {
+    int priority = 1 - currentPeers.get(0).getPriority();
     return wanted.stream()
         .map(peer -> RaftPeer.newBuilder(peer).setPriority(priority).build())
         .toList();
@@ -278,7 +288,10 @@ final class RaftMembershipManager {
     return peers.stream().map(RaftPeer::getId).collect(Collectors.toSet());
   }
 
-  /** Where a lone replica is, if it is not where its configuration says. */
+  /**
+   * Updates the address of a sole replica if its configuration has another one; empty if there is
+   * nothing to do.
+   */
   Optional<CompletableFuture<Void>> updateOwnAddress(Partition partition) {
     return partition
         .replica()
@@ -287,7 +300,7 @@ final class RaftMembershipManager {
         .map(replica -> setPeers(partition, List.of(self)));
   }
 
-  /** Has another peer lead a partition that this node leads. */
+  /** Transfers the leadership of a partition from this node to another peer. */
   CompletableFuture<Void> transferLeadership(Partition partition, String node) {
     RaftPeerId target = RaftPeerId.valueOf(node);
     if (target.equals(server.getId())) {
@@ -299,50 +312,55 @@ final class RaftMembershipManager {
     if (!ids(partition.replica().map(Replica::peers).orElse(List.of())).contains(target)) {
       throw new StoreException(node + " has no replica of " + partition);
     }
-    // While a leader tries to hand its partition to a dead node it takes no writes, and then it has
-    // to step down.
+    // While a leader tries to transfer leadership to a dead node it accepts no writes, and
+    // afterwards it has to step down.
     Optional<Duration> silence =
         partition.replica().flatMap(replica -> replica.timeSinceLastReply(target));
-    if (silence.filter(so -> so.compareTo(electionTimeout()) > 0).isPresent()) {
+    if (silence.filter(elapsed -> elapsed.compareTo(electionTimeout()) > 0).isPresent()) {
       return CompletableFuture.failedFuture(
           unavailable(
               partition, node + " has not answered for " + silence.get().toMillis() + " ms"));
     }
-    // It takes no writes either until the other has its whole log.
+    // The leader accepts no writes until the target has its whole log, so stop batching appends.
     var unused = LinkRaftServerRpc.suspendBatching(server, partition.id());
-    return answered(partition, () -> handOver(partition, Optional.of(target)))
-        .whenComplete((done, failure) -> endIfStuck(partition, Optional.ofNullable(failure)));
+    return callWithTimeout(partition, () -> requestTransfer(partition, Optional.of(target)))
+        .whenComplete((done, failure) -> stepDownIfStuck(partition, Optional.ofNullable(failure)));
   }
 
-  /** A follower that lives answers twice in this time. */
+  /** The minimum election timeout, within which a live follower answers twice. */
   private Duration electionTimeout() {
     return Duration.ofMillis(
         RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
   }
 
-  /** To that node, or, empty, to whoever is elected. */
-  private CompletableFuture<RaftClientReply> handOver(
+  /**
+   * Asks Ratis to transfer leadership to the target or, if that is empty, to whichever peer is
+   * elected.
+   */
+  private CompletableFuture<RaftClientReply> requestTransfer(
       Partition partition, Optional<RaftPeerId> target) throws IOException {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(
-            client,
+            clientId,
             server.getId(),
             partition.id(),
-            lastCall.incrementAndGet(),
+            lastCallId.incrementAndGet(),
             target.orElse(null),
-            TRANSFER_MILLIS));
+            TRANSFER_TIMEOUT_MILLIS));
   }
 
   /**
-   * Ratis does not end a transfer that fails at its very beginning, because the node it should go
-   * to has just died: from then on the leader refuses all writes as one that steps down, and leads
-   * on (seen for minutes; 3.2.0, {@code TransferLeadership.start}). The next election ends it.
+   * Steps down if a transfer is stuck. Ratis does not end a transfer that fails at its very
+   * beginning because the target has just died: the leader then rejects all writes as if stepping
+   * down, but stays leader (seen for minutes; 3.2.0, {@code TransferLeadership.start}). The next
+   * election ends that state.
    */
-  private void endIfStuck(Partition partition, Optional<Throwable> failure) {
-    String why = failure.map(f -> String.valueOf(Stages.cause(f).getMessage())).orElse("");
-    if (STUCK_TRANSFER_MESSAGES.stream().anyMatch(why::contains)) {
-      log.warn("{} could not be handed over; its leader steps down: {}", partition, firstLine(why));
-      var unused = answered(partition, () -> handOver(partition, Optional.empty()));
+  private void stepDownIfStuck(Partition partition, Optional<Throwable> failure) {
+    String message = failure.map(f -> String.valueOf(Stages.cause(f).getMessage())).orElse("");
+    if (STUCK_TRANSFER_MESSAGES.stream().anyMatch(message::contains)) {
+      log.warn(
+          "{} could not be handed over; its leader steps down: {}", partition, firstLine(message));
+      var unused = callWithTimeout(partition, () -> requestTransfer(partition, Optional.empty()));
     }
   }
 
@@ -354,44 +372,44 @@ final class RaftMembershipManager {
     CompletableFuture<RaftClientReply> reply() throws IOException;
   }
 
-  private CompletableFuture<Void> answered(Partition partition, AdminCall asked) {
+  private CompletableFuture<Void> callWithTimeout(Partition partition, AdminCall call) {
     CompletableFuture<RaftClientReply> reply;
     try {
-      reply = asked.reply();
+      reply = call.reply();
     } catch (IOException e) {
       reply = CompletableFuture.failedFuture(e);
     }
     return reply
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(adminTimeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (answer, failure) -> {
-              Throwable why = failure != null ? Stages.cause(failure) : answer.getException();
-              if (why != null) {
-                throw refusal(partition, why);
+              Throwable cause = failure != null ? Stages.cause(failure) : answer.getException();
+              if (cause != null) {
+                throw refusal(partition, cause);
               }
               return null;
             });
   }
 
-  private RuntimeException refusal(Partition partition, Throwable why) {
-    if (why instanceof NotLeaderException) {
+  private RuntimeException refusal(Partition partition, Throwable cause) {
+    if (cause instanceof NotLeaderException) {
       return unavailable(partition, "another node leads it");
     }
-    if (why instanceof ReconfigurationInProgressException) {
+    if (cause instanceof ReconfigurationInProgressException) {
       return unavailable(partition, "its peers are being changed");
     }
-    if (why instanceof SetConfigurationException) {
-      return new StoreException(String.valueOf(why.getMessage()), why);
+    if (cause instanceof SetConfigurationException) {
+      return new StoreException(String.valueOf(cause.getMessage()), cause);
     }
     return unavailable(
         partition,
-        why instanceof TimeoutException
-            ? "not done within " + timeout.toSeconds() + " s, it may still be going on"
-            : String.valueOf(why.getMessage()));
+        cause instanceof TimeoutException
+            ? "not done within " + adminTimeout.toSeconds() + " s, it may still be going on"
+            : String.valueOf(cause.getMessage()));
   }
 
-  private static Refusal unavailable(Partition partition, String because) {
-    return new Refusal(Refusal.Code.UNAVAILABLE, partition + " is not available: " + because);
+  private static Refusal unavailable(Partition partition, String reason) {
+    return new Refusal(Refusal.Code.UNAVAILABLE, partition + " is not available: " + reason);
   }
 
   private static void requireSuccess(RaftClientReply reply) {

@@ -54,21 +54,21 @@ final class RaftServerCloser {
     void close() throws IOException;
   }
 
-  private static void close(String what, Close close) {
+  private static void close(String description, Close close) {
     try {
       close.close();
     } catch (IOException | RuntimeException e) {
-      log.warn("The store did not close cleanly: {}", what, e);
+      log.warn("The store did not close cleanly: {}", description, e);
     }
   }
 
   private static void awaitClosed(RaftServer.Division group) {
     long begin = System.nanoTime();
-    boolean isSaid = false;
+    boolean hasLogged = false;
     try {
       while (group.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
-        if (!isSaid && System.nanoTime() - begin > LOG_AFTER_NANOS) {
-          isSaid = true;
+        if (!hasLogged && System.nanoTime() - begin > LOG_AFTER_NANOS) {
+          hasLogged = true;
           log.warn("{} is still closing", group.getMemberId());
         }
         TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
@@ -78,11 +78,11 @@ final class RaftServerCloser {
     }
   }
 
-  /** Waits for what is under way on a thread that changes groups. */
-  static void await(ExecutorService changing) {
-    changing.shutdown();
+  /** Shuts down an executor that works on the groups, and waits for its remaining tasks. */
+  static void await(ExecutorService executor) {
+    executor.shutdown();
     try {
-      while (!changing.awaitTermination(LOG_AFTER_NANOS, TimeUnit.NANOSECONDS)) {
+      while (!executor.awaitTermination(LOG_AFTER_NANOS, TimeUnit.NANOSECONDS)) {
         log.warn("A replica is still being opened or closed");
       }
     } catch (InterruptedException e) {

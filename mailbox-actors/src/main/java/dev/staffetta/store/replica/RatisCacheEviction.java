@@ -19,19 +19,21 @@ final class RatisCacheEviction {
 
   private RatisCacheEviction() {}
 
-  /** Ends it in a log that will be closed next; until then the log remembers all. */
+  /**
+   * Stops the eviction thread of a log that is about to be closed; until then, nothing is evicted.
+   */
   static void stop(RaftServer server, RaftGroupId partition) {
     try {
       thread(server.getDivision(partition).getRaftLog()).close();
     } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-      // Where the log is not open there is none.
+      // A log that is not open has no such thread.
       log.debug("{}: cannot stop the log cache eviction thread", partition, e);
     }
   }
 
   /**
-   * Has it run once. While a follower lags, Ratis evicts only one segment for each that it fills,
-   * and never makes up for a run that it missed; a retained log would gradually fill the heap.
+   * Triggers one eviction run. While a follower lags, Ratis evicts only one segment for each that
+   * it fills, and never makes up for a missed run; a retained log would gradually fill the heap.
    */
   static void trigger(RaftLog raftLog) {
     try {

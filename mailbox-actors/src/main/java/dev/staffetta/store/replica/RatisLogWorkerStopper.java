@@ -17,7 +17,9 @@ final class RatisLogWorkerStopper {
 
   private RatisLogWorkerStopper() {}
 
-  /** Ends it in a log that is closed next; what it is writing it writes to its end. */
+  /**
+   * Stops the worker thread of a log that is about to be closed; a write in progress is completed.
+   */
   static void stop(RaftLog raftLog) {
     try {
       Object worker = valueOf(raftLog, raftLog.getClass(), "fileLogWorker");
@@ -28,7 +30,8 @@ final class RatisLogWorkerStopper {
       running.setBoolean(worker, false);
       lock.lock();
       try {
-        // An interrupt closes a file that is being written: only one that waits for work gets it.
+        // An interrupt would close a file that is being written, so only an idle worker is
+        // interrupted.
         if (lock.hasWaiters(notEmpty)) {
           ((ExecutorService) valueOf(worker, worker.getClass(), "workerThreadExecutor"))
               .shutdownNow();
@@ -37,7 +40,7 @@ final class RatisLogWorkerStopper {
         lock.unlock();
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
-      // Then it looks by itself.
+      // The worker then notices the close by itself, within a second.
       log.debug("{}: cannot stop the log worker thread", raftLog, e);
     }
   }

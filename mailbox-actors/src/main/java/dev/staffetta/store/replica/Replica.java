@@ -42,19 +42,19 @@ import org.slf4j.LoggerFactory;
  * its state machine, whether it is the leader, and when its log is truncated.
  */
 final class Replica implements PartitionStateMachine.Listener {
-  /** Whom it passes on to what Raft tells it; called on Ratis' threads. */
+  /** Receives the replica's Raft events. Called on Ratis' threads. */
   interface ReplicaListener {
     void onLeader(Replica replica, long term);
 
     void onFollower(Replica replica, Optional<String> leader);
 
-    void damaged(Replica replica, String how);
+    void damaged(Replica replica, String reason);
 
     void logFailed(Throwable cause);
 
     boolean hasRoom();
 
-    /** Free disk space above the mark at which new mail is refused. */
+    /** Free disk space above the threshold at which new mail is refused. */
     long availableBytes();
 
     void applied(int bytes);
@@ -70,15 +70,15 @@ final class Replica implements PartitionStateMachine.Listener {
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
   private final RaftServer server;
-  private final RaftGroupId group;
-  private final String name;
+  private final RaftGroupId groupId;
+  private final String partitionName;
   private final long syncAfterBytes;
-  private final Executor truncating;
+  private final Executor truncationExecutor;
   private final LogTruncator truncator;
-  private final ReplicaListener owner;
+  private final ReplicaListener listener;
   private final RaftGroupDirectory directory;
   private final PartitionStateMachine stateMachine;
-  private final CompletableFuture<Void> settled = new CompletableFuture<>();
+  private final CompletableFuture<Void> leaderKnown = new CompletableFuture<>();
   private final AtomicLong bytesSinceSync = new AtomicLong();
   private final AtomicBoolean isSyncQueued = new AtomicBoolean();
 
@@ -87,23 +87,23 @@ final class Replica implements PartitionStateMachine.Listener {
   /** The log of the open group; Ratis finds no group that is being removed. */
   private volatile Optional<RaftLog> raftLog = Optional.empty();
 
-  private volatile boolean leads;
+  private volatile boolean isLeader;
   private volatile long diskBytes;
 
   Replica(
       RaftServer server,
-      RaftGroupId group,
+      RaftGroupId groupId,
       RaftGroupDirectory directory,
       PartitionStateMachine.Setup setup,
       StoreSettings settings,
-      Executor truncating,
-      ReplicaListener owner) {
+      Executor truncationExecutor,
+      ReplicaListener listener) {
     this.server = server;
-    this.group = group;
-    this.name = directory.partition();
+    this.groupId = groupId;
+    this.partitionName = directory.partition();
     this.syncAfterBytes = settings.raft().cutAfterBytes();
-    this.truncating = truncating;
-    this.owner = owner;
+    this.truncationExecutor = truncationExecutor;
+    this.listener = listener;
     this.directory = directory;
     this.stateMachine = new PartitionStateMachine(setup, this);
     this.truncator =
@@ -115,23 +115,23 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   boolean leads() {
-    return leads;
+    return isLeader;
   }
 
-  /** Completes when it is known who leads. */
+  /** Completes when the leader is known. */
   CompletionStage<Void> whenLeaderKnown() {
-    return settled;
+    return leaderKnown;
   }
 
   Optional<RaftServer.Division> division() {
     try {
-      return Optional.of(server.getDivision(group));
+      return Optional.of(server.getDivision(groupId));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  /** Those that have replicas, as the latest configuration in the log here says. */
+  /** The nodes that have replicas, according to the latest configuration in the local log. */
   List<RaftPeer> peers() {
     return division()
         .map(division -> division.getRaftConf().getCurrentPeers())
@@ -139,29 +139,30 @@ final class Replica implements PartitionStateMachine.Listener {
         .orElse(List.of());
   }
 
-  /** Who leads, as far as it is known here. */
+  /** The leader, as far as this node knows. */
   Optional<RaftPeer> leader() {
     return division()
         .map(division -> division.getInfo().getLeaderId())
         .flatMap(id -> peers().stream().filter(peer -> peer.getId().equals(id)).findFirst());
   }
 
-  /** Those too that had replicas before a change which is not through yet. */
+  /** The current peers plus, during a membership change, the previous ones. */
   Collection<RaftPeer> allPeers() {
     return division().map(division -> division.getRaftConf().getAllPeers()).orElse(List.of());
   }
 
-  /** How far the others are; empty if this one does not lead. */
+  /** The replication progress of the followers; empty if this replica is not the leader. */
   List<PartitionStatus.Follower> followers() {
     Optional<RaftServer.Division> division = division();
-    if (division.isEmpty() || !leads) {
+    if (division.isEmpty() || !isLeader) {
       return List.of();
     }
     DivisionInfo info = division.get().getInfo();
     List<RaftProtos.ServerRpcProto> nodes =
         info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
     long[] matches = info.getFollowerMatchIndices();
-    // Asked one after the other: while peers come or go they may not fit, and it is asked again.
+    // The two lists are read separately, so they may not match during a membership change; the
+    // caller asks again later.
     if (matches == null || matches.length != nodes.size()) {
       return List.of();
     }
@@ -174,12 +175,12 @@ final class Replica implements PartitionStateMachine.Listener {
                   node,
                   matches[i],
                   Math.max(0, last - matches[i]),
-                  Optional.of(LinkRaftServerRpc.isInSync(server, group, node)));
+                  Optional.of(LinkRaftServerRpc.isInSync(server, groupId, node)));
             })
         .toList();
   }
 
-  /** For how long a follower has answered nothing; empty if this one does not lead it. */
+  /** The time since a follower's last reply; empty if this replica is not its leader. */
   Optional<Duration> timeSinceLastReply(RaftPeerId follower) {
     return division().stream()
         .flatMap(d -> d.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream())
@@ -188,32 +189,35 @@ final class Replica implements PartitionStateMachine.Listener {
         .findFirst();
   }
 
-  /** Of the last entry in the log here. */
+  /** The index of the last entry in the local log. */
   private long lastIndex() {
-    return ofLog(log -> log.getNextIndex() - 1);
+    return readLogIndex(log -> log.getNextIndex() - 1);
   }
 
-  /** Of the last entry that a majority has, as far as it is known here. */
+  /** The index of the last entry that a quorum has, as far as this node knows. */
   long committedIndex() {
-    return ofLog(RaftLog::getLastCommittedIndex);
+    return readLogIndex(RaftLog::getLastCommittedIndex);
   }
 
-  private long ofLog(ToLongFunction<RaftLog> index) {
+  private long readLogIndex(ToLongFunction<RaftLog> index) {
     try {
       return division().map(RaftServer.Division::getRaftLog).map(index::applyAsLong).orElse(0L);
     } catch (IllegalStateException e) {
-      // The group has just been made or is just being closed, and so is its log.
+      // The group, and with it its log, has just been created or is being closed.
       return 0;
     }
   }
 
-  /** Whether no other node has a replica, nor is about to get or lose one. */
+  /** Whether no other node has a replica, or is about to get or lose one. */
   boolean isAlone() {
     Collection<RaftPeer> all = allPeers();
     return all.size() == 1 && all.iterator().next().getId().equals(server.getId());
   }
 
-  /** Its group runs; before that nothing is amiss when it cannot be found. */
+  /**
+   * Records that the group is running; before that, it is not an error if the group cannot be
+   * found.
+   */
   void opened() {
     raftLog = division().map(RaftServer.Division::getRaftLog);
     isOpen = true;
@@ -223,24 +227,27 @@ final class Replica implements PartitionStateMachine.Listener {
     return isOpen;
   }
 
-  /** What is wrong with it; empty: it lives, or is being opened. */
+  /** Why the replica is unhealthy; empty if it is healthy or still being opened. */
   Optional<String> unhealthyReason() {
     if (!isOpen) {
       return Optional.empty();
     }
     Optional<LifeCycle.State> state = lifeCycle();
     if (state.isEmpty()) {
-      return Optional.of(name + " is not there");
+      return Optional.of(partitionName + " is not there");
     }
     if (state.get().isClosingOrClosed()) {
-      return Optional.of(name + " has died (" + state.get() + ")");
+      return Optional.of(partitionName + " has died (" + state.get() + ")");
     }
     return stateMachine.isStuck()
-        ? Optional.of(name + " was received but cannot be moved into place")
+        ? Optional.of(partitionName + " was received but cannot be moved into place")
         : Optional.empty();
   }
 
-  /** Whether it has died wholly, or only waits: then it can be opened again. */
+  /**
+   * Whether the replica is fully closed, or stuck waiting for a snapshot installation, so that it
+   * can be reopened.
+   */
   boolean isClosed() {
     return stateMachine.isStuck()
         || lifeCycle().filter(state -> state == LifeCycle.State.CLOSED).isPresent();
@@ -254,7 +261,7 @@ final class Replica implements PartitionStateMachine.Listener {
     return diskBytes;
   }
 
-  /** Updates {@link #diskBytes}; only the files of the log are looked at. */
+  /** Updates {@link #diskBytes}; only the log's files are read from the file system. */
   void measureDiskUsage() {
     try {
       long logBytes =
@@ -263,40 +270,40 @@ final class Replica implements PartitionStateMachine.Listener {
               .sum();
       diskBytes = logBytes + stateMachine.store().diskBytes();
     } catch (IOException | StoreException e) {
-      log.debug("{}: cannot measure its size", name, e);
+      log.debug("{}: cannot measure its size", partitionName, e);
     }
   }
 
-  /** Syncs the state machine and deletes the whole log, whoever still needs it. */
+  /** Syncs the state machine and deletes the whole log, even if other replicas still need it. */
   void truncateLog() {
     onTruncatingThread(true, () -> 0);
   }
 
   /** Deletes the log that other replicas no longer need. */
   void releaseLog() {
-    onTruncatingThread(false, owner::availableBytes);
+    onTruncatingThread(false, listener::availableBytes);
   }
 
   @Override
   public void applied(int bytes) {
-    owner.applied(bytes);
+    listener.applied(bytes);
     if (bytesSinceSync.addAndGet(bytes) >= syncAfterBytes
         && isSyncQueued.compareAndSet(false, true)) {
-      onTruncatingThread(true, owner::availableBytes);
+      onTruncatingThread(true, listener::availableBytes);
     }
   }
 
-  private void onTruncatingThread(boolean syncs, LongSupplier availableBytes) {
+  private void onTruncatingThread(boolean syncsFirst, LongSupplier availableBytes) {
     try {
-      truncating.execute(() -> truncate(syncs, availableBytes));
+      truncationExecutor.execute(() -> truncate(syncsFirst, availableBytes));
     } catch (RejectedExecutionException e) {
-      log.debug("{}: the node is stopping", name, e);
+      log.debug("{}: the node is stopping", partitionName, e);
     }
   }
 
-  private void truncate(boolean syncs, LongSupplier availableBytes) {
+  private void truncate(boolean syncsFirst, LongSupplier availableBytes) {
     try {
-      if (syncs) {
+      if (syncsFirst) {
         bytesSinceSync.set(0);
         isSyncQueued.set(false);
         stateMachine.sync();
@@ -304,13 +311,14 @@ final class Replica implements PartitionStateMachine.Listener {
       Optional<RaftServer.Division> division =
           division().filter(d -> d.getStateMachine() == stateMachine);
       if (isOpen && division.isPresent()) {
-        truncator.truncate(division.get(), availableBytes.getAsLong(), owner.partitions());
+        truncator.truncate(division.get(), availableBytes.getAsLong(), listener.partitions());
       }
     } catch (ClosedReplicaException e) {
-      log.debug("{} is closing", name, e);
+      log.debug("{} is closing", partitionName, e);
     } catch (IOException | RuntimeException e) {
       if (lifeCycle().filter(state -> !state.isClosingOrClosed()).isPresent()) {
-        log.warn("{}: cannot truncate the Raft log, it keeps growing: {}", name, e.toString());
+        log.warn(
+            "{}: cannot truncate the Raft log, it keeps growing: {}", partitionName, e.toString());
       }
     }
   }
@@ -318,28 +326,28 @@ final class Replica implements PartitionStateMachine.Listener {
   @Override
   public void splitting(SplitEntry split, ReplicaStore store, TermIndex position)
       throws IOException {
-    owner.splitting(split, store, position);
+    listener.splitting(split, store, position);
   }
 
   @Override
   public void hasEpoch(int partitions) throws IOException {
-    owner.hasEpoch(partitions);
+    listener.hasEpoch(partitions);
   }
 
   @Override
   public void onLeader(long term) {
-    leads = true;
-    settled.complete(null);
-    owner.onLeader(this, term);
+    isLeader = true;
+    leaderKnown.complete(null);
+    listener.onLeader(this, term);
   }
 
   @Override
   public void onFollower(Optional<String> leader) {
-    leads = false;
+    isLeader = false;
     if (leader.isPresent()) {
-      settled.complete(null);
+      leaderKnown.complete(null);
     }
-    owner.onFollower(this, leader);
+    listener.onFollower(this, leader);
   }
 
   @Override
@@ -349,17 +357,17 @@ final class Replica implements PartitionStateMachine.Listener {
 
   @Override
   public boolean hasRoom() {
-    return owner.hasRoom();
+    return listener.hasRoom();
   }
 
   @Override
-  public void damaged(String how) {
-    owner.damaged(this, how);
+  public void damaged(String reason) {
+    listener.damaged(this, reason);
   }
 
   @Override
   public void logFailed(Throwable cause) {
-    owner.logFailed(cause);
+    listener.logFailed(cause);
   }
 
   @Override
@@ -369,6 +377,6 @@ final class Replica implements PartitionStateMachine.Listener {
 
   @Override
   public String toString() {
-    return name;
+    return partitionName;
   }
 }

@@ -35,25 +35,28 @@ final class ReplicaMaintenance {
   private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
   private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
 
-  /** Data that was never verified is not read while the node's caches are still cold. */
+  /**
+   * The delay after a start before the first verification, so that data is not read while the
+   * node's caches are cold.
+   */
   private static final Duration FIRST_VERIFICATION_DELAY = Duration.ofHours(1);
 
   private interface Task {
-    /** Returns whether there is more to do at once. */
+    /** Runs one step, and returns whether more work is ready. */
     boolean step(Partition partition, OpenReplica replica) throws IOException;
   }
 
   private final List<Partition> partitions;
   private final StoreSettings settings;
   private final SnapshotTransferManager transfers;
-  private final BandwidthLimiter scrubRate;
+  private final BandwidthLimiter scrubRateLimiter;
   private final Clock clock;
   private final long startedNanos = System.nanoTime();
-  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final CountDownLatch stopSignal = new CountDownLatch(1);
   private final List<Thread> threads;
 
   /** When this process last requested a verification; used by the scrubber's thread. */
-  private final Map<Partition, Long> requestedNanos = new HashMap<>();
+  private final Map<Partition, Long> lastRequestNanos = new HashMap<>();
 
   private final Supplier<SharedVolumeUsage> sharedUsage =
       Suppliers.memoizeWithExpiration(this::measureSharedUsage, IDLE_PAUSE);
@@ -67,7 +70,8 @@ final class ReplicaMaintenance {
     this.partitions = partitions;
     this.settings = settings;
     this.transfers = transfers;
-    this.scrubRate = new BandwidthLimiter(settings.scrub().bytesPerSecond(), System::nanoTime);
+    this.scrubRateLimiter =
+        new BandwidthLimiter(settings.scrub().bytesPerSecond(), System::nanoTime);
     this.threads =
         List.of(
             thread("store-compactor", "compact its volumes", this::compact),
@@ -78,9 +82,9 @@ final class ReplicaMaintenance {
     threads.forEach(Thread::start);
   }
 
-  /** Has the threads stop at their next pause. */
+  /** Tells the threads to stop at their next pause. */
   void stop() {
-    stopping.countDown();
+    stopSignal.countDown();
   }
 
   void awaitStopped() {
@@ -112,7 +116,7 @@ final class ReplicaMaintenance {
                   .routedAmong(PartitionClient.ANY_LAYOUT))
           .toCompletableFuture()
           .join();
-      requestedNanos.put(partition, System.nanoTime());
+      lastRequestNanos.put(partition, System.nanoTime());
     }
     return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
   }
@@ -128,10 +132,10 @@ final class ReplicaMaintenance {
     }
     // No round yet, or one in the future. Rounds only ascend, so the latter can last for years.
     Duration wait =
-        requestedNanos.containsKey(partition)
+        lastRequestNanos.containsKey(partition)
             ? interval
             : Comparators.min(FIRST_VERIFICATION_DELAY, interval);
-    return System.nanoTime() - requestedNanos.getOrDefault(partition, startedNanos)
+    return System.nanoTime() - lastRequestNanos.getOrDefault(partition, startedNanos)
         > wait.toNanos();
   }
 
@@ -146,7 +150,8 @@ final class ReplicaMaintenance {
   }
 
   private void throttleScrub(long bytes) {
-    pause(Math.max(scrubRate.delayNanos(bytes), transfers.backgroundRate().delayNanos(bytes)));
+    pause(
+        Math.max(scrubRateLimiter.delayNanos(bytes), transfers.backgroundRate().delayNanos(bytes)));
   }
 
   private void pause(long nanos) {
@@ -156,7 +161,7 @@ final class ReplicaMaintenance {
   }
 
   private boolean isStoppingWithin(long nanos) {
-    return Uninterruptibles.awaitUninterruptibly(stopping, nanos, TimeUnit.NANOSECONDS);
+    return Uninterruptibles.awaitUninterruptibly(stopSignal, nanos, TimeUnit.NANOSECONDS);
   }
 
   private Thread thread(String name, String purpose, Task task) {
@@ -176,7 +181,7 @@ final class ReplicaMaintenance {
         try {
           if (replica.isPresent()
               && !failedAtNanos.containsKey(partition)
-              && stopping.getCount() > 0) {
+              && stopSignal.getCount() > 0) {
             isBusy |= task.step(partition, replica.get());
           }
         } catch (ClosedReplicaException e) {

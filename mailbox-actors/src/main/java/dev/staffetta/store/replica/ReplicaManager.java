@@ -49,20 +49,20 @@ public final class ReplicaManager implements AutoCloseable {
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("store-handover").build());
 
   private final LocalRaftGroups groups;
-  private final ReplicaMonitor caretaker;
+  private final ReplicaMonitor monitor;
 
-  /** Set once, when who has to do something before is there. */
+  /** Runs before a leadership transfer. Set once, after the component that needs it has started. */
   private volatile IntFunction<CompletionStage<Void>> beforeTransfer =
       partition -> CompletableFuture.completedStage(null);
 
   /**
-   * What they are opened with.
+   * What the replicas are opened with.
    *
-   * @param directory of the store
-   * @param founds whether this node founds the cluster: what is missing is made
-   * @param transport empty: all is plain
-   * @param freeBytes says how much room the disk has
-   * @param readers where blocking reads run
+   * @param directory the store's directory
+   * @param founds whether this node bootstraps the cluster, and so creates missing groups
+   * @param transport empty if connections are plaintext
+   * @param freeBytes supplies the free disk space
+   * @param readers runs blocking reads
    */
   public record Setup(
       Path directory,
@@ -76,15 +76,16 @@ public final class ReplicaManager implements AutoCloseable {
 
   private ReplicaManager(LocalRaftGroups groups) {
     this.groups = groups;
-    this.caretaker =
+    this.monitor =
         new ReplicaMonitor(
             groups.partitions(), groups.membership(), groups.changing(), this::transferLeadership);
   }
 
   /**
-   * Opens those on the disk; returns when this node leads what nobody else can lead.
+   * Opens the replicas on disk; returns when this node leads the partitions of which it is the only
+   * peer.
    *
-   * @param usesVolumes whether message bodies go to volumes by now
+   * @param usesVolumes whether message bodies currently go to volumes
    */
   public static ReplicaManager open(
       Setup setup, StoreIdentity identity, BooleanSupplier usesVolumes) throws IOException {
@@ -105,15 +106,15 @@ public final class ReplicaManager implements AutoCloseable {
   }
 
   /**
-   * Splits the partition that is next, on the node that leads it. All nodes must run this release.
-   * Nothing happens if there are that many partitions already.
+   * Splits the next partition; call it on that partition's leader. All nodes must run this release.
+   * Does nothing if there are already {@code count} partitions.
    *
-   * @param count one more than there are
-   * @param directories the {@code Store.directoryId} of each node that has a replica, by its name
+   * @param count the current number of partitions plus one
+   * @param directoryIds the {@code Store.directoryId} of each node that has a replica, by node name
    * @return fails with {@code UNAVAILABLE}; the split may still happen
    */
-  public CompletionStage<Void> split(int count, Map<String, String> directories) {
-    return ask(() -> groups.splitter().propose(count, directories));
+  public CompletionStage<Void> split(int count, Map<String, String> directoryIds) {
+    return onGroupChangeThread(() -> groups.splitter().propose(count, directoryIds));
   }
 
   /** Where this node's peers reach it. */
@@ -121,7 +122,7 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.self();
   }
 
-  /** The ways to other nodes. */
+  /** The router for requests to other nodes. */
   public RaftRequestRouter routes() {
     return groups.routes();
   }
@@ -141,7 +142,7 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.transfers().receivedBytes();
   }
 
-  /** Ends when they are closed. */
+  /** The store's timer, which stops when the replicas are closed. */
   public ScheduledExecutorService timer() {
     return groups.timer();
   }
@@ -159,19 +160,20 @@ public final class ReplicaManager implements AutoCloseable {
   /**
    * Removes this node's replica with its files, if it has one.
    *
-   * @param isOut whether the leader has said that this node is no longer a peer; the replica may
-   *     not have learned of it
-   * @return fails with {@link StoreException} if the replica takes itself for a peer and {@code
-   *     isOut} is false
+   * @param isNoLongerPeer whether the leader has confirmed that this node is no longer a peer; the
+   *     replica may not know that yet
+   * @return fails with {@link StoreException} if the replica considers itself a peer and {@code
+   *     isNoLongerPeer} is false
    */
-  public CompletionStage<Void> removeReplica(int partition, boolean isOut) {
-    return change(() -> groups.membership().removeReplica(partition(partition), isOut));
+  public CompletionStage<Void> removeReplica(int partition, boolean isNoLongerPeer) {
+    return change(() -> groups.membership().removeReplica(partition(partition), isNoLongerPeer));
   }
 
   /**
-   * Deletes some of the keys that a split gave to another partition, on the leader. Blocks to read.
+   * Deletes some of the keys that a split moved to another partition, on the leader. Blocks while
+   * reading.
    *
-   * @param due from when the contents that they referred to may be swept
+   * @param due the time from which the contents that they referred to may be swept
    * @return the write; empty if no keys are left
    */
   public Optional<CompletionStage<Void>> cleanUpSome(int number, Instant due) {
@@ -183,7 +185,7 @@ public final class ReplicaManager implements AutoCloseable {
   }
 
   /**
-   * Has every replica of a partition verify its data, from any node.
+   * Asks every replica of a partition to verify its data; works from any node.
    *
    * @return the round; a replica has finished when its status reports at least that round
    */
@@ -240,7 +242,7 @@ public final class ReplicaManager implements AutoCloseable {
    *     if another node leads, or after a timeout, when the change may still be in progress
    */
   public CompletionStage<Void> setPeers(int partition, List<StorePeer> peers) {
-    return ask(() -> groups.membership().setPeers(partition(partition), peers));
+    return onGroupChangeThread(() -> groups.membership().setPeers(partition(partition), peers));
   }
 
   /**
@@ -263,9 +265,9 @@ public final class ReplicaManager implements AutoCloseable {
     beforeTransfer = preparation;
   }
 
-  private CompletionStage<Void> ask(Supplier<CompletionStage<Void>> question) {
+  private CompletionStage<Void> onGroupChangeThread(Supplier<CompletionStage<Void>> operation) {
     return CompletableFuture.<Void>completedFuture(null)
-        .thenComposeAsync(ready -> question.get(), groups.changing());
+        .thenComposeAsync(ready -> operation.get(), groups.changing());
   }
 
   private Partition partition(int number) {
@@ -273,27 +275,27 @@ public final class ReplicaManager implements AutoCloseable {
   }
 
   /**
-   * Opens again what has died; to be called again and again.
+   * Reopens replicas that have died; call it periodically.
    *
-   * @param fatal hears why the node must stop
+   * @param onFatalError receives the reason if the node must stop
    */
-  public void checkLiveness(Consumer<String> fatal) {
-    caretaker.checkLiveness(fatal);
+  public void checkLiveness(Consumer<String> onFatalError) {
+    monitor.checkLiveness(onFatalError);
   }
 
   /** Deletes the logs that other replicas no longer need; to be called periodically. */
   public void releaseLogs() {
-    caretaker.releaseLogs();
+    monitor.releaseLogs();
   }
 
-  /** Looks how much each has on the disk. */
+  /** Measures each replica's disk usage. */
   public void measureDiskUsage() {
-    caretaker.measureDiskUsage();
+    monitor.measureDiskUsage();
   }
 
-  /** The disk is nearly full: cuts the logs, and has other nodes lead. */
+  /** Truncates the logs and transfers leadership away; call it when the disk is nearly full. */
   public void freeDiskSpace() {
-    caretaker.freeDiskSpace();
+    monitor.freeDiskSpace();
   }
 
   @Override

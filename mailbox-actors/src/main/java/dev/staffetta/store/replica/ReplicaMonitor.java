@@ -22,81 +22,85 @@ final class ReplicaMonitor {
   private static final Duration INITIAL_REOPEN_DELAY = Duration.ofSeconds(1);
   private static final Duration MAX_REOPEN_DELAY = Duration.ofSeconds(30);
 
-  /** Hands a partition's leadership to a node. */
+  /** Transfers a partition's leadership to a node. */
   interface LeadershipTransfer {
     CompletionStage<Void> to(int partition, String node);
   }
 
-  /** When a replica is opened again, and how long after that the next time. */
+  /** The time of the next attempt to reopen a replica, and the current backoff delay. */
   private record ReopenBackoff(long atNanos, Duration pause) {}
 
   private final List<Partition> partitions;
   private final RaftMembershipManager membership;
-  private final Executor changing;
-  private final LeadershipTransfer transfer;
-  private final Map<Partition, ReopenBackoff> revivals = new HashMap<>();
+  private final Executor groupChangeExecutor;
+  private final LeadershipTransfer leadershipTransfer;
+  private final Map<Partition, ReopenBackoff> reopenBackoffs = new HashMap<>();
 
   /**
-   * @param changing where groups are changed
-   * @param transfer with all that has to be done before
+   * Creates a monitor.
+   *
+   * @param groupChangeExecutor the executor on which groups are changed
+   * @param leadershipTransfer transfers leadership, including its preparation
    */
   ReplicaMonitor(
       List<Partition> partitions,
       RaftMembershipManager membership,
-      Executor changing,
-      LeadershipTransfer transfer) {
+      Executor groupChangeExecutor,
+      LeadershipTransfer leadershipTransfer) {
     this.partitions = partitions;
     this.membership = membership;
-    this.changing = changing;
-    this.transfer = transfer;
+    this.groupChangeExecutor = groupChangeExecutor;
+    this.leadershipTransfer = leadershipTransfer;
   }
 
   /**
-   * A replica that died stops the node only if no other node has one. One that could not be opened
-   * is tried again: what was in its way may be gone.
+   * Checks all replicas. A dead replica stops the node only if no other node has one. A replica
+   * that could not be opened is retried, since the obstacle may be gone.
    *
-   * @param fatal hears why
+   * @param onFatalError receives the reason if the node must stop
    */
-  void checkLiveness(Consumer<String> fatal) {
+  void checkLiveness(Consumer<String> onFatalError) {
     for (Partition partition : partitions) {
       Optional<Replica> replica = partition.replica();
       if (replica.isEmpty() && partition.unhealthyReason().isPresent()) {
-        revive(partition, replica);
+        reopenWithBackoff(partition, replica);
       }
       replica
           .flatMap(Replica::unhealthyReason)
-          .ifPresent(ailment -> ails(partition, replica.get(), ailment, fatal));
+          .ifPresent(reason -> onUnhealthy(partition, replica.get(), reason, onFatalError));
     }
   }
 
-  private void ails(Partition partition, Replica replica, String ailment, Consumer<String> fatal) {
+  private void onUnhealthy(
+      Partition partition, Replica replica, String reason, Consumer<String> onFatalError) {
     if (replica.isAlone()) {
-      partition.client().localWriter().abort(ailment);
-      fatal.accept(ailment);
+      partition.client().localWriter().abort(reason);
+      onFatalError.accept(reason);
       return;
     }
     if (partition.unhealthyReason().isEmpty()) {
-      log.warn("{}, other nodes have replicas: continuing without it", ailment);
-      partition.setUnhealthyReason(Optional.of(ailment));
-      partition.client().localWriter().failPending(ailment);
+      log.warn("{}, other nodes have replicas: continuing without it", reason);
+      partition.setUnhealthyReason(Optional.of(reason));
+      partition.client().localWriter().failPending(reason);
     }
-    revive(partition, Optional.of(replica));
+    reopenWithBackoff(partition, Optional.of(replica));
   }
 
   /**
-   * Less and less often: it may have been told to go, or be damaged, and await replacement.
+   * Reopens a replica with exponential backoff, since it may have been removed from its group, or
+   * be damaged and await replacement.
    *
-   * @param dead empty: it could not be opened
+   * @param dead empty if the replica could not be opened
    */
-  private void revive(Partition partition, Optional<Replica> dead) {
+  private void reopenWithBackoff(Partition partition, Optional<Replica> dead) {
     long now = System.nanoTime();
     ReopenBackoff next =
-        revivals.computeIfAbsent(
+        reopenBackoffs.computeIfAbsent(
             partition,
             p -> new ReopenBackoff(now + INITIAL_REOPEN_DELAY.toNanos(), INITIAL_REOPEN_DELAY));
     if (now - next.atNanos() > MAX_REOPEN_DELAY.toNanos()) {
-      // It was well for long.
-      revivals.put(
+      // The replica was healthy for a long time, so reset the backoff.
+      reopenBackoffs.put(
           partition, new ReopenBackoff(now + INITIAL_REOPEN_DELAY.toNanos(), INITIAL_REOPEN_DELAY));
       return;
     }
@@ -106,8 +110,8 @@ final class ReplicaMonitor {
     }
     Duration pause = next.pause().multipliedBy(2);
     Duration limited = pause.compareTo(MAX_REOPEN_DELAY) < 0 ? pause : MAX_REOPEN_DELAY;
-    revivals.put(partition, new ReopenBackoff(now + limited.toNanos(), limited));
-    changing.execute(
+    reopenBackoffs.put(partition, new ReopenBackoff(now + limited.toNanos(), limited));
+    groupChangeExecutor.execute(
         () -> {
           if (!partition.replica().equals(dead) || partition.unhealthyReason().isEmpty()) {
             return;
@@ -121,27 +125,29 @@ final class ReplicaMonitor {
         });
   }
 
-  /** The disk is nearly full: cuts the logs, and takes no more writes than it must. */
+  /** Truncates the logs and transfers leadership away, because the disk is nearly full. */
   void freeDiskSpace() {
     partitions.forEach(partition -> partition.replica().ifPresent(Replica::truncateLog));
-    handOver("The disk is nearly full");
+    transferLeadership("The disk is nearly full");
   }
 
-  /** Has others lead what this node leads, where there are others that keep up. */
-  private void handOver(String because) {
+  /**
+   * Transfers the leadership of each partition that this node leads to its least lagging follower.
+   */
+  private void transferLeadership(String reason) {
     for (Partition partition : partitions) {
       Optional<PartitionStatus.Follower> best =
           partition.replica().stream()
               .flatMap(replica -> replica.followers().stream())
               .min(Comparator.comparingLong(PartitionStatus.Follower::lag));
-      best.ifPresent(follower -> handOver(partition, follower.node(), because));
+      best.ifPresent(follower -> transferLeadership(partition, follower.node(), reason));
     }
   }
 
-  private void handOver(Partition partition, String node, String because) {
-    log.warn("{}: handing {} over to {}", because, partition, node);
+  private void transferLeadership(Partition partition, String node, String reason) {
+    log.warn("{}: handing {} over to {}", reason, partition, node);
     var unused =
-        transfer
+        leadershipTransfer
             .to(partition.number(), node)
             .whenComplete(
                 (done, failure) -> {
@@ -156,7 +162,7 @@ final class ReplicaMonitor {
     partitions.forEach(partition -> partition.replica().ifPresent(Replica::releaseLog));
   }
 
-  /** Looks how much each replica has on the disk. */
+  /** Measures each replica's disk usage. */
   void measureDiskUsage() {
     partitions.forEach(partition -> partition.replica().ifPresent(Replica::measureDiskUsage));
   }

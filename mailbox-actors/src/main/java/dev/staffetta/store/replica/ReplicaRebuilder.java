@@ -51,38 +51,45 @@ final class ReplicaRebuilder implements AutoCloseable {
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** Looks without a leader after which it is taken to be so for long. */
+  /**
+   * The number of checks without a leader after which the partition is assumed to stay leaderless.
+   */
   private static final int CHECKS_WITHOUT_LEADER = 3;
 
-  /** A replica that is damaged later than so after it was fetched has new damage. */
+  /** Damage found later than this after a refill counts as new damage. */
   private static final Duration REFILL_SUCCESS_PERIOD = Duration.ofMinutes(10);
 
-  /** How long the volumes of a damaged replica wait for a new replica on this node. */
+  /** How long the volumes of a damaged replica are kept for a new replica on this node. */
   private static final Duration SALVAGE_EXPIRY = Duration.ofMinutes(15);
 
   private final StorePeer self;
   private final Clock clock;
   private final List<Partition> partitions;
   private final RaftMembershipManager membership;
-  private final RaftRequestRouter routes;
-  private final BlockingRaftClient clients;
+  private final RaftRequestRouter router;
+  private final BlockingRaftClient raftClient;
   private final SnapshotTransferManager transfers;
-  private final ExecutorService changing;
-  private final ScheduledExecutorService thread;
+  private final ExecutorService groupChangeExecutor;
+  private final ScheduledExecutorService scheduler;
 
-  /** How many peers there are to be again in a group that this node has left. */
-  private final Map<Partition, Integer> rejoining = new HashMap<>();
+  /**
+   * For each group that this node has left in order to rejoin it, the number of peers to restore.
+   */
+  private final Map<Partition, Integer> peerCountsToRestore = new HashMap<>();
 
-  /** Partitions that this node has no replica of, and shall not. */
-  private final Set<Partition> elsewhere = new HashSet<>();
+  /** Partitions of which this node has no replica, and is not meant to have one. */
+  private final Set<Partition> unassignedPartitions = new HashSet<>();
 
-  /** When LevelDB alone was fetched anew: if that did not help, it would not again. */
-  private final Map<Partition, Long> refilledNanos = new HashMap<>();
+  /**
+   * When only LevelDB was last fetched again, per partition; if that did not help, repeating it
+   * would not either.
+   */
+  private final Map<Partition, Long> lastRefillNanos = new HashMap<>();
 
-  private final Map<Partition, Integer> looksWithoutLeader = new HashMap<>();
-  private final Map<Partition, Set<String>> told = new HashMap<>();
+  private final Map<Partition, Integer> checksWithoutLeader = new HashMap<>();
+  private final Map<Partition, Set<String>> loggedMessages = new HashMap<>();
 
-  /** What a leader says of its group. */
+  /** A group's leader and peers, as the leader reports them. */
   private record LeaderView(RaftPeer leader, List<RaftPeer> peers) {
     boolean has(String node) {
       return peers.stream().anyMatch(peer -> peer.getId().toString().equals(node));
@@ -97,40 +104,40 @@ final class ReplicaRebuilder implements AutoCloseable {
       StorePeer self,
       List<Partition> partitions,
       RaftMembershipManager membership,
-      RaftRequestRouter routes,
-      BlockingRaftClient clients,
+      RaftRequestRouter router,
+      BlockingRaftClient raftClient,
       SnapshotTransferManager transfers,
-      ExecutorService changing,
+      ExecutorService groupChangeExecutor,
       Clock clock,
-      ScheduledExecutorService thread) {
+      ScheduledExecutorService scheduler) {
     this.self = self;
     this.clock = clock;
     this.partitions = partitions;
     this.membership = membership;
-    this.routes = routes;
-    this.clients = clients;
+    this.router = router;
+    this.raftClient = raftClient;
     this.transfers = transfers;
-    this.changing = changing;
-    this.thread = thread;
+    this.groupChangeExecutor = groupChangeExecutor;
+    this.scheduler = scheduler;
   }
 
   void start() {
     var unused =
-        thread.scheduleWithFixedDelay(
-            this::look, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+            this::checkAll, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    scheduler.shutdownNow();
   }
 
-  /** Waits until a closed one does nothing any more. */
+  /** Waits until the closed rebuilder's thread has stopped. */
   void awaitClosed() {
-    RaftServerCloser.await(thread);
+    RaftServerCloser.await(scheduler);
   }
 
-  private void look() {
+  private void checkAll() {
     for (Partition partition : partitions) {
       try {
         if (isMissing(partition)) {
@@ -138,117 +145,127 @@ final class ReplicaRebuilder implements AutoCloseable {
               .expireSalvagedVolumes(clock.instant().minus(SALVAGE_EXPIRY));
         }
         if (partition.isDamaged()) {
-          renew(partition, partition.unhealthyReason().orElse("its replica here is damaged"));
-        } else if (rejoining.containsKey(partition)) {
+          rebuild(partition, partition.unhealthyReason().orElse("its replica here is damaged"));
+        } else if (peerCountsToRestore.containsKey(partition)) {
           rejoin(partition);
-        } else if (isMissing(partition) && !elsewhere.contains(partition)) {
-          renewIfExpected(partition);
+        } else if (isMissing(partition) && !unassignedPartitions.contains(partition)) {
+          rebuildIfStillPeer(partition);
         }
       } catch (IOException | RuntimeException e) {
-        if (thread.isShutdown()) {
+        if (scheduler.isShutdown()) {
           return;
         }
-        tell(partition, "its local replica is not rebuilt yet: " + e);
+        warnOnce(partition, "its local replica is not rebuilt yet: " + e);
       }
     }
   }
 
-  /** One that is only closed, or cannot be opened for now, has its files. */
+  /**
+   * Whether the replica's files are gone; a replica that is only closed, or cannot be opened for
+   * now, still has them.
+   */
   private static boolean isMissing(Partition partition) {
-    // In this order, since a split creates the directory before the wait for it ends.
+    // Check in this order, since a split creates the directory before the wait for it ends.
     return !partition.awaitsSplit()
         && partition.replica().isEmpty()
         && !partition.directory().exists();
   }
 
-  /** The disk was emptied, and the others count this node among the peers. */
-  private void renewIfExpected(Partition partition) throws IOException {
-    Optional<LeaderView> led = leader(partition);
-    if (led.isPresent()) {
-      if (led.get().has(self.node())) {
-        renew(partition, "its replica here is gone");
+  /**
+   * Rebuilds a missing replica if the leader still counts this node among the peers, as after the
+   * disk was wiped.
+   */
+  private void rebuildIfStillPeer(Partition partition) throws IOException {
+    Optional<LeaderView> leaderView = leader(partition);
+    if (leaderView.isPresent()) {
+      if (leaderView.get().has(self.node())) {
+        rebuild(partition, "its replica here is gone");
       } else {
-        elsewhere.add(partition);
+        unassignedPartitions.add(partition);
       }
     }
   }
 
-  private void renew(Partition partition, String because) throws IOException {
-    Map<RaftPeerId, RaftPeer> others = others(partition);
+  private void rebuild(Partition partition, String reason) throws IOException {
+    Map<RaftPeerId, RaftPeer> others = otherNodes(partition);
     if (others.isEmpty()) {
-      if (isNews(partition, because)) {
-        log.error("{}: {}, and no other node is known that has it", partition, because);
+      if (isFirstOccurrence(partition, reason)) {
+        log.error("{}: {}, and no other node is known that has it", partition, reason);
       }
       return;
     }
-    tell(
+    warnOnce(
         partition,
-        because
+        reason
             + ": discarding the local replica and rebuilding it from "
             + String.join(", ", others.keySet().stream().map(RaftPeerId::toString).toList()));
-    Optional<LeaderView> led = leader(partition);
-    if (led.isPresent() || partition.leads()) {
-      List<RaftPeer> rest =
-          led.map(l -> l.without(self.node())).orElseGet(() -> otherPeers(partition));
-      if (!canGoOnWithoutThisOne(partition, rest)) {
-        tell(partition, "its local replica will be rebuilt when more peers answer");
+    Optional<LeaderView> leaderView = leader(partition);
+    if (leaderView.isPresent() || partition.leads()) {
+      List<RaftPeer> remainingPeers =
+          leaderView.map(l -> l.without(self.node())).orElseGet(() -> otherPeers(partition));
+      if (!hasQuorumWithoutThisNode(partition, remainingPeers)) {
+        warnOnce(partition, "its local replica will be rebuilt when more peers answer");
         return;
       }
     }
     if (partition.leads()) {
-      // The others elect one of theirs.
-      inTurn(() -> membership.close(partition));
-    } else if (led.isEmpty()) {
+      // Close the replica, so that the other peers elect a new leader.
+      runOnGroupChangeThread(() -> membership.close(partition));
+    } else if (leaderView.isEmpty()) {
       refill(partition, others);
     } else {
-      looksWithoutLeader.remove(partition);
-      int peers = led.get().peers().size();
-      if (led.get().has(self.node())) {
-        setPeers(partition, led.get(), led.get().without(self.node()));
-        rejoining.put(partition, peers);
+      checksWithoutLeader.remove(partition);
+      int peers = leaderView.get().peers().size();
+      if (leaderView.get().has(self.node())) {
+        setPeers(partition, leaderView.get(), leaderView.get().without(self.node()));
+        peerCountsToRestore.put(partition, peers);
       }
-      inTurn(() -> membership.removeReplica(partition, true));
-      if (rejoining.containsKey(partition)) {
+      runOnGroupChangeThread(() -> membership.removeReplica(partition, true));
+      if (peerCountsToRestore.containsKey(partition)) {
         rejoin(partition);
       }
     }
   }
 
   /**
-   * A damaged replica still counts: it is better than none while too many others are away. In a
-   * group of two the other one is enough, see {@link #refill}.
+   * Whether enough other peers respond to continue without this replica; while too many are down, a
+   * damaged replica is better than none. In a group of two the other peer is enough, see {@link
+   * #refill}.
    */
-  private boolean canGoOnWithoutThisOne(Partition partition, List<RaftPeer> rest) {
-    long living = rest.stream().filter(peer -> info(partition, peer).isPresent()).count();
-    return living >= Math.min(rest.size(), (rest.size() + 1) / 2 + 1);
+  private boolean hasQuorumWithoutThisNode(Partition partition, List<RaftPeer> remainingPeers) {
+    long responding =
+        remainingPeers.stream().filter(peer -> info(partition, peer).isPresent()).count();
+    return responding >= Math.min(remainingPeers.size(), (remainingPeers.size() + 1) / 2 + 1);
   }
 
   /**
-   * Nobody leads, as when the other of two cannot without this one. If the log here is well, only
-   * LevelDB is thrown away: the vote and what was confirmed are still there.
+   * Rebuilds the replica when there is no leader, as when the other of two peers has no quorum
+   * without this one. If the local log is intact, only LevelDB is discarded, so the vote and the
+   * acknowledged entries are kept.
    */
   private void refill(Partition partition, Map<RaftPeerId, RaftPeer> others) throws IOException {
-    int looks = looksWithoutLeader.merge(partition, 1, Integer::sum);
+    int checks = checksWithoutLeader.merge(partition, 1, Integer::sum);
     if (partition.replica().isPresent()) {
-      inTurn(() -> membership.close(partition));
+      runOnGroupChangeThread(() -> membership.close(partition));
       return;
     }
-    if (looks < CHECKS_WITHOUT_LEADER || !partition.directory().exists()) {
-      tell(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
+    if (checks < CHECKS_WITHOUT_LEADER || !partition.directory().exists()) {
+      warnOnce(
+          partition, "its local replica is waiting to be rebuilt: the partition has no leader");
       return;
     }
     for (RaftPeer other : others.values()) {
       if (info(partition, other).isPresent() && isWorthRefilling(partition)) {
         fetch(partition, other);
-        refilledNanos.put(partition, System.nanoTime());
-        inTurn(() -> membership.reopen(partition));
-        looksWithoutLeader.remove(partition);
-        told.remove(partition);
+        lastRefillNanos.put(partition, System.nanoTime());
+        runOnGroupChangeThread(() -> membership.reopen(partition));
+        checksWithoutLeader.remove(partition);
+        loggedMessages.remove(partition);
         log.info("{}: rebuilding the local replica from {}", partition, other);
         return;
       }
     }
-    tell(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
+    warnOnce(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
   }
 
   /** Fetches the data that precedes the log of a closed replica. Blocks. */
@@ -278,48 +295,48 @@ final class ReplicaRebuilder implements AutoCloseable {
   }
 
   private boolean isWorthRefilling(Partition partition) {
-    Long last = refilledNanos.get(partition);
+    Long last = lastRefillNanos.get(partition);
     return last == null || System.nanoTime() - last > REFILL_SUCCESS_PERIOD.toNanos();
   }
 
   private void rejoin(Partition partition) throws IOException {
-    Optional<LeaderView> led = leader(partition);
-    if (led.isEmpty()) {
+    Optional<LeaderView> leaderView = leader(partition);
+    if (leaderView.isEmpty()) {
       return;
     }
-    List<RaftPeer> peers = new ArrayList<>(led.get().peers());
-    if (!led.get().has(self.node()) && peers.size() < rejoining.get(partition)) {
-      inTurn(
+    List<RaftPeer> peers = new ArrayList<>(leaderView.get().peers());
+    if (!leaderView.get().has(self.node()) && peers.size() < peerCountsToRestore.get(partition)) {
+      runOnGroupChangeThread(
           () -> {
             if (partition.replica().isEmpty()) {
-              // What an addition that failed may have left.
+              // Remove what a failed addition may have left.
               membership.removeReplica(partition, true);
             }
             membership.addReplica(partition);
           });
-      // Ratis hands no lead to a peer of a lower priority than others have.
+      // Ratis does not transfer leadership to a peer whose priority is lower than the others'.
       int priority = peers.get(0).getPriority();
       peers.add(RaftPeer.newBuilder(self.toRaft()).setPriority(priority).build());
       try {
-        setPeers(partition, led.get(), peers);
+        setPeers(partition, leaderView.get(), peers);
       } catch (IOException e) {
-        // It takes as long as there is much to fetch: the next look sees whether it is done.
+        // Joining takes as long as the transfer does; the next check sees whether it is done.
         log.debug("{}: the local replica has not rejoined yet", partition, e);
         return;
       }
     }
-    rejoining.remove(partition);
-    told.remove(partition);
+    peerCountsToRestore.remove(partition);
+    loggedMessages.remove(partition);
     log.info("{}: the local replica is rebuilt", partition);
   }
 
-  private void setPeers(Partition partition, LeaderView led, List<RaftPeer> peers)
+  private void setPeers(Partition partition, LeaderView leaderView, List<RaftPeer> peers)
       throws IOException {
-    clients.setPeers(partition.id(), led.leader(), led.peers(), peers);
+    raftClient.setPeers(partition.id(), leaderView.leader(), leaderView.peers(), peers);
   }
 
   private Optional<LeaderView> leader(Partition partition) {
-    Map<RaftPeerId, RaftPeer> others = others(partition);
+    Map<RaftPeerId, RaftPeer> others = otherNodes(partition);
     for (RaftPeer other : others.values()) {
       Optional<GroupInfoReply> info = info(partition, other);
       if (info.filter(i -> i.getRoleInfoProto().getRole() == RaftProtos.RaftPeerRole.LEADER)
@@ -330,25 +347,27 @@ final class ReplicaRebuilder implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Empty: it does not answer, or has no replica. */
+  /** A peer's view of the group; empty if it does not answer, or has no replica. */
   private Optional<GroupInfoReply> info(Partition partition, RaftPeer peer) {
     try {
-      return Optional.of(clients.info(partition.id(), peer));
+      return Optional.of(raftClient.info(partition.id(), peer));
     } catch (IOException e) {
       log.debug("{}: no status from {}", partition, peer, e);
       return Optional.empty();
     }
   }
 
-  /** While peers change, those before and those after. */
+  /** The group's peers; during a membership change, both the old and the new ones. */
   private static List<RaftPeer> peers(GroupInfoReply info) {
     return List.copyOf(info.getGroup().getPeers());
   }
 
-  /** All other nodes that may have replicas: those in its configuration, and those known. */
-  private Map<RaftPeerId, RaftPeer> others(Partition partition) {
+  /**
+   * All other nodes that may have replicas: those in the local configuration, and all known nodes.
+   */
+  private Map<RaftPeerId, RaftPeer> otherNodes(Partition partition) {
     Map<RaftPeerId, RaftPeer> others = new LinkedHashMap<>();
-    routes.nodes().forEach(peer -> others.put(peer.getId(), peer));
+    router.nodes().forEach(peer -> others.put(peer.getId(), peer));
     partition.directory().raftPeers().forEach(peer -> others.put(peer.getId(), peer));
     partition
         .replica()
@@ -357,7 +376,7 @@ final class ReplicaRebuilder implements AutoCloseable {
     return others;
   }
 
-  /** Those of the group as it is configured here. */
+  /** The other peers in the local replica's configuration. */
   private List<RaftPeer> otherPeers(Partition partition) {
     return partition.replica().stream()
         .flatMap(replica -> replica.allPeers().stream())
@@ -369,9 +388,9 @@ final class ReplicaRebuilder implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Runs on the thread that changes groups, and waits. */
-  private void inTurn(Change change) throws IOException {
-    if (thread.isShutdown()) {
+  /** Runs a change on the group-change thread, and waits for it. */
+  private void runOnGroupChangeThread(Change change) throws IOException {
+    if (scheduler.isShutdown()) {
       throw new IOException("the store is closed");
     }
     try {
@@ -383,21 +402,24 @@ final class ReplicaRebuilder implements AutoCloseable {
                   throw new CompletionException(e);
                 }
               },
-              changing)
+              groupChangeExecutor)
           .join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     }
   }
 
-  private void tell(Partition partition, String what) {
-    if (isNews(partition, what)) {
-      log.warn("{}: {}", partition, what);
+  private void warnOnce(Partition partition, String message) {
+    if (isFirstOccurrence(partition, message)) {
+      log.warn("{}: {}", partition, message);
     }
   }
 
-  /** Once, until the replica is renewed. */
-  private boolean isNews(Partition partition, String what) {
-    return told.computeIfAbsent(partition, p -> new HashSet<>()).add(what);
+  /**
+   * Whether a message is new for a partition; each is logged only once until the replica is
+   * rebuilt.
+   */
+  private boolean isFirstOccurrence(Partition partition, String message) {
+    return loggedMessages.computeIfAbsent(partition, p -> new HashSet<>()).add(message);
   }
 }

@@ -19,23 +19,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans one step of deleting the keys that a split gave to the other half. The steps go through the
- * log with their cursor, so replicas stay equal and the next leader resumes. A content that loses a
- * reference is marked for the sweeper, which deletes it unless this half needs it too.
+ * Plans one step of deleting the keys that a split moved to the other half. The steps go through
+ * the log with their cursor, so replicas stay equal and the next leader resumes. A content that
+ * loses a reference is marked for the sweeper, which deletes it unless this half needs it too.
  */
 final class SplitCleaner {
-  /** By prefix, but the directory first, since its totals are too high until it is done. */
-  private static final Comparator<byte[]> ORDER =
+  /**
+   * Orders keys by prefix, but the directory first, since its totals are too high until it is
+   * cleaned up.
+   */
+  private static final Comparator<byte[]> CLEANUP_ORDER =
       Comparator.comparing(key -> KeyFamily.DIRECTORY.contains(key) ? -1 : key[0] & 0xFF);
 
-  /** The families of which a partition can hold another's keys. */
-  private static final List<KeyRange> RANGES =
+  /** The ranges of the families in which a partition can hold another partition's keys. */
+  private static final List<KeyRange> CLEANUP_RANGES =
       Arrays.stream(KeyFamily.values())
           .filter(
               family ->
                   family.split() == Split.FOLLOW_OWNER || family.split() == Split.KEEP_IN_FIRST)
           .map(KeyFamily::range)
-          .sorted(Comparator.comparing(KeyRange::from, ORDER))
+          .sorted(Comparator.comparing(KeyRange::from, CLEANUP_ORDER))
           .toList();
 
   private static final int MAX_KEYS_READ = 5_000;
@@ -43,46 +46,49 @@ final class SplitCleaner {
 
   private final ReplicaStore replica;
   private final KeyShare share;
-  private final Instant due;
+  private final Instant sweepTime;
   private final WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-  private final Set<ContentId> released = new HashSet<>();
+  private final Set<ContentId> releasedContents = new HashSet<>();
   private int keysRead;
 
-  private SplitCleaner(ReplicaStore replica, KeyShare share, Instant due) {
+  private SplitCleaner(ReplicaStore replica, KeyShare share, Instant sweepTime) {
     this.replica = replica;
     this.share = share;
-    this.due = due;
+    this.sweepTime = sweepTime;
   }
 
   /**
-   * The next step; empty if there is nothing to clean up. Blocks.
+   * Plans the next step; empty if there is nothing to clean up. Blocks.
    *
-   * @param due from when the contents may be swept
+   * @param sweepTime the time from which released contents may be swept
    */
-  static Optional<WriteBatch> nextStep(ReplicaStore replica, Instant due) {
+  static Optional<WriteBatch> nextStep(ReplicaStore replica, Instant sweepTime) {
     return replica
         .share()
         .flatMap(
             share ->
                 replica
                     .get(StoreKeys.cleanupCursor())
-                    .map(cursor -> new SplitCleaner(replica, share, due).plan(cursor)));
+                    .map(cursor -> new SplitCleaner(replica, share, sweepTime).plan(cursor)));
   }
 
   private WriteBatch plan(byte[] cursor) {
     batch.requireEquals(StoreKeys.share(), share.toBytes());
     batch.requireEquals(StoreKeys.cleanupCursor(), cursor);
-    deleteFrom(cursor.length == 0 ? RANGES.get(0).from() : cursor)
+    deleteFrom(cursor.length == 0 ? CLEANUP_RANGES.get(0).from() : cursor)
         .ifPresentOrElse(
             next -> batch.put(StoreKeys.cleanupCursor(), next),
             () -> batch.delete(StoreKeys.cleanupCursor()));
     return batch.build().routedAmong(share.epoch());
   }
 
-  /** Returns the first key that is left for the next step. */
+  /**
+   * Deletes foreign keys from the cursor on, and returns the first key that is left for the next
+   * step.
+   */
   private Optional<byte[]> deleteFrom(byte[] cursor) {
-    for (KeyRange range : RANGES) {
-      if (ORDER.compare(range.from(), cursor) >= 0) {
+    for (KeyRange range : CLEANUP_RANGES) {
+      if (CLEANUP_ORDER.compare(range.from(), cursor) >= 0) {
         Optional<byte[]> next =
             deleteSome(range.contains(cursor) ? new KeyRange(cursor, range.to()) : range);
         if (next.isPresent()) {
@@ -114,12 +120,15 @@ final class SplitCleaner {
     if (KeyFamily.DIRECTORY.contains(key) && (key[1] == 'D' || key[1] == 'A')) {
       batch.add(KeyFamily.DIRECTORY.key().tag('#').tag(key[1]).build(), -1);
     }
-    if (KeyFamily.REFERENCE.contains(key) && released.add(StoreKeys.contentOf(key))) {
+    if (KeyFamily.REFERENCE.contains(key) && releasedContents.add(StoreKeys.contentOf(key))) {
       markForSweep(StoreKeys.contentOf(key));
     }
   }
 
-  /** A mark that is there stays: it may protect an upload that nothing refers to yet. */
+  /**
+   * Schedules a sweep. An existing marker is kept, because it may protect an upload that nothing
+   * refers to yet.
+   */
   private void markForSweep(ContentId content) {
     byte[] newest = StoreKeys.newestSweep(content);
     Optional<byte[]> marked = replica.get(newest);
@@ -127,8 +136,8 @@ final class SplitCleaner {
       batch.requirePresent(newest);
     } else {
       batch.requireAbsent(newest);
-      batch.put(StoreKeys.sweep(due, content), new byte[0]);
-      batch.put(newest, Longs.toByteArray(due.toEpochMilli()));
+      batch.put(StoreKeys.sweep(sweepTime, content), new byte[0]);
+      batch.put(newest, Longs.toByteArray(sweepTime.toEpochMilli()));
     }
   }
 }

@@ -10,11 +10,11 @@ import dev.staffetta.store.volume.ReplicaView;
 import java.util.Collections;
 import java.util.List;
 
-/** The digest of a replica's data, and what follows from comparing it with those of the others. */
+/** Computes the digest of a replica's data, and compares it with those of the other replicas. */
 final class ReplicaDigest {
   enum Verdict {
     NOT_COMPARED,
-    /** With all others that have a digest, or with a majority of the group. */
+    /** The digest matches all other known digests, or those of a majority of the group. */
     AGREES,
     /** No digest has a majority. */
     UNDECIDED,
@@ -22,13 +22,13 @@ final class ReplicaDigest {
     OUTVOTED
   }
 
-  private static final int THROTTLE_BYTES = 1 << 20;
+  private static final int THROTTLE_INTERVAL_BYTES = 1 << 20;
 
   private ReplicaDigest() {}
 
   /**
-   * Reads all pairs, and so has LevelDB check its blocks. Chunks count by their checksums, so the
-   * digest does not depend on where a replica keeps them.
+   * Computes the digest by reading all pairs, which also makes LevelDB check its blocks. Chunks
+   * count by their checksums, so the digest does not depend on where a replica keeps them.
    */
   static ByteString of(ReplicaView view, Throttle throttle) {
     Hasher digest = Hashing.sha256().newHasher();
@@ -39,7 +39,7 @@ final class ReplicaDigest {
         byte[] value = pair.value();
         digest.putInt(pair.key().length).putBytes(pair.key()).putInt(value.length).putBytes(value);
         bytes += pair.key().length + (long) value.length;
-        if (bytes >= THROTTLE_BYTES) {
+        if (bytes >= THROTTLE_INTERVAL_BYTES) {
           throttle.acquire(bytes);
           bytes = 0;
         }
@@ -51,15 +51,15 @@ final class ReplicaDigest {
   /**
    * Compares digests; an empty one is unknown.
    *
-   * @param replicas in the group, including this one and those that did not answer
+   * @param replicas the size of the group, including this replica and those that did not answer
    */
-  static Verdict compare(ByteString own, List<ByteString> others, int replicas) {
+  static Verdict compare(ByteString localDigest, List<ByteString> others, int replicas) {
     List<ByteString> known = others.stream().filter(digest -> !digest.isEmpty()).toList();
-    if (own.isEmpty() || known.isEmpty()) {
+    if (localDigest.isEmpty() || known.isEmpty()) {
       return Verdict.NOT_COMPARED;
     }
     int majority = replicas / 2 + 1;
-    int same = Collections.frequency(known, own);
+    int same = Collections.frequency(known, localDigest);
     if (same == known.size() || same + 1 >= majority) {
       return Verdict.AGREES;
     }

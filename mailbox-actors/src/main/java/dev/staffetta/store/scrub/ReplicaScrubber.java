@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies one replica, in steps that one background thread takes. Damage that a read has found
- * comes first. A round then reads LevelDB, reads each volume, and compares digests. Progress is
+ * Verifies one replica, in steps run by one background thread. Damage that a read has found is
+ * repaired first. A round then reads LevelDB, reads each volume, and compares digests. Progress is
  * saved, so a restart repeats at most one of these steps.
  *
- * <p>A damaged chunk is replaced alone. Damage in LevelDB, or a digest that a majority contradicts,
- * has the replica rebuilt; it keeps its volumes.
+ * <p>A damaged chunk is replaced individually. Damage in LevelDB, or a digest that a majority
+ * contradicts, causes the replica to be rebuilt; it keeps its volumes.
  */
 public final class ReplicaScrubber implements AutoCloseable {
   /** Gives the rate limit for urgent or for routine work. */
@@ -38,7 +38,7 @@ public final class ReplicaScrubber implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ReplicaScrubber.class);
 
-  /** How long it waits for the digest of a replica that is behind or busy. */
+  /** How long to wait for the digest of a replica that is lagging or busy. */
   private static final long DIGEST_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** What is kept in memory about the round in progress. */
@@ -61,31 +61,31 @@ public final class ReplicaScrubber implements AutoCloseable {
     }
   }
 
-  private final String name;
+  private final String partitionName;
   private final ReplicaStore store;
-  private final VolumeVerifier volumes;
+  private final VolumeVerifier volumeVerifier;
   private final ReplicaPeers peers;
   private final Consumer<String> onDiverged;
-  private final long repairedBeforeOpening;
+  private final long repairedChunksAtOpen;
   private volatile ScrubState state;
   private volatile Round round;
 
   public ReplicaScrubber(
-      String name, ReplicaStore store, ReplicaPeers peers, Consumer<String> onDiverged)
+      String partitionName, ReplicaStore store, ReplicaPeers peers, Consumer<String> onDiverged)
       throws IOException {
-    this.name = name;
+    this.partitionName = partitionName;
     this.store = store;
-    this.volumes = new VolumeVerifier(store);
+    this.volumeVerifier = new VolumeVerifier(store);
     this.peers = peers;
     this.onDiverged = onDiverged;
     this.state = ScrubState.parseFrom(store.scrubState().orElse(new byte[0]));
-    this.repairedBeforeOpening = state.getRepairedChunks();
+    this.repairedChunksAtOpen = state.getRepairedChunks();
     this.round =
         new Round(
             VerificationRequest.of(store.get(StoreKeys.verificationRequest())), Optional.empty());
   }
 
-  /** On the applying thread, before the next entry. */
+  /** Starts a new round. Called on the thread that applies the log, before the next entry. */
   public void onRequestApplied() {
     Round replaced = round;
     round =
@@ -99,12 +99,12 @@ public final class ReplicaScrubber implements AutoCloseable {
     return round.request;
   }
 
-  /** Takes one step; returns whether another may follow at once. */
+  /** Runs one step, and returns whether another may follow immediately. */
   public boolean step(Throttles throttles) throws IOException {
     if (repairedChunks() != state.getRepairedChunks()) {
       save(state.toBuilder());
     }
-    if (volumes.repairNext(guarded(throttles.get(true)))) {
+    if (volumeVerifier.repairNext(abortingOnClose(throttles.get(true)))) {
       return true;
     }
     Round current = round;
@@ -114,10 +114,11 @@ public final class ReplicaScrubber implements AutoCloseable {
       return false;
     }
     try {
-      return advance(current, guarded(throttles.get(current.request.isUrgent())));
+      return advance(current, abortingOnClose(throttles.get(current.request.isUrgent())));
     } catch (DamagedReplicaException e) {
-      // The store has reported it. Without another replica it stays, and the round must still end.
-      log.debug("{}: the verification ends at damage in LevelDB", name, e);
+      // The store has reported the damage. Without another replica it cannot be repaired, but the
+      // round must still end.
+      log.debug("{}: the verification ends at damage in LevelDB", partitionName, e);
       save(finished(current, ScrubState.Comparison.NOT_COMPARED).setMetadataDamaged(true));
       return true;
     }
@@ -131,20 +132,24 @@ public final class ReplicaScrubber implements AutoCloseable {
       return true;
     }
     if (current.lastVolume.isEmpty()) {
-      current.lastVolume = OptionalInt.of(volumes.newestVolume());
+      current.lastVolume = OptionalInt.of(volumeVerifier.newestVolume());
     }
-    return volumes.verifyNext(number, current.lastVolume.getAsInt(), throttle) || compare(current);
+    return volumeVerifier.verifyNext(number, current.lastVolume.getAsInt(), throttle)
+        || compare(current);
   }
 
-  /** So that a long step ends when the replica is closed. */
-  private Throttle guarded(Throttle throttle) {
+  /** Wraps a throttle so that a long step ends when the replica is closed. */
+  private Throttle abortingOnClose(Throttle throttle) {
     return bytes -> {
       throttle.acquire(bytes);
       store.level().requireOpen();
     };
   }
 
-  /** Returns the digest; empty if it could not be that of the other replicas. */
+  /**
+   * Reads LevelDB and returns its digest; empty if that is not comparable with the other replicas'
+   * digests.
+   */
   private ByteString readLevelDb(Round current, Throttle throttle) {
     Optional<ReplicaView> asOfRequest = current.takeView();
     try (ReplicaView view = asOfRequest.orElseGet(store::view)) {
@@ -155,10 +160,11 @@ public final class ReplicaScrubber implements AutoCloseable {
     }
   }
 
-  /** Returns whether the round is finished. */
+  /** Compares the digest with the other replicas', and returns whether the round is finished. */
   private boolean compare(Round current) {
-    ByteString own = state.getDigest();
-    List<DigestReply> replies = own.isEmpty() ? List.of() : peers.digests(current.request.round());
+    ByteString localDigest = state.getDigest();
+    List<DigestReply> replies =
+        localDigest.isEmpty() ? List.of() : peers.digests(current.request.round());
     if (replies.stream().anyMatch(DigestReply::getPending)) {
       long since = current.waitingSinceNanos.orElse(System.nanoTime());
       current.waitingSinceNanos = OptionalLong.of(since);
@@ -168,7 +174,7 @@ public final class ReplicaScrubber implements AutoCloseable {
     }
     ReplicaDigest.Verdict verdict =
         ReplicaDigest.compare(
-            own, replies.stream().map(DigestReply::getDigest).toList(), peers.count() + 1);
+            localDigest, replies.stream().map(DigestReply::getDigest).toList(), peers.count() + 1);
     ScrubState.Comparison comparison =
         switch (verdict) {
           case NOT_COMPARED -> ScrubState.Comparison.NOT_COMPARED;
@@ -178,9 +184,11 @@ public final class ReplicaScrubber implements AutoCloseable {
     if (verdict == ReplicaDigest.Verdict.OUTVOTED) {
       onDiverged.accept("its data differs from that of the other replicas, which agree");
     } else if (verdict == ReplicaDigest.Verdict.UNDECIDED) {
-      log.error("{}: the replicas differ and there is no majority, so none is rebuilt", name);
+      log.error(
+          "{}: the replicas differ and there is no majority, so none is rebuilt", partitionName);
     } else {
-      log.info("{}: verified; {} chunks remain damaged", name, volumes.damagedChunks());
+      log.info(
+          "{}: verified; {} chunks remain damaged", partitionName, volumeVerifier.damagedChunks());
     }
     save(finished(current, comparison).setMetadataDamaged(false));
     return true;
@@ -200,17 +208,17 @@ public final class ReplicaScrubber implements AutoCloseable {
   }
 
   private long repairedChunks() {
-    return repairedBeforeOpening + volumes.repairedChunks();
+    return repairedChunksAtOpen + volumeVerifier.repairedChunks();
   }
 
-  /** For another replica. */
-  public DigestReply digest(long ofRound) {
+  /** Answers another replica's query for the digest of a round. */
+  public DigestReply digest(long roundNumber) {
     ScrubState now = state;
     return DigestReply.newBuilder()
-        .setDigest(now.getDigestRound() == ofRound ? now.getDigest() : ByteString.EMPTY)
+        .setDigest(now.getDigestRound() == roundNumber ? now.getDigest() : ByteString.EMPTY)
         .setPending(
-            Math.max(now.getDigestRound(), now.getFinishedRound()) < ofRound
-                && round.request.round() <= ofRound)
+            Math.max(now.getDigestRound(), now.getFinishedRound()) < roundNumber
+                && round.request.round() <= roundNumber)
         .build();
   }
 
@@ -223,11 +231,11 @@ public final class ReplicaScrubber implements AutoCloseable {
         now.getComparison() != ScrubState.Comparison.NOT_COMPARED,
         now.getComparison() == ScrubState.Comparison.DIFFERS,
         repairedChunks(),
-        volumes.damagedChunks(),
+        volumeVerifier.damagedChunks(),
         now.getMetadataDamaged());
   }
 
-  /** Releases the data that waits to be read; before the store is closed. */
+  /** Releases the view that is waiting to be read. Call it before the store is closed. */
   @Override
   public void close() {
     round.takeView().ifPresent(ReplicaView::close);

@@ -14,10 +14,10 @@ import java.util.Optional;
  * @param isUrgent an operator waits for it, so only write latency limits its rate
  */
 public record VerificationRequest(long round, boolean isUrgent) {
-  /** Before the first request. */
+  /** The value before the first request. */
   public static final VerificationRequest NONE = new VerificationRequest(0, false);
 
-  /** From the stored value, if there is one. */
+  /** Decodes the stored value; returns {@link #NONE} if there is none. */
   public static VerificationRequest of(Optional<byte[]> stored) {
     return stored
         .map(ByteBuffer::wrap)

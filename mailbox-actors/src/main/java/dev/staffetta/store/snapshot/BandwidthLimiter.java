@@ -13,25 +13,28 @@ public final class BandwidthLimiter {
   private final long bytesPerSecond;
   private final LongSupplier nanoTime;
 
-  /** When all that was let through so far is gone; guarded by this, as is the next. */
-  private long free;
+  /**
+   * The time at which all bytes admitted so far have been paid for. Guarded by this, as is the next
+   * field.
+   */
+  private long freeAtNanos;
 
-  private boolean used;
+  private boolean hasBeenUsed;
 
   public BandwidthLimiter(long bytesPerSecond, LongSupplier nanoTime) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoTime = nanoTime;
   }
 
-  /** How many nanoseconds to wait before these bytes may go. */
+  /** Counts bytes, and returns how many nanoseconds to wait before transferring them. */
   public synchronized long delayNanos(long bytes) {
     long now = nanoTime.getAsLong();
-    if (!used || free - now < 0) {
-      free = now;
+    if (!hasBeenUsed || freeAtNanos - now < 0) {
+      freeAtNanos = now;
     }
-    used = true;
-    long delay = free - now;
-    free += (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
+    hasBeenUsed = true;
+    long delay = freeAtNanos - now;
+    freeAtNanos += (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
     return delay;
   }
 }

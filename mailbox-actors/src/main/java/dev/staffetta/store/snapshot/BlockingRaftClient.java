@@ -25,58 +25,60 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 public final class BlockingRaftClient {
   static final long ANSWER_TIMEOUT_SECONDS = 10;
 
-  private final PeerLinkPool links;
-  private final ClientId client = ClientId.randomId();
-  private final AtomicLong lastCall = new AtomicLong();
+  private final PeerLinkPool linkPool;
+  private final ClientId clientId = ClientId.randomId();
+  private final AtomicLong lastCallId = new AtomicLong();
 
-  public BlockingRaftClient(PeerLinkPool links) {
-    this.links = links;
+  public BlockingRaftClient(PeerLinkPool linkPool) {
+    this.linkPool = linkPool;
   }
 
-  /** What the peer itself has, whoever leads. */
-  Message staleRead(RaftGroupId group, RaftPeer peer, Message question) throws IOException {
-    return answer(
+  /** Queries a peer's local state, whichever node is the leader. */
+  Message staleRead(RaftGroupId group, RaftPeer peer, Message query) throws IOException {
+    return sendAndWait(
             peer,
             RaftClientRequest.newBuilder()
-                .setClientId(client)
+                .setClientId(clientId)
                 .setServerId(peer.getId())
                 .setGroupId(group)
-                .setCallId(lastCall.incrementAndGet())
-                .setMessage(question)
+                .setCallId(lastCallId.incrementAndGet())
+                .setMessage(query)
                 .setType(RaftClientRequest.staleReadRequestType(0))
                 .build())
         .getMessage();
   }
 
-  /** Who the peers are, as this one knows it, and what it is among them. */
+  /** Returns a peer's view of the group: the members, and its own role. */
   public GroupInfoReply info(RaftGroupId group, RaftPeer peer) throws IOException {
     return (GroupInfoReply)
-        answer(peer, new GroupInfoRequest(client, peer.getId(), group, lastCall.incrementAndGet()));
+        sendAndWait(
+            peer,
+            new GroupInfoRequest(clientId, peer.getId(), group, lastCallId.incrementAndGet()));
   }
 
-  /** Has the leader change who the peers are, if they are {@code now}. */
+  /** Asks the leader to change the peers, provided that they are still the expected ones. */
   public void setPeers(
-      RaftGroupId group, RaftPeer leader, List<RaftPeer> now, List<RaftPeer> wanted)
+      RaftGroupId group, RaftPeer leader, List<RaftPeer> expectedPeers, List<RaftPeer> newPeers)
       throws IOException {
-    answer(
+    sendAndWait(
         leader,
         new SetConfigurationRequest(
-            client,
+            clientId,
             leader.getId(),
             group,
-            lastCall.incrementAndGet(),
+            lastCallId.incrementAndGet(),
             SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(now)
-                .setServersInNewConf(wanted)
+                .setServersInCurrentConf(expectedPeers)
+                .setServersInNewConf(newPeers)
                 .build()));
   }
 
-  private RaftClientReply answer(RaftPeer peer, RaftClientRequest request) throws IOException {
-    CompletableFuture<RaftClientReply> asked =
-        links.send(peer.getAddress(), request, Duration.ofSeconds(ANSWER_TIMEOUT_SECONDS));
+  private RaftClientReply sendAndWait(RaftPeer peer, RaftClientRequest request) throws IOException {
+    CompletableFuture<RaftClientReply> pendingReply =
+        linkPool.send(peer.getAddress(), request, Duration.ofSeconds(ANSWER_TIMEOUT_SECONDS));
     try {
-      RaftClientReply reply = asked.get();
+      RaftClientReply reply = pendingReply.get();
       if (!reply.isSuccess()) {
         throw reply.getException() == null
             ? new IOException("refused without a reason")

@@ -19,46 +19,55 @@ import java.util.Optional;
  * little is left for the snapshot to bring.
  */
 final class ChunkPrefetcher {
-  /** Hears how much of the source's data is here, and fails if the transfer must stop. */
+  /**
+   * Receives how much of the source's data is present locally, and throws if the transfer must
+   * stop.
+   */
   interface Progress {
-    void update(PartitionStatus.Transfer progress) throws IOException;
+    void update(PartitionStatus.Transfer progressListener) throws IOException;
   }
 
-  /** A pass that fetched less is the last. */
+  /** A pass that fetches less than this is the last. */
   private static final long SMALL_PASS_BYTES = 32 << 20;
 
-  /** Between two updates of the progress. */
-  private static final long PROGRESS_BYTES = 1 << 20;
+  /** The number of bytes between two progress updates. */
+  private static final long PROGRESS_INTERVAL_BYTES = 1 << 20;
 
   private final ChunkProtocol.Peer source;
-  private final ReplicaStore local;
+  private final ReplicaStore localStore;
   private final ChunkImporter importer;
   private final Throttle throttle;
-  private final Progress progress;
+  private final Progress progressListener;
 
   private long fetchedBytes;
   private long reportedBytes;
 
-  /** What the source has, and about how much of that is here. */
-  private ChunkList sourceSize = ChunkList.getDefaultInstance();
+  /** The latest chunk list, which reports the size of the source's data. */
+  private ChunkList latestChunkList = ChunkList.getDefaultInstance();
 
   private long presentBytes;
 
   /**
-   * Prepares it.
+   * Creates a prefetcher.
    *
-   * @param throttle for reading the local disk
+   * @param throttle limits reads of the local disk
    */
   ChunkPrefetcher(
-      ChunkProtocol.Peer source, ReplicaStore local, Throttle throttle, Progress progress) {
+      ChunkProtocol.Peer source,
+      ReplicaStore localStore,
+      Throttle throttle,
+      Progress progressListener) {
     this.source = source;
-    this.local = local;
-    this.importer = new ChunkImporter(local);
+    this.localStore = localStore;
+    this.importer = new ChunkImporter(localStore);
     this.throttle = throttle;
-    this.progress = progress;
+    this.progressListener = progressListener;
   }
 
-  /** Returns false if the source runs a release that can only send everything. */
+  /**
+   * Fetches the missing chunks. Returns false if the source runs a release that can only send full
+   * snapshots.
+   */
   boolean run() throws IOException {
     long previousPass = Long.MAX_VALUE;
     while (true) {
@@ -68,7 +77,7 @@ final class ChunkPrefetcher {
       }
       importer.salvage(first.get().getIndex(), throttle);
       long before = fetchedBytes;
-      pass(first.get());
+      runPass(first.get());
       long pass = fetchedBytes - before;
       if (pass < SMALL_PASS_BYTES || pass >= previousPass) {
         return true;
@@ -77,12 +86,12 @@ final class ChunkPrefetcher {
     }
   }
 
-  private void pass(ChunkList first) throws IOException {
-    presentBytes = local.liveVolumeBytes();
+  private void runPass(ChunkList first) throws IOException {
+    presentBytes = localStore.liveVolumeBytes();
     ChunkList list = first;
     try {
       while (list.getChunksCount() > 0) {
-        sourceSize = list;
+        latestChunkList = list;
         report();
         List<ChunkVersion> chunks =
             list.getChunksList().stream().map(ChunkProtocol::version).toList();
@@ -91,7 +100,7 @@ final class ChunkPrefetcher {
             ByteString.EMPTY,
             importer.missing(chunks),
             (chunk, record, index) -> {
-              // One that was deleted meanwhile is not needed; a damaged one is left to the
+              // A chunk that was deleted meanwhile is not needed; a damaged one is left to the
               // snapshot.
               if (record.isPresent()) {
                 add(record.get(), index);
@@ -111,14 +120,14 @@ final class ChunkPrefetcher {
     importer.add(record, index);
     fetchedBytes += record.size();
     presentBytes += record.size();
-    if (fetchedBytes - reportedBytes >= PROGRESS_BYTES) {
+    if (fetchedBytes - reportedBytes >= PROGRESS_INTERVAL_BYTES) {
       report();
     }
   }
 
   private void report() throws IOException {
     reportedBytes = fetchedBytes;
-    long total = sourceSize.getVolumeBytes() + sourceSize.getLeveldbBytes();
-    progress.update(new PartitionStatus.Transfer(Math.min(presentBytes, total), total));
+    long total = latestChunkList.getVolumeBytes() + latestChunkList.getLeveldbBytes();
+    progressListener.update(new PartitionStatus.Transfer(Math.min(presentBytes, total), total));
   }
 }

@@ -30,28 +30,31 @@ final class ChunkProtocol {
     SnapshotReply ask(SnapshotRequest request) throws IOException;
   }
 
-  /** Takes what came for one chunk. */
+  /** Receives the result for one chunk. */
   interface Receiver {
     /**
      * Called in the order of the chunks.
      *
-     * @param record empty: the peer could not supply it
+     * @param record empty if the peer could not supply the chunk
      * @param index the last entry that the peer had applied
      */
     void accept(ChunkVersion chunk, Optional<ChunkRecord> record, long index) throws IOException;
   }
 
-  /** About 35 bytes each. */
+  /** The number of chunks per list reply; each takes about 35 bytes. */
   private static final int CHUNKS_PER_LIST = 4096;
 
-  /** Listing a chunk that is still in LevelDB means reading it. */
+  /**
+   * Limits the size of the chunks in one list, because listing a chunk that is still in LevelDB
+   * means reading it.
+   */
   private static final long MAX_LISTED_BYTES = 128 << 20;
 
   private static final int CHUNKS_PER_QUERY = 512;
 
   private ChunkProtocol() {}
 
-  /** The start of a request that is no piece of a snapshot. */
+  /** Starts a request that is a query, rather than for the next part of a snapshot. */
   static SnapshotRequest.Builder query() {
     return SnapshotRequest.newBuilder().setNumber(1);
   }
@@ -90,9 +93,10 @@ final class ChunkProtocol {
   }
 
   /**
-   * Fetches chunks, in as many requests as it takes.
+   * Fetches chunks, in as many requests as necessary.
    *
-   * @param transfer whose snapshot they are read from; empty: the peer's present state
+   * @param transfer the id of the transfer whose snapshot they are read from; empty for the peer's
+   *     current state
    */
   static void fetch(Peer peer, ByteString transfer, List<ChunkVersion> chunks, Receiver receiver)
       throws IOException {

@@ -16,17 +16,17 @@ public final class DiskSpaceReservations {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   private final LongSupplier freeBytes;
-  private final long keptFree;
-  private final double factor;
-  private final Duration pause;
+  private final long minFreeBytes;
+  private final double freeSpaceFactor;
+  private final Duration retryDelay;
 
-  /** What is still to come, by who receives it; guarded by this. */
-  private final Map<Object, Long> awaited = new HashMap<>();
+  /** The bytes still to be received, by receiver. Guarded by this. */
+  private final Map<Object, Long> reservedBytes = new HashMap<>();
 
   /**
-   * On the disk of a node.
+   * Creates the reservations for a node's disk.
    *
-   * @param freeBytes looks how many there are
+   * @param freeBytes supplies the free disk space
    */
   public DiskSpaceReservations(StoreSettings settings, LongSupplier freeBytes) {
     this(
@@ -36,73 +36,73 @@ public final class DiskSpaceReservations {
         RETRY_DELAY);
   }
 
-  /** With a pause of another length. */
+  /** Creates the reservations with explicit limits and retry delay. */
   public DiskSpaceReservations(
-      LongSupplier freeBytes, long keptFree, double factor, Duration pause) {
+      LongSupplier freeBytes, long minFreeBytes, double freeSpaceFactor, Duration retryDelay) {
     this.freeBytes = freeBytes;
-    this.keptFree = keptFree;
-    this.factor = factor;
-    this.pause = pause;
+    this.minFreeBytes = minFreeBytes;
+    this.freeSpaceFactor = freeSpaceFactor;
+    this.retryDelay = retryDelay;
   }
 
-  /** How long to wait before another look when there was none. */
+  /** How long to wait before checking again after there was no space. */
   Duration retryDelay() {
-    return pause;
+    return retryDelay;
   }
 
-  /** There is room for so many bytes of partitions, if nothing is on its way. */
+  /** How many bytes of partitions fit on the disk, ignoring transfers in progress. */
   public long availableBytes() {
-    return roomIn(freeBytes.getAsLong());
+    return usableBytes(freeBytes.getAsLong());
   }
 
-  /** All that is free on the disk. */
+  /** The total free disk space. */
   public long freeBytes() {
     return freeBytes.getAsLong();
   }
 
-  private long roomIn(long free) {
-    return (long) (Math.max(0, free - keptFree) / factor);
+  private long usableBytes(long free) {
+    return (long) (Math.max(0, free - minFreeBytes) / freeSpaceFactor);
   }
 
   /**
-   * Counts on what is still to come, if there is room for it.
+   * Reserves space for the rest of a transfer, if it fits.
    *
-   * @param who receives it
-   * @return why there is none
+   * @param receiver the receiver that holds the reservation
+   * @return the reason if it does not fit
    */
-  synchronized Optional<String> tryReserve(Object who, long bytes) {
-    awaited.remove(who);
+  synchronized Optional<String> tryReserve(Object receiver, long bytes) {
+    reservedBytes.remove(receiver);
     long free = freeBytes.getAsLong();
-    long others = awaited.values().stream().mapToLong(Long::longValue).sum();
-    if (bytes + others > roomIn(free)) {
+    long otherReservations = reservedBytes.values().stream().mapToLong(Long::longValue).sum();
+    if (bytes + otherReservations > usableBytes(free)) {
       return Optional.of(
           DiskSpaceMonitor.mebibytes(bytes)
               + " are to come"
-              + (others > 0
-                  ? " beside " + DiskSpaceMonitor.mebibytes(others) + " on their way"
+              + (otherReservations > 0
+                  ? " beside " + DiskSpaceMonitor.mebibytes(otherReservations) + " on their way"
                   : "")
               + ", and the "
               + DiskSpaceMonitor.mebibytes(free)
               + " that are free here have room for "
-              + DiskSpaceMonitor.mebibytes(roomIn(free))
+              + DiskSpaceMonitor.mebibytes(usableBytes(free))
               + " (store.disk.refuse-below-bytes, store.transfers.free-space-factor)");
     }
-    awaited.put(who, bytes);
+    reservedBytes.put(receiver, bytes);
     return Optional.empty();
   }
 
-  /** So much is still to come. */
-  synchronized void updateRemaining(Object who, long bytes) {
-    awaited.computeIfPresent(who, (same, before) -> Math.max(0, bytes));
+  /** Updates a reservation with the bytes that are still to be received. */
+  synchronized void updateRemaining(Object receiver, long bytes) {
+    reservedBytes.computeIfPresent(receiver, (same, before) -> Math.max(0, bytes));
   }
 
-  /** Nothing more comes. */
-  synchronized void release(Object who) {
-    awaited.remove(who);
+  /** Ends a reservation. */
+  synchronized void release(Object receiver) {
+    reservedBytes.remove(receiver);
   }
 
-  /** Whether new mail is refused: what comes from other nodes must not take the last room. */
+  /** Whether free space is so low that new mail is refused; transfers must not use up the rest. */
   boolean isLowOnSpace() {
-    return freeBytes.getAsLong() < keptFree;
+    return freeBytes.getAsLong() < minFreeBytes;
   }
 }

@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A replica that is being received: a separate LevelDB that nobody reads, and the transfer's
- * progress. For one thread at a time.
+ * progress. Not thread-safe.
  */
 final class IncomingReplica {
-  /** What came is not what was sent. */
+  /** A received chunk is corrupt or out of sequence. */
   static final class DamagedChunkException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -47,30 +47,36 @@ final class IncomingReplica {
   private static final Logger log = LoggerFactory.getLogger(IncomingReplica.class);
 
   private final Path directory;
-  private final LevelDbStore level;
+  private final LevelDbStore levelDb;
   private final RaftPeer source;
-  private final ByteString id;
+  private final ByteString transferId;
 
-  /** The replica whose volumes it takes over; empty: all bytes come with the snapshot. */
-  private final Optional<ReplicaStore> present;
+  /**
+   * The existing replica, whose volumes this one takes over; empty if all bytes come with the
+   * snapshot.
+   */
+  private final Optional<ReplicaStore> existingReplica;
 
   private final Optional<VolumeHandover> handover;
-  private final CRC32C whole = new CRC32C();
+  private final CRC32C totalChecksum = new CRC32C();
 
-  private TermIndex at = TermIndex.valueOf(0, -1);
-  private long nextNumber;
-  private boolean isWhole;
+  private TermIndex position = TermIndex.valueOf(0, -1);
+  private long nextChunkNumber;
+  private boolean isComplete;
   private PartitionStatus.Transfer progress = new PartitionStatus.Transfer(0, 0);
 
   private IncomingReplica(
-      Path directory, LevelDbStore level, RaftPeer source, Optional<ReplicaStore> present) {
-    this.present = present;
-    this.handover = present.map(VolumeHandover::new);
+      Path directory,
+      LevelDbStore levelDb,
+      RaftPeer source,
+      Optional<ReplicaStore> existingReplica) {
+    this.existingReplica = existingReplica;
+    this.handover = existingReplica.map(VolumeHandover::new);
     this.directory = directory;
-    this.level = level;
+    this.levelDb = levelDb;
     this.source = source;
     UUID random = UUID.randomUUID();
-    this.id =
+    this.transferId =
         ByteString.copyFrom(
             ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(random.getMostSignificantBits())
@@ -78,72 +84,74 @@ final class IncomingReplica {
                 .flip());
   }
 
-  /** Begins with an empty directory. */
+  /** Starts a transfer into an empty directory. */
   static IncomingReplica begin(
       Path directory,
-      LevelDbStore.OpenOptions shape,
+      LevelDbStore.OpenOptions openOptions,
       RaftPeer source,
-      Optional<ReplicaStore> present)
+      Optional<ReplicaStore> existingReplica)
       throws IOException {
     ReplicaDirectory.delete(directory);
-    return new IncomingReplica(directory, LevelDbStore.open(directory, shape), source, present);
+    return new IncomingReplica(
+        directory, LevelDbStore.open(directory, openOptions), source, existingReplica);
   }
 
-  /** Who sends it. */
+  /** The peer that sends the snapshot. */
   RaftPeer source() {
     return source;
   }
 
-  /** The last entry that will be in it; of term 0: not known yet. */
+  /** The last log entry that the snapshot includes; its term is 0 while that is not known yet. */
   TermIndex at() {
-    return at;
+    return position;
   }
 
   long nextNumber() {
-    return nextNumber;
+    return nextChunkNumber;
   }
 
   boolean isComplete() {
-    return isWhole;
+    return isComplete;
   }
 
   PartitionStatus.Transfer progress() {
     return progress;
   }
 
-  /** What to ask the source next. */
+  /** The request for the next chunk. */
   SnapshotRequest request() {
     return SnapshotRequest.newBuilder()
-        .setTransfer(id)
-        .setNumber(nextNumber)
-        .setChecksumsOnly(present.isPresent())
+        .setTransfer(transferId)
+        .setNumber(nextChunkNumber)
+        .setChecksumsOnly(existingReplica.isPresent())
+        .build();
+  }
+
+  /** A deliberately out-of-sequence request, which makes the source forget the transfer. */
+  SnapshotRequest cancelRequest() {
+    return SnapshotRequest.newBuilder()
+        .setTransfer(transferId)
+        .setNumber(nextChunkNumber + 2)
         .build();
   }
 
   /**
-   * A question to which the source can only say that it does not know it, and forgets the transfer.
-   */
-  SnapshotRequest cancelRequest() {
-    return SnapshotRequest.newBuilder().setTransfer(id).setNumber(nextNumber + 2).build();
-  }
-
-  /**
-   * Takes the next chunk.
+   * Loads the next chunk.
    *
-   * @param peer is asked for contents that are not here
-   * @throws DamagedChunkException when nothing of it was taken, and it may be asked for again
+   * @param peer is asked for contents that are missing locally
+   * @throws DamagedChunkException if the chunk was rejected as a whole, and may be requested again
    */
   void take(SnapshotChunk chunk, ChunkProtocol.Peer peer) throws IOException {
     byte[] bytes = chunk.getPairs().toByteArray();
-    if (chunk.getNumber() != nextNumber) {
-      throw damaged(chunk, "came in place of chunk " + nextNumber);
+    if (chunk.getNumber() != nextChunkNumber) {
+      throw damaged(chunk, "came in place of chunk " + nextChunkNumber);
     }
     if (SnapshotCursor.checksum(bytes) != chunk.getChecksum()) {
       throw damaged(chunk, "has a checksum mismatch");
     }
-    TermIndex ofChunk = TermIndex.valueOf(chunk.getTerm(), chunk.getIndex());
-    if (nextNumber > 0 && !ofChunk.equals(at)) {
-      throw damaged(chunk, "is of entry " + ofChunk + ", not " + at);
+    TermIndex chunkPosition = TermIndex.valueOf(chunk.getTerm(), chunk.getIndex());
+    if (nextChunkNumber > 0 && !chunkPosition.equals(position)) {
+      throw damaged(chunk, "is of entry " + chunkPosition + ", not " + position);
     }
     SnapshotPairs pairs;
     try {
@@ -151,20 +159,22 @@ final class IncomingReplica {
     } catch (InvalidProtocolBufferException e) {
       throw damaged(chunk, "cannot be read: " + e.getMessage());
     }
-    level.load(
-        present.isPresent() ? withPointers(pairs.getPairsList(), peer) : pairs.getPairsList());
-    whole.update(bytes);
-    at = ofChunk;
-    nextNumber++;
+    levelDb.load(
+        existingReplica.isPresent()
+            ? withPointers(pairs.getPairsList(), peer)
+            : pairs.getPairsList());
+    totalChecksum.update(bytes);
+    position = chunkPosition;
+    nextChunkNumber++;
     progress =
         new PartitionStatus.Transfer(
             chunk.getBytesSoFar(), Math.max(chunk.getBytesSoFar(), chunk.getBytesInAll()));
     if (chunk.getLast()) {
-      if ((int) whole.getValue() != chunk.getWholeChecksum()) {
+      if ((int) totalChecksum.getValue() != chunk.getWholeChecksum()) {
         throw new IOException(
             "the checksum of all chunks differs from the one that " + source + " sent");
       }
-      isWhole = true;
+      isComplete = true;
     }
   }
 
@@ -181,11 +191,12 @@ final class IncomingReplica {
         local.add(pair);
       }
     }
-    ChunkImporter importer = new ChunkImporter(present.orElseThrow());
-    // One damaged chunk at the source must not hold up the replica; the scrubber looks for it.
+    ChunkImporter importer = new ChunkImporter(existingReplica.orElseThrow());
+    // One damaged chunk at the source must not hold up the replica; the scrubber tries to repair it
+    // later.
     ChunkProtocol.fetch(
         peer,
-        id,
+        transferId,
         importer.missing(chunks),
         (chunk, record, index) ->
             importer.add(record.orElseGet(() -> ChunkRecord.placeholder(chunk)), index));
@@ -196,33 +207,34 @@ final class IncomingReplica {
 
   /** Whether the bytes of contents are in the local volumes, and not in the snapshot. */
   boolean hasChecksumsOnly() {
-    return present.isPresent();
+    return existingReplica.isPresent();
   }
 
-  /** Brings all to the disk and closes it. The volumes that it refers to stay pinned. */
+  /** Syncs and closes the database. The volumes that it refers to stay pinned. */
   void finish() throws IOException {
-    if (!level.applied().filter(at::equals).isPresent()) {
-      throw new IOException("it says that it is of entry " + level.applied() + ", not " + at);
+    if (!levelDb.applied().filter(position::equals).isPresent()) {
+      throw new IOException(
+          "it says that it is of entry " + levelDb.applied() + ", not " + position);
     }
     if (handover.isPresent()) {
-      level.load(handover.get().finish());
+      levelDb.load(handover.get().finish());
     }
-    level.finishLoading();
-    level.close();
+    levelDb.finishLoading();
+    levelDb.close();
   }
 
-  /** Throws it away. */
+  /** Discards the received data. */
   void drop() {
     handover.ifPresent(VolumeHandover::close);
     try {
-      level.close();
+      levelDb.close();
       ReplicaDirectory.delete(directory);
     } catch (IOException e) {
       log.warn("Cannot delete {}; it will be removed at the next start", directory, e);
     }
   }
 
-  private static DamagedChunkException damaged(SnapshotChunk chunk, String how) {
-    return new DamagedChunkException("chunk " + chunk.getNumber() + " " + how);
+  private static DamagedChunkException damaged(SnapshotChunk chunk, String problem) {
+    return new DamagedChunkException("chunk " + chunk.getNumber() + " " + problem);
   }
 }

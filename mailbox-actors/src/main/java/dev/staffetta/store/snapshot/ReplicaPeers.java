@@ -24,23 +24,26 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaPeers implements ChunkSource {
   private static final Logger log = LoggerFactory.getLogger(ReplicaPeers.class);
 
-  private final RaftGroupId group;
+  private final RaftGroupId groupId;
   private final SnapshotTransferManager transfers;
-  private final Supplier<List<RaftPeer>> others;
+  private final Supplier<List<RaftPeer>> otherPeers;
 
-  /** Asked last next time, since a hung node costs a timeout. */
+  /**
+   * The peer that failed most recently. It is asked last next time, since a hung node costs a
+   * timeout.
+   */
   private volatile Optional<RaftPeer> lastFailed = Optional.empty();
 
   public ReplicaPeers(
-      RaftGroupId group, SnapshotTransferManager transfers, Supplier<List<RaftPeer>> others) {
-    this.group = group;
+      RaftGroupId groupId, SnapshotTransferManager transfers, Supplier<List<RaftPeer>> otherPeers) {
+    this.groupId = groupId;
     this.transfers = transfers;
-    this.others = others;
+    this.otherPeers = otherPeers;
   }
 
   /** How many other replicas there are. */
   public int count() {
-    return others.get().size();
+    return otherPeers.get().size();
   }
 
   @Override
@@ -48,12 +51,12 @@ public final class ReplicaPeers implements ChunkSource {
     Map<ChunkVersion, ChunkRecord> found = new LinkedHashMap<>();
     Optional<RaftPeer> slow = lastFailed;
     for (RaftPeer peer :
-        others.get().stream()
+        otherPeers.get().stream()
             .sorted(Comparator.comparing(other -> slow.equals(Optional.of(other))))
             .toList()) {
       List<ChunkVersion> wanted =
           chunks.stream().filter(chunk -> !found.containsKey(chunk)).toList();
-      try (SnapshotTransferManager.Connection connection = transfers.connect(group, peer)) {
+      try (SnapshotTransferManager.Connection connection = transfers.connect(groupId, peer)) {
         ChunkProtocol.fetch(
             connection::ask,
             ByteString.EMPTY,
@@ -61,22 +64,22 @@ public final class ReplicaPeers implements ChunkSource {
             (chunk, record, index) -> record.ifPresent(copy -> found.put(chunk, copy)));
       } catch (IOException e) {
         lastFailed = Optional.of(peer);
-        log.debug("{}: no chunks from {}", group, peer, e);
+        log.debug("{}: no chunks from {}", groupId, peer, e);
       }
     }
     return List.copyOf(found.values());
   }
 
-  /** What the replicas that can be reached say of a round of verification. */
+  /** Collects the digests of a verification round from the replicas that can be reached. */
   public List<DigestReply> digests(long round) {
     List<DigestReply> replies = new ArrayList<>();
     SnapshotRequest request =
         ChunkProtocol.query().setDigest(DigestQuery.newBuilder().setRound(round)).build();
-    for (RaftPeer peer : others.get()) {
-      try (SnapshotTransferManager.Connection connection = transfers.connect(group, peer)) {
+    for (RaftPeer peer : otherPeers.get()) {
+      try (SnapshotTransferManager.Connection connection = transfers.connect(groupId, peer)) {
         replies.add(connection.ask(request).getDigest());
       } catch (IOException e) {
-        log.debug("{}: no digest from {}", group, peer, e);
+        log.debug("{}: no digest from {}", groupId, peer, e);
       }
     }
     return replies;

@@ -17,40 +17,40 @@ import java.util.zip.CRC32C;
 
 /**
  * Iterates, chunk by chunk, over all pairs of a replica as they were when it started. The last
- * chunk is kept, since the reply that carried it may have been lost. For one thread at a time.
+ * chunk is kept, since the reply that carried it may have been lost. Not thread-safe.
  */
 final class SnapshotCursor implements AutoCloseable {
   private final ReplicaView view;
-  private final int chunkBytes;
+  private final int maxChunkBytes;
   private final KeyValueScan scan;
   private final boolean hasChecksumsOnly;
-  private final long bytesInAll;
+  private final long totalBytes;
   private long bytesSoFar;
-  private final CRC32C whole = new CRC32C();
+  private final CRC32C totalChecksum = new CRC32C();
 
   /** A pair that did not fit into the last chunk. */
-  private Optional<KeyValueScan.Pair> next;
+  private Optional<KeyValueScan.Pair> nextPair;
 
-  /** Of the last entry in the pairs, which the first pair says. */
+  /** The term of the last log entry that the snapshot includes, as read from its first pair. */
   private final long term;
 
   private final long index;
 
-  private SnapshotChunk last = SnapshotChunk.getDefaultInstance();
-  private long nextNumber;
-  private boolean closed;
+  private SnapshotChunk lastChunk = SnapshotChunk.getDefaultInstance();
+  private long nextChunkNumber;
+  private boolean isClosed;
 
   /**
-   * Begins.
+   * Opens a cursor on a replica.
    *
-   * @param chunkBytes up to which pairs are put into one chunk; one that is larger goes alone
+   * @param maxChunkBytes the size limit of a chunk; a larger pair gets a chunk of its own
    * @param hasChecksumsOnly whether checksums stand in for the bytes of contents
    */
-  SnapshotCursor(ReplicaStore store, int chunkBytes, boolean hasChecksumsOnly) {
-    this.chunkBytes = chunkBytes;
+  SnapshotCursor(ReplicaStore store, int maxChunkBytes, boolean hasChecksumsOnly) {
+    this.maxChunkBytes = maxChunkBytes;
     this.hasChecksumsOnly = hasChecksumsOnly;
     long volumeBytes = store.liveVolumeBytes();
-    this.bytesInAll = store.levelDbBytes() + volumeBytes;
+    this.totalBytes = store.levelDbBytes() + volumeBytes;
     this.bytesSoFar = hasChecksumsOnly ? volumeBytes : 0;
     this.view = store.view();
     try {
@@ -61,9 +61,10 @@ final class SnapshotCursor implements AutoCloseable {
       throw e;
     }
     try {
-      next = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
+      nextPair = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
       ByteBuffer applied =
-          next.filter(pair -> Arrays.equals(pair.key(), StoreKeys.applied()))
+          nextPair
+              .filter(pair -> Arrays.equals(pair.key(), StoreKeys.applied()))
               .map(pair -> ByteBuffer.wrap(pair.value()))
               .orElseThrow(() -> new StoreException("nothing was applied yet"));
       this.term = applied.getLong();
@@ -75,57 +76,57 @@ final class SnapshotCursor implements AutoCloseable {
     }
   }
 
-  /** Of the last entry that is in the pairs. */
+  /** The index of the last log entry that the snapshot includes. */
   long index() {
     return index;
   }
 
-  /** A chunk: the next, or the last again; empty: it is neither. */
+  /** Returns the next chunk, or the last one again; empty if the number is neither. */
   Optional<SnapshotChunk> chunk(long number) {
-    if (closed) {
+    if (isClosed) {
       return Optional.empty();
     }
-    if (number == nextNumber && !last.getLast()) {
-      last = read();
-      nextNumber++;
+    if (number == nextChunkNumber && !lastChunk.getLast()) {
+      lastChunk = read();
+      nextChunkNumber++;
     }
-    return number == nextNumber - 1 ? Optional.of(last) : Optional.empty();
+    return number == nextChunkNumber - 1 ? Optional.of(lastChunk) : Optional.empty();
   }
 
   private SnapshotChunk read() {
     SnapshotPairs.Builder pairs = SnapshotPairs.newBuilder();
 
     long bytes = 0;
-    while (next.isPresent()) {
-      KeyValueScan.Pair pair = next.get();
+    while (nextPair.isPresent()) {
+      KeyValueScan.Pair pair = nextPair.get();
       byte[] value = pair.value();
       long size = pair.key().length + (long) value.length;
-      if (bytes > 0 && bytes + size > chunkBytes) {
+      if (bytes > 0 && bytes + size > maxChunkBytes) {
         break;
       }
       bytes += size;
 
       pairs.addPairs(SnapshotPair.newBuilder().setKey(wrap(pair.key())).setValue(wrap(value)));
-      next = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
+      nextPair = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
     }
     byte[] written = pairs.build().toByteArray();
-    whole.update(written);
-    boolean isLast = next.isEmpty();
-    bytesSoFar = isLast ? bytesInAll : Math.min(bytesInAll, bytesSoFar + bytes);
+    totalChecksum.update(written);
+    boolean isLast = nextPair.isEmpty();
+    bytesSoFar = isLast ? totalBytes : Math.min(totalBytes, bytesSoFar + bytes);
     return SnapshotChunk.newBuilder()
-        .setNumber(nextNumber)
+        .setNumber(nextChunkNumber)
         .setTerm(term)
         .setIndex(index)
         .setPairs(wrap(written))
         .setChecksum(checksum(written))
         .setLast(isLast)
-        .setWholeChecksum(isLast ? (int) whole.getValue() : 0)
+        .setWholeChecksum(isLast ? (int) totalChecksum.getValue() : 0)
         .setBytesSoFar(bytesSoFar)
-        .setBytesInAll(bytesInAll)
+        .setBytesInAll(totalBytes)
         .build();
   }
 
-  /** As it stands beside a chunk's pairs. */
+  /** The CRC-32C that is sent with a chunk's pairs. */
   static int checksum(byte[] pairs) {
     CRC32C crc = new CRC32C();
     crc.update(pairs);
@@ -136,12 +137,15 @@ final class SnapshotCursor implements AutoCloseable {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** The state that it reads, from which a receiver of checksums fetches what it lacks. */
+  /**
+   * The view that this cursor reads, from which a receiver of checksums fetches the chunks it
+   * lacks.
+   */
   ReplicaView view() {
     return view;
   }
 
-  /** Lets go of what is no longer needed; the last chunk can still be had again. */
+  /** Releases what is no longer needed after the last chunk, which can still be requested again. */
   void endScan() {
     scan.close();
     if (!hasChecksumsOnly) {
@@ -151,7 +155,7 @@ final class SnapshotCursor implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
+    isClosed = true;
     scan.close();
     view.close();
   }

@@ -40,110 +40,110 @@ public final class SnapshotReceiver implements AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** How long one waits for its turn at the source. */
+  /** How long to wait for a free transfer slot at the source. */
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(10);
 
-  /** How often a chunk may come damaged in a row. */
+  /** The number of consecutive damaged chunks at which the transfer fails. */
   private static final int MAX_DAMAGED_CHUNKS = 3;
 
-  /** How long what came is kept, for the transfer to go on. */
+  /** How long partial data is kept, so that the transfer can resume. */
   private static final Duration RESUME_WINDOW = Duration.ofSeconds(50);
 
-  private final String name;
-  private final RaftGroupId group;
+  private final String partitionName;
+  private final RaftGroupId groupId;
   private final SnapshotTransferManager transfers;
-  private final LevelDbStore.OpenOptions shape;
-  private final Supplier<ReplicaStore> present;
-  private final TransferSpaceGuard space;
+  private final LevelDbStore.OpenOptions openOptions;
+  private final Supplier<ReplicaStore> existingReplica;
+  private final TransferSpaceGuard spaceGuard;
 
-  /** Guarded by this, as all below. */
-  private Optional<CompletableFuture<TermIndex>> wanted = Optional.empty();
+  /** The result of the requested transfer. Guarded by this, as are all fields below. */
+  private Optional<CompletableFuture<TermIndex>> pendingResult = Optional.empty();
 
-  private Optional<IncomingReplica> incoming = Optional.empty();
+  private Optional<IncomingReplica> incomingReplica = Optional.empty();
 
-  /** The last one that was committed, and waits to be installed. */
-  private Optional<IncomingReplica> committed = Optional.empty();
+  /** The last committed snapshot, which waits to be installed. */
+  private Optional<IncomingReplica> committedReplica = Optional.empty();
 
-  private Optional<Thread> working = Optional.empty();
-  private boolean closed;
+  private Optional<Thread> workerThread = Optional.empty();
+  private boolean isClosed;
   private Optional<PartitionStatus.Transfer> progress = Optional.empty();
 
   public SnapshotReceiver(
-      String name,
-      RaftGroupId group,
+      String partitionName,
+      RaftGroupId groupId,
       SnapshotTransferManager transfers,
-      LevelDbStore.OpenOptions shape,
-      Supplier<ReplicaStore> present) {
-    this.present = present;
-    this.name = name;
-    this.group = group;
+      LevelDbStore.OpenOptions openOptions,
+      Supplier<ReplicaStore> existingReplica) {
+    this.existingReplica = existingReplica;
+    this.partitionName = partitionName;
+    this.groupId = groupId;
     this.transfers = transfers;
-    this.shape = shape;
-    this.space = new TransferSpaceGuard(name, transfers.room());
+    this.openOptions = openOptions;
+    this.spaceGuard = new TransferSpaceGuard(partitionName, transfers.room());
   }
 
-  /** Whether it has something to do. */
+  /** Whether a transfer has been requested and has not finished. */
   public synchronized boolean isWanted() {
-    return wanted.filter(result -> !result.isDone()).isPresent();
+    return pendingResult.filter(result -> !result.isDone()).isPresent();
   }
 
-  /** How far the transfer under way has come. */
+  /** The progress of the current transfer. */
   public synchronized Optional<PartitionStatus.Transfer> progress() {
     return progress;
   }
 
   /**
-   * Fetches all that {@code source} has, or goes on with what was begun.
+   * Fetches a snapshot from {@code source}, or resumes an interrupted transfer.
    *
-   * @param atLeast what the snapshot has to include
-   * @return completes with the last entry that is in it, when it waits to take its place; fails
-   *     when it did not come, and may then be called again
+   * @param minIndex the log index that the snapshot must include
+   * @return completes with the snapshot's last entry when it is ready to be installed; after a
+   *     failure, this method may be called again
    */
   public synchronized CompletableFuture<TermIndex> receive(
-      ReplicaDirectory directory, RaftPeer source, long atLeast) {
-    if (closed) {
+      ReplicaDirectory directory, RaftPeer source, long minIndex) {
+    if (isClosed) {
       return CompletableFuture.failedFuture(new IOException("the replica is closed"));
     }
     CompletableFuture<TermIndex> result = new CompletableFuture<>();
-    wanted = Optional.of(result);
+    pendingResult = Optional.of(result);
     try {
-      transfers.receive(() -> run(result, directory, source, atLeast));
+      transfers.receive(() -> run(result, directory, source, minIndex));
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(new IOException("the node is stopping", e));
     }
     return result;
   }
 
-  /** Gives the transfer up for now; what came is kept for a while, for it to go on. */
-  public synchronized void interrupt(String because) {
-    wanted.ifPresent(result -> result.completeExceptionally(new IOException(because)));
-    wanted = Optional.empty();
+  /** Cancels the transfer for now; partial data is kept for a while, so that it can resume. */
+  public synchronized void interrupt(String reason) {
+    pendingResult.ifPresent(result -> result.completeExceptionally(new IOException(reason)));
+    pendingResult = Optional.empty();
   }
 
-  /** Throws away a snapshot that arrived but will not be installed. */
+  /** Discards a snapshot that arrived but will not be installed. */
   public synchronized void discardReceived(ReplicaDirectory directory, TermIndex received) {
-    if (closed
-        || working.isPresent()
-        || committed.filter(whole -> whole.at().equals(received)).isEmpty()) {
+    if (isClosed
+        || workerThread.isPresent()
+        || committedReplica.filter(complete -> complete.at().equals(received)).isEmpty()) {
       return;
     }
     try {
       directory.uncommitReceived();
-      committed.get().drop();
-      committed = Optional.empty();
+      committedReplica.get().drop();
+      committedReplica = Optional.empty();
     } catch (IOException e) {
-      log.warn("{}: cannot delete the snapshot that is not needed", name, e);
+      log.warn("{}: cannot delete the snapshot that is not needed", partitionName, e);
     }
   }
 
-  /** Gives the transfer up for good, and waits until nothing of it is open. */
+  /** Cancels the transfer permanently, and waits until its resources are closed. */
   @Override
   public synchronized void close() {
-    closed = true;
+    isClosed = true;
     interrupt("the replica is closed");
     boolean interrupted = false;
-    working.ifPresent(Thread::interrupt);
-    while (working.isPresent()) {
+    workerThread.ifPresent(Thread::interrupt);
+    while (workerThread.isPresent()) {
       try {
         wait();
       } catch (InterruptedException e) {
@@ -157,9 +157,9 @@ public final class SnapshotReceiver implements AutoCloseable {
   }
 
   private synchronized boolean begin(CompletableFuture<TermIndex> result) {
-    while (working.isPresent() && !result.isDone()) {
+    while (workerThread.isPresent() && !result.isDone()) {
       try {
-        // One that was given up notices soon.
+        // The thread of a cancelled transfer notices that soon.
         TimeUnit.MILLISECONDS.timedWait(this, RETRY_DELAY.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -169,12 +169,12 @@ public final class SnapshotReceiver implements AutoCloseable {
     if (result.isDone()) {
       return false;
     }
-    working = Optional.of(Thread.currentThread());
+    workerThread = Optional.of(Thread.currentThread());
     return true;
   }
 
   private synchronized void end() {
-    working = Optional.empty();
+    workerThread = Optional.empty();
     progress = Optional.empty();
     notifyAll();
   }
@@ -183,42 +183,43 @@ public final class SnapshotReceiver implements AutoCloseable {
       CompletableFuture<TermIndex> result,
       ReplicaDirectory directory,
       RaftPeer source,
-      long atLeast) {
+      long minIndex) {
     if (!begin(result)) {
       result.completeExceptionally(new IOException("the node is stopping"));
       return;
     }
-    Runnable tell;
+    Runnable completeResult;
     try {
-      TermIndex received = fetch(result, directory, source, atLeast);
-      log.info("{}: received as of entry {}", name, received);
-      tell =
+      TermIndex received = fetch(result, directory, source, minIndex);
+      log.info("{}: received as of entry {}", partitionName, received);
+      completeResult =
           () -> {
             if (!result.complete(received)) {
               discardReceived(directory, received);
             }
           };
     } catch (InterruptedException e) {
-      tell = () -> result.completeExceptionally(new IOException("the node is stopping", e));
+      completeResult =
+          () -> result.completeExceptionally(new IOException("the node is stopping", e));
     } catch (InsufficientSpaceException e) {
-      space.logRefusal(source, e);
-      tell = () -> failLater(result, e);
+      spaceGuard.logRefusal(source, e);
+      completeResult = () -> failLater(result, e);
     } catch (IOException | RuntimeException e) {
       if (!result.isDone()) {
-        log.warn("{}: could not be fetched from {}: {}", name, source, e.toString());
+        log.warn("{}: could not be fetched from {}: {}", partitionName, source, e.toString());
       }
-      tell = () -> result.completeExceptionally(e);
+      completeResult = () -> result.completeExceptionally(e);
     } finally {
-      // Before anybody is told: whoever hears of it may begin another.
+      // End before completing the result, because its listener may start another transfer.
       end();
     }
-    tell.run();
+    completeResult.run();
   }
 
-  /** Not at once: whoever wants it would ask again at once. */
-  private void failLater(CompletableFuture<TermIndex> result, InsufficientSpaceException why) {
+  /** Fails the result after a delay, because the caller would retry immediately. */
+  private void failLater(CompletableFuture<TermIndex> result, InsufficientSpaceException cause) {
     try {
-      transfers.after(transfers.room().retryDelay(), () -> result.completeExceptionally(why));
+      transfers.after(transfers.room().retryDelay(), () -> result.completeExceptionally(cause));
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(new IOException("the node is stopping", e));
     }
@@ -228,70 +229,78 @@ public final class SnapshotReceiver implements AutoCloseable {
       CompletableFuture<TermIndex> result,
       ReplicaDirectory directory,
       RaftPeer source,
-      long atLeast)
+      long minIndex)
       throws IOException, InterruptedException {
-    Optional<IncomingReplica> begun = begun(atLeast);
-    if (begun.isPresent()) {
-      log.info("{}: resuming the snapshot transfer from {}", name, begun.get().source());
+    Optional<IncomingReplica> partial = resumable(minIndex);
+    if (partial.isPresent()) {
+      log.info("{}: resuming the snapshot transfer from {}", partitionName, partial.get().source());
       try {
-        if (fetch(result, begun.get())) {
-          return finish(directory, begun.get());
+        if (fetch(result, partial.get())) {
+          return finish(directory, partial.get());
         }
       } catch (InsufficientSpaceException e) {
         throw e;
       } catch (IOException e) {
-        if (result.isDone() || begun.get().source().getId().equals(source.getId())) {
+        if (result.isDone() || partial.get().source().getId().equals(source.getId())) {
           throw e;
         }
-        log.info("{}: {} cannot resume the transfer: {}", name, begun.get().source(), e.toString());
+        log.info(
+            "{}: {} cannot resume the transfer: {}",
+            partitionName,
+            partial.get().source(),
+            e.toString());
       }
     }
     dropIncoming();
-    IncomingReplica anew = beginAnew(directory, source, prefetch(result, source));
-    log.info("{}: fetching a snapshot from {}", name, source);
-    if (!fetch(result, anew)) {
+    IncomingReplica fresh = beginTransfer(directory, source, prefetch(result, source));
+    log.info("{}: fetching a snapshot from {}", partitionName, source);
+    if (!fetch(result, fresh)) {
       dropIncoming();
       throw new IOException(source + " does not know the transfer it began");
     }
-    if (anew.at().getIndex() < atLeast) {
+    if (fresh.at().getIndex() < minIndex) {
       dropIncoming();
-      throw new IOException(source + " has it as of " + anew.at() + " only, not " + atLeast);
+      throw new IOException(source + " has it as of " + fresh.at() + " only, not " + minIndex);
     }
-    return finish(directory, anew);
+    return finish(directory, fresh);
   }
 
-  /** Returns the replica if it now has the bodies; otherwise the snapshot must bring them. */
+  /**
+   * Fetches the missing message bodies. Returns the local replica if it now has them; otherwise the
+   * snapshot must include them.
+   */
   private Optional<ReplicaStore> prefetch(CompletableFuture<TermIndex> result, RaftPeer source)
       throws IOException {
-    ReplicaStore local = present.get();
+    ReplicaStore local = existingReplica.get();
     if (!local.usesVolumes()) {
       return Optional.empty();
     }
-    log.info("{}: fetching missing message bodies from {}", name, source);
+    log.info("{}: fetching missing message bodies from {}", partitionName, source);
     AtomicBoolean isFirst = new AtomicBoolean(true);
     try (SourceConnection connection = connect(result, source)) {
       ChunkPrefetcher prefetcher =
           new ChunkPrefetcher(
               connection::ask,
               local,
-              bytes -> requireWanted(result, bytes),
+              bytes -> throttleUnlessCancelled(result, bytes),
               done -> {
-                space.require(done.ofBytes() - done.bytes(), isFirst.getAndSet(false));
-                show(done);
+                spaceGuard.require(done.ofBytes() - done.bytes(), isFirst.getAndSet(false));
+                setProgress(done);
               });
       return prefetcher.run() ? Optional.of(local) : Optional.empty();
     } finally {
-      space.release();
+      spaceGuard.release();
     }
   }
 
   private SourceConnection connect(CompletableFuture<TermIndex> result, RaftPeer source)
       throws IOException {
-    return new SourceConnection(name, transfers, transfers.connect(group, source), result::isDone);
+    return new SourceConnection(
+        partitionName, transfers, transfers.connect(groupId, source), result::isDone);
   }
 
-  /** Paces work on the local disk. */
-  private void requireWanted(CompletableFuture<TermIndex> result, long bytes) {
+  /** Throttles work on the local disk, and throws if the transfer was cancelled. */
+  private void throttleUnlessCancelled(CompletableFuture<TermIndex> result, long bytes) {
     try {
       transfers.backgroundRate().acquire(bytes);
     } catch (InterruptedException e) {
@@ -303,49 +312,50 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  private synchronized Optional<IncomingReplica> begun(long atLeast) {
-    return incoming.filter(i -> i.nextNumber() > 0 && i.at().getIndex() >= atLeast);
+  private synchronized Optional<IncomingReplica> resumable(long minIndex) {
+    return incomingReplica.filter(i -> i.nextNumber() > 0 && i.at().getIndex() >= minIndex);
   }
 
-  private synchronized IncomingReplica beginAnew(
+  private synchronized IncomingReplica beginTransfer(
       ReplicaDirectory directory, RaftPeer source, Optional<ReplicaStore> volumes)
       throws IOException {
-    IncomingReplica anew = IncomingReplica.begin(directory.incoming(), shape, source, volumes);
-    incoming = Optional.of(anew);
-    return anew;
+    IncomingReplica fresh =
+        IncomingReplica.begin(directory.incoming(), openOptions, source, volumes);
+    incomingReplica = Optional.of(fresh);
+    return fresh;
   }
 
   private synchronized void dropIncoming() {
-    incoming.ifPresent(IncomingReplica::drop);
-    incoming = Optional.empty();
+    incomingReplica.ifPresent(IncomingReplica::drop);
+    incomingReplica = Optional.empty();
   }
 
-  /** Drops what came, if nobody went on with it. */
+  /** Discards the partial data if the transfer has not been resumed. */
   private synchronized void dropIfIdle(IncomingReplica idle, long number) {
-    if (working.isEmpty()
-        && incoming.filter(i -> i == idle && i.nextNumber() == number).isPresent()) {
+    if (workerThread.isEmpty()
+        && incomingReplica.filter(i -> i == idle && i.nextNumber() == number).isPresent()) {
       dropIncoming();
     }
   }
 
-  /** Returns whether all came; otherwise the source does not know the transfer. */
-  private boolean fetch(CompletableFuture<TermIndex> result, IncomingReplica into)
+  /** Fetches the remaining chunks. Returns false if the source does not know the transfer. */
+  private boolean fetch(CompletableFuture<TermIndex> result, IncomingReplica target)
       throws IOException, InterruptedException {
-    try (SourceConnection connection = connect(result, into.source())) {
+    try (SourceConnection connection = connect(result, target.source())) {
       long lastChunk = System.nanoTime();
       int damaged = 0;
       boolean isFirst = true;
-      while (!into.isComplete()) {
-        SnapshotReply reply = connection.ask(into.request());
+      while (!target.isComplete()) {
+        SnapshotReply reply = connection.ask(target.request());
         switch (reply.getReplyCase()) {
           case CHUNK -> {
-            requireRoom(connection, into, reply.getChunk(), isFirst);
+            requireRoom(connection, target, reply.getChunk(), isFirst);
             isFirst = false;
-            damaged = take(into, reply.getChunk(), connection::ask) ? 0 : damaged + 1;
+            damaged = take(target, reply.getChunk(), connection::ask) ? 0 : damaged + 1;
             if (damaged >= MAX_DAMAGED_CHUNKS) {
               dropIncoming();
               throw new IOException(
-                  "chunk " + into.nextNumber() + " came damaged " + damaged + " times");
+                  "chunk " + target.nextNumber() + " came damaged " + damaged + " times");
             }
             lastChunk = System.nanoTime();
           }
@@ -361,42 +371,46 @@ public final class SnapshotReceiver implements AutoCloseable {
           }
         }
       }
-      if (into.hasChecksumsOnly()) {
-        // The source keeps its snapshot open for contents that may still be asked for.
-        connection.cancel(into);
+      if (target.hasChecksumsOnly()) {
+        // The source keeps its snapshot open for further content requests, so release it.
+        connection.cancel(target);
       }
       return true;
     } finally {
-      space.release();
-      if (!into.isComplete()) {
-        keepForAWhile(into);
+      spaceGuard.release();
+      if (!target.isComplete()) {
+        keepForResume(target);
       }
     }
   }
 
-  /** The first chunk says how much is to come; while it comes, others fill the disk too. */
+  /**
+   * Checks the disk space: the first chunk gives the total size, and other writes fill the disk
+   * during the transfer too.
+   */
   private void requireRoom(
-      SourceConnection connection, IncomingReplica into, SnapshotChunk chunk, boolean isFirst)
+      SourceConnection connection, IncomingReplica target, SnapshotChunk chunk, boolean isFirst)
       throws InsufficientSpaceException {
-    long present = into.hasChecksumsOnly() ? chunk.getBytesSoFar() : into.progress().bytes();
+    long presentBytes =
+        target.hasChecksumsOnly() ? chunk.getBytesSoFar() : target.progress().bytes();
     try {
-      space.require(chunk.getBytesInAll() - present, isFirst);
+      spaceGuard.require(chunk.getBytesInAll() - presentBytes, isFirst);
     } catch (InsufficientSpaceException e) {
-      connection.cancel(into);
+      connection.cancel(target);
       dropIncoming();
       throw e;
     }
   }
 
-  /** Returns false when the chunk was damaged. */
-  private boolean take(IncomingReplica into, SnapshotChunk chunk, ChunkProtocol.Peer peer)
+  /** Loads a chunk, and returns false if it was damaged. */
+  private boolean take(IncomingReplica target, SnapshotChunk chunk, ChunkProtocol.Peer peer)
       throws IOException {
     try {
-      into.take(chunk, peer);
-      show(into.progress());
+      target.take(chunk, peer);
+      setProgress(target.progress());
       return true;
     } catch (IncomingReplica.DamagedChunkException e) {
-      log.warn("{}: {} (from {})", name, e.getMessage(), into.source());
+      log.warn("{}: {} (from {})", partitionName, e.getMessage(), target.source());
       return false;
     } catch (IOException | RuntimeException e) {
       dropIncoming();
@@ -404,28 +418,28 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  private void keepForAWhile(IncomingReplica begun) {
-    long number = begun.nextNumber();
+  private void keepForResume(IncomingReplica partial) {
+    long number = partial.nextNumber();
     try {
-      transfers.after(RESUME_WINDOW, () -> dropIfIdle(begun, number));
+      transfers.after(RESUME_WINDOW, () -> dropIfIdle(partial, number));
     } catch (RejectedExecutionException e) {
-      log.debug("{}: the node is stopping", name, e);
+      log.debug("{}: the node is stopping", partitionName, e);
     }
   }
 
-  private synchronized void show(PartitionStatus.Transfer done) {
+  private synchronized void setProgress(PartitionStatus.Transfer done) {
     progress = Optional.of(done);
   }
 
-  private synchronized TermIndex finish(ReplicaDirectory directory, IncomingReplica whole)
+  private synchronized TermIndex finish(ReplicaDirectory directory, IncomingReplica complete)
       throws IOException {
     try {
-      whole.finish();
+      complete.finish();
       directory.commitIncoming();
-      committed.ifPresent(IncomingReplica::drop);
-      committed = Optional.of(whole);
-      incoming = Optional.empty();
-      return whole.at();
+      committedReplica.ifPresent(IncomingReplica::drop);
+      committedReplica = Optional.of(complete);
+      incomingReplica = Optional.empty();
+      return complete.at();
     } catch (IOException | RuntimeException e) {
       dropIncoming();
       throw e;

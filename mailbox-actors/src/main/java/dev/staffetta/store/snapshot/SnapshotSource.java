@@ -30,20 +30,20 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSource {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);
 
-  private final String name;
+  private final String partitionName;
   private final SnapshotTransferManager transfers;
   private final Supplier<ReplicaStore> store;
   private final LongFunction<DigestReply> digests;
 
-  /** Changed while holding this, which also guards all that is in them. */
-  private final Map<ByteString, ActiveTransfer> running = new ConcurrentHashMap<>();
+  /** The open transfers, by id. Changed while holding this, which also guards their state. */
+  private final Map<ByteString, ActiveTransfer> activeTransfers = new ConcurrentHashMap<>();
 
   private static final class ActiveTransfer {
     private final SnapshotCursor cursor;
     private long lastUsedNanos = System.nanoTime();
 
-    /** Whether it counts among those that may be under way: until its last chunk is read. */
-    private boolean counts = true;
+    /** Whether the transfer occupies a sending slot, which it does until its last chunk is read. */
+    private boolean holdsSlot = true;
 
     ActiveTransfer(SnapshotCursor cursor) {
       this.cursor = cursor;
@@ -51,57 +51,57 @@ public final class SnapshotSource {
   }
 
   /**
-   * Serves one replica.
+   * Creates the source for one replica.
    *
-   * @param digests of the replica, by the round of verification
+   * @param digests supplies the replica's digest for a verification round
    */
   public SnapshotSource(
-      String name,
+      String partitionName,
       SnapshotTransferManager transfers,
       Supplier<ReplicaStore> store,
       LongFunction<DigestReply> digests) {
-    this.name = name;
+    this.partitionName = partitionName;
     this.transfers = transfers;
     this.store = store;
     this.digests = digests;
   }
 
   /**
-   * Answers a {@link SnapshotRequest} with a {@link SnapshotReply}, as fast as may be sent.
+   * Answers a {@link SnapshotRequest} with a {@link SnapshotReply}, subject to the bandwidth limit.
    *
-   * @return fails when the request cannot be understood or the replica cannot be read
+   * @return fails when the request is malformed or the replica cannot be read
    */
   public CompletableFuture<byte[]> answer(ByteBuffer request) {
-    SnapshotRequest asked;
+    SnapshotRequest query;
     try {
-      asked = SnapshotRequest.parseFrom(request);
+      query = SnapshotRequest.parseFrom(request);
     } catch (InvalidProtocolBufferException e) {
       return CompletableFuture.failedFuture(e);
     }
     return transfers
-        .send(() -> answer(asked))
+        .send(() -> answer(query))
         .thenCompose(
             reply -> transfers.throttleSend(reply.toByteArray(), reply.getSerializedSize()));
   }
 
   /**
-   * The indexes of the snapshots that are being fetched, or were until lately: a transfer expires
-   * only a minute after its last request, by when its receiver follows the log.
+   * The indexes of the snapshots that are being fetched, or were recently: a transfer expires only
+   * a minute after its last request, by which time its receiver follows the log.
    */
   public List<Long> activeSnapshots() {
-    return running.values().stream().map(transfer -> transfer.cursor.index()).toList();
+    return activeTransfers.values().stream().map(transfer -> transfer.cursor.index()).toList();
   }
 
-  private SnapshotReply answer(SnapshotRequest asked) {
+  private SnapshotReply answer(SnapshotRequest query) {
     SnapshotReply.Builder reply = SnapshotReply.newBuilder();
-    return switch (asked.getQueryCase()) {
-      case LIST -> reply.setList(ChunkProtocol.answer(asked.getList(), store.get())).build();
+    return switch (query.getQueryCase()) {
+      case LIST -> reply.setList(ChunkProtocol.answer(query.getList(), store.get())).build();
       case CHUNKS ->
-          asked.getChunks().getTransfer().isEmpty()
-              ? presentChunks(asked.getChunks())
-              : chunksOfTransfer(asked.getChunks());
-      case DIGEST -> reply.setDigest(digests.apply(asked.getDigest().getRound())).build();
-      case QUERY_NOT_SET -> nextPairs(asked);
+          query.getChunks().getTransfer().isEmpty()
+              ? presentChunks(query.getChunks())
+              : chunksOfTransfer(query.getChunks());
+      case DIGEST -> reply.setDigest(digests.apply(query.getDigest().getRound())).build();
+      case QUERY_NOT_SET -> nextPairs(query);
     };
   }
 
@@ -112,7 +112,7 @@ public final class SnapshotSource {
   }
 
   private synchronized SnapshotReply chunksOfTransfer(ChunkQuery query) {
-    ActiveTransfer transfer = running.get(query.getTransfer());
+    ActiveTransfer transfer = activeTransfers.get(query.getTransfer());
     if (transfer == null) {
       return SnapshotReply.newBuilder().setUnknown(true).build();
     }
@@ -126,31 +126,31 @@ public final class SnapshotSource {
         .build();
   }
 
-  private synchronized SnapshotReply nextPairs(SnapshotRequest asked) {
-    ByteString id = asked.getTransfer();
-    ActiveTransfer transfer = running.get(id);
+  private synchronized SnapshotReply nextPairs(SnapshotRequest query) {
+    ByteString id = query.getTransfer();
+    ActiveTransfer transfer = activeTransfers.get(id);
     if (transfer == null) {
-      if (asked.getNumber() != 0) {
+      if (query.getNumber() != 0) {
         return SnapshotReply.newBuilder().setUnknown(true).build();
       }
       if (!transfers.tryBegin()) {
         return SnapshotReply.newBuilder().setBusy(true).build();
       }
-      transfer = begin(id, asked.getChecksumsOnly());
+      transfer = begin(id, query.getChecksumsOnly());
     }
     transfer.lastUsedNanos = System.nanoTime();
 
     Optional<SnapshotChunk> chunk;
     try {
-      chunk = transfer.cursor.chunk(asked.getNumber());
+      chunk = transfer.cursor.chunk(query.getNumber());
     } catch (RuntimeException e) {
       end(id);
       throw e;
     }
     if (chunk.isPresent() && chunk.get().getLast()) {
-      // Only the last chunk may still be asked for again.
+      // Only the last chunk may still be requested again.
       transfer.cursor.endScan();
-      discount(transfer);
+      releaseSlot(transfer);
     }
     return chunk
         .map(c -> SnapshotReply.newBuilder().setChunk(c).build())
@@ -166,9 +166,9 @@ public final class SnapshotSource {
       ActiveTransfer transfer =
           new ActiveTransfer(
               new SnapshotCursor(store.get(), transfers.chunkBytes(), checksumsOnly));
-      running.put(id, transfer);
+      activeTransfers.put(id, transfer);
       transfers.after(transfers.cursorTimeout(), () -> endIfIdle(id));
-      log.info("{}: another node started fetching a snapshot from this node", name);
+      log.info("{}: another node started fetching a snapshot from this node", partitionName);
       return transfer;
     } catch (RuntimeException | Error e) {
       transfers.end();
@@ -177,7 +177,7 @@ public final class SnapshotSource {
   }
 
   private synchronized void endIfIdle(ByteString id) {
-    ActiveTransfer transfer = running.get(id);
+    ActiveTransfer transfer = activeTransfers.get(id);
     if (transfer == null) {
       return;
     }
@@ -190,10 +190,13 @@ public final class SnapshotSource {
     }
   }
 
-  /** A transfer that is complete still claims the log after it, until it expires. */
+  /**
+   * Closes a transfer. A complete one stays listed until it expires, so that the log after it is
+   * retained.
+   */
   private void release(ByteString id) {
-    ActiveTransfer transfer = running.get(id);
-    if (transfer.counts) {
+    ActiveTransfer transfer = activeTransfers.get(id);
+    if (transfer.holdsSlot) {
       end(id);
     } else {
       transfer.cursor.close();
@@ -201,23 +204,25 @@ public final class SnapshotSource {
   }
 
   private void end(ByteString id) {
-    ActiveTransfer transfer = running.remove(id);
+    ActiveTransfer transfer = activeTransfers.remove(id);
     if (transfer != null) {
       transfer.cursor.close();
-      discount(transfer);
+      releaseSlot(transfer);
     }
   }
 
-  private void discount(ActiveTransfer transfer) {
-    if (transfer.counts) {
-      transfer.counts = false;
+  private void releaseSlot(ActiveTransfer transfer) {
+    if (transfer.holdsSlot) {
+      transfer.holdsSlot = false;
       transfers.end();
     }
   }
 
-  /** Ends all that is under way: before LevelDB is closed. May be used again afterwards. */
+  /**
+   * Ends all transfers; call it before LevelDB is closed. The source may be used again afterwards.
+   */
   public synchronized void endAll() {
-    for (ByteString id : List.copyOf(running.keySet())) {
+    for (ByteString id : List.copyOf(activeTransfers.keySet())) {
       end(id);
     }
   }

@@ -26,7 +26,7 @@ import org.apache.ratis.protocol.RaftPeer;
  * and the connections to other nodes.
  */
 public final class SnapshotTransferManager implements AutoCloseable {
-  /** Asks one replica of a partition for chunks. Of one thread. */
+  /** Requests chunks from one replica of a partition. Not thread-safe. */
   interface Connection extends AutoCloseable {
     /** Waits for the answer, at most {@link BlockingRaftClient#ANSWER_TIMEOUT_SECONDS}. */
     SnapshotReply ask(SnapshotRequest request) throws IOException;
@@ -35,18 +35,21 @@ public final class SnapshotTransferManager implements AutoCloseable {
     void close();
   }
 
-  /** How connections are made. */
+  /** Opens connections to peers. */
   interface Network {
     Connection connect(RaftGroupId group, RaftPeer peer);
   }
 
-  /** Of pairs in a chunk. */
+  /** The size limit for the pairs in one snapshot chunk. */
   static final int CHUNK_BYTES = 900 << 10;
 
-  /** However slow it must go: an answer that waits for its turn comes soon enough. */
+  /**
+   * Chunks are sized so that at least this many pass per second at any bandwidth limit, and a
+   * throttled reply still arrives in time.
+   */
   private static final int MIN_CHUNKS_PER_SECOND = 4;
 
-  /** How long a transfer is kept open for a receiver that does not ask. */
+  /** How long a transfer is kept open for a receiver that sends no requests. */
   private static final Duration CURSOR_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int SENDING_THREADS = 2;
@@ -54,51 +57,53 @@ public final class SnapshotTransferManager implements AutoCloseable {
 
   private final int chunkBytes;
   private final Network network;
-  private final DiskSpaceReservations room;
+  private final DiskSpaceReservations spaceReservations;
   private final Semaphore sendingSlots;
-  private final ExecutorService sending;
-  private final ExecutorService receiving;
+  private final ExecutorService senderExecutor;
+  private final ExecutorService receiverExecutor;
   private final ScheduledThreadPoolExecutor timer;
   private final LongAdder receivedBytes = new LongAdder();
   private final BandwidthLimiter sendingThrottle;
   private final BandwidthLimiter receivingThrottle;
   private final AdaptiveRateLimiter backgroundRate = new AdaptiveRateLimiter(System::nanoTime);
 
-  /** With gaps between nodes that tests make. */
+  /** Creates a manager with a given network, so that tests can inject failures. */
   SnapshotTransferManager(
       StoreSettings.Transfers settings,
       int chunkBytes,
       Network network,
-      DiskSpaceReservations room) {
+      DiskSpaceReservations spaceReservations) {
     this.chunkBytes = chunkBytes;
     this.network = network;
-    this.room = room;
+    this.spaceReservations = spaceReservations;
     this.sendingSlots = new Semaphore(settings.atOnce());
-    this.sending = pool("store-snapshot-sender", SENDING_THREADS);
-    this.receiving = pool("store-snapshot-receiver", settings.atOnce());
+    this.senderExecutor = pool("store-snapshot-sender", SENDING_THREADS);
+    this.receiverExecutor = pool("store-snapshot-receiver", settings.atOnce());
     this.timer = new ScheduledThreadPoolExecutor(1, daemon("store-snapshot-timer"));
     this.timer.setRemoveOnCancelPolicy(true);
     this.sendingThrottle = new BandwidthLimiter(settings.bytesPerSecond(), System::nanoTime);
     this.receivingThrottle = new BandwidthLimiter(settings.bytesPerSecond(), System::nanoTime);
   }
 
-  /** Those of a node. */
+  /** Creates the manager for a node. */
   public static SnapshotTransferManager of(
-      StoreSettings.Transfers settings, BlockingRaftClient clients, DiskSpaceReservations room) {
+      StoreSettings.Transfers settings,
+      BlockingRaftClient raftClient,
+      DiskSpaceReservations spaceReservations) {
     return new SnapshotTransferManager(
         settings,
         (int) Math.min(CHUNK_BYTES, settings.bytesPerSecond() / MIN_CHUNKS_PER_SECOND),
-        (group, peer) -> new StaleReadConnection(clients, group, peer),
-        room);
+        (group, peer) -> new StaleReadConnection(raftClient, group, peer),
+        spaceReservations);
   }
 
   Connection connect(RaftGroupId group, RaftPeer peer) {
     return network.connect(group, peer);
   }
 
-  /** On this node, for what comes. */
+  /** The disk space reservations for incoming transfers. */
   public DiskSpaceReservations room() {
-    return room;
+    return spaceReservations;
   }
 
   /** Below the configured maximum, transfers go as fast as this allows. */
@@ -106,7 +111,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
     return backgroundRate;
   }
 
-  /** The bytes that transfers to this node have brought. */
+  /** The bytes that this node has received in transfers. */
   public long receivedBytes() {
     return receivedBytes.sum();
   }
@@ -119,7 +124,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
     return CURSOR_TIMEOUT;
   }
 
-  /** Whether another may be sent; if so, {@link #end} must follow. */
+  /** Tries to acquire a sending slot; if that succeeds, {@link #end} must follow. */
   boolean tryBegin() {
     return sendingSlots.tryAcquire();
   }
@@ -129,7 +134,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
   }
 
   <T> CompletableFuture<T> send(Supplier<T> reading) {
-    return CompletableFuture.supplyAsync(reading, sending);
+    return CompletableFuture.supplyAsync(reading, senderExecutor);
   }
 
   /** Completes when this many bytes may be sent. */
@@ -143,14 +148,15 @@ public final class SnapshotTransferManager implements AutoCloseable {
     return later;
   }
 
-  /** Runs something small later, unless the node stops before. */
-  void after(Duration delay, Runnable what) {
-    var unused = timer.schedule(() -> sending.execute(what), delay.toNanos(), TimeUnit.NANOSECONDS);
+  /** Runs a short task after a delay, unless the node stops first. */
+  void after(Duration delay, Runnable task) {
+    var unused =
+        timer.schedule(() -> senderExecutor.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Runs a transfer to here, which may block, as soon as there is a thread for it. */
+  /** Runs an incoming transfer, which may block, as soon as a thread is free. */
   void receive(Runnable transfer) {
-    receiving.execute(transfer);
+    receiverExecutor.execute(transfer);
   }
 
   /** Waits until this many more bytes may be received. */
@@ -163,8 +169,8 @@ public final class SnapshotTransferManager implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    receiving.shutdownNow();
-    sending.shutdown();
+    receiverExecutor.shutdownNow();
+    senderExecutor.shutdown();
   }
 
   private static ExecutorService pool(String name, int threads) {
@@ -188,9 +194,9 @@ public final class SnapshotTransferManager implements AutoCloseable {
     };
   }
 
-  /** Asks by a stale read, which each replica answers by itself. */
-  private record StaleReadConnection(BlockingRaftClient clients, RaftGroupId group, RaftPeer peer)
-      implements Connection {
+  /** Sends requests as stale reads, which each replica answers by itself. */
+  private record StaleReadConnection(
+      BlockingRaftClient raftClient, RaftGroupId group, RaftPeer peer) implements Connection {
     @Override
     public SnapshotReply ask(SnapshotRequest request) throws IOException {
       Message message =
@@ -199,10 +205,10 @@ public final class SnapshotTransferManager implements AutoCloseable {
                   request.toByteArray()));
       return SnapshotReply.parseFrom(
           UnsafeByteOperations.unsafeWrap(
-              clients.staleRead(group, peer, message).getContent().asReadOnlyByteBuffer()));
+              raftClient.staleRead(group, peer, message).getContent().asReadOnlyByteBuffer()));
     }
 
-    /** Nothing is held. */
+    /** Does nothing, since no resources are held. */
     @Override
     public void close() {}
   }

@@ -15,26 +15,29 @@ final class SourceConnection implements AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** How long a source may be silent before another is looked for. */
+  /** How long a source may be unresponsive before the transfer from it fails. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final String name;
+  private final String partitionName;
   private final SnapshotTransferManager transfers;
   private final SnapshotTransferManager.Connection connection;
   private final BooleanSupplier isCancelled;
 
   SourceConnection(
-      String name,
+      String partitionName,
       SnapshotTransferManager transfers,
       SnapshotTransferManager.Connection connection,
       BooleanSupplier isCancelled) {
-    this.name = name;
+    this.partitionName = partitionName;
     this.transfers = transfers;
     this.connection = connection;
     this.isCancelled = isCancelled;
   }
 
-  /** Asks until there is an answer, or the source is silent for too long. */
+  /**
+   * Sends a request, retrying until there is a reply or the source has been unresponsive for too
+   * long.
+   */
   SnapshotReply ask(SnapshotRequest request) throws IOException {
     try {
       SnapshotReply reply = askWithRetries(request);
@@ -51,7 +54,7 @@ final class SourceConnection implements AutoCloseable {
     try {
       connection.ask(transfer.cancelRequest());
     } catch (IOException e) {
-      log.debug("{}: the transfer will expire on {}", name, transfer.source(), e);
+      log.debug("{}: the transfer will expire on {}", partitionName, transfer.source(), e);
     }
   }
 
@@ -62,7 +65,7 @@ final class SourceConnection implements AutoCloseable {
 
   private SnapshotReply askWithRetries(SnapshotRequest request)
       throws IOException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     while (true) {
       if (isCancelled.getAsBoolean()) {
         throw new IOException("the transfer was cancelled");
@@ -70,10 +73,10 @@ final class SourceConnection implements AutoCloseable {
       try {
         return connection.ask(request);
       } catch (IOException e) {
-        if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+        if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
           throw e;
         }
-        log.debug("{}: asking the source again", name, e);
+        log.debug("{}: asking the source again", partitionName, e);
         Thread.sleep(RETRY_DELAY.toMillis());
       }
     }

@@ -22,14 +22,14 @@ final class TransferSpaceGuard {
     }
   }
 
-  private final String name;
+  private final String partitionName;
   private final DiskSpaceReservations reservations;
 
   /** Guarded by this. */
   private Optional<Long> loggedAtNanos = Optional.empty();
 
-  TransferSpaceGuard(String name, DiskSpaceReservations reservations) {
-    this.name = name;
+  TransferSpaceGuard(String partitionName, DiskSpaceReservations reservations) {
+    this.partitionName = partitionName;
     this.reservations = reservations;
   }
 
@@ -56,7 +56,7 @@ final class TransferSpaceGuard {
     long now = System.nanoTime();
     if (loggedAtNanos.filter(at -> now - at < LOG_INTERVAL.toNanos()).isEmpty()) {
       loggedAtNanos = Optional.of(now);
-      log.warn("{}: not fetched from {}: {}", name, source, cause.getMessage());
+      log.warn("{}: not fetched from {}: {}", partitionName, source, cause.getMessage());
     }
   }
 }

@@ -15,11 +15,14 @@ public final class AdaptiveRateLimiter {
 
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  /** Writes that are stuck are not answered either, so idleness takes a while to be believed. */
+  /**
+   * The time without answered writes after which the node counts as idle; not shorter, because
+   * stuck writes are not answered either.
+   */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final double TOLERATED_SLOWDOWN = 1.3;
-  private static final double GROWTH = 1.1;
+  private static final double GROWTH_FACTOR = 1.1;
   private static final double MIN_RATE_PER_APPLIED_BYTE = 2;
 
   /** The weight of a new sample in the moving averages. */
@@ -30,9 +33,9 @@ public final class AdaptiveRateLimiter {
   private long lastSampleNanos;
   private long lastWriteNanos;
   private long bytesSinceSample;
-  private double appliedPerSecond;
+  private double appliedBytesPerSecond;
 
-  /** Write latency with little or no background work; 0: not known yet. */
+  /** The write latency with little or no background work; 0 if not known yet. */
   private double baselineNanos;
 
   private double bytesPerSecond = Double.POSITIVE_INFINITY;
@@ -54,7 +57,7 @@ public final class AdaptiveRateLimiter {
     double seconds = Math.max(1, now - lastSampleNanos) / NANOS_PER_SECOND;
     long entries = traffic.answeredEntries() - lastTraffic.answeredEntries();
     long applied = traffic.appliedBytes() - lastTraffic.appliedBytes();
-    appliedPerSecond += SMOOTHING * (applied / seconds - appliedPerSecond);
+    appliedBytesPerSecond += SMOOTHING * (applied / seconds - appliedBytesPerSecond);
     if (entries > 0) {
       lastWriteNanos = now;
       adjust(
@@ -80,9 +83,10 @@ public final class AdaptiveRateLimiter {
       wanted = Math.min(bytesPerSecond, usedPerSecond) / 2;
     } else {
       // A rate that is not used proves nothing.
-      wanted = Math.min(bytesPerSecond * GROWTH, 2 * usedPerSecond);
+      wanted = Math.min(bytesPerSecond * GROWTH_FACTOR, 2 * usedPerSecond);
     }
-    double minimum = Math.max(MIN_BYTES_PER_SECOND, MIN_RATE_PER_APPLIED_BYTE * appliedPerSecond);
+    double minimum =
+        Math.max(MIN_BYTES_PER_SECOND, MIN_RATE_PER_APPLIED_BYTE * appliedBytesPerSecond);
     isAtMinimum = wanted <= minimum;
     bytesPerSecond = Math.max(minimum, wanted);
   }

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 /** Compresses chunks with Zstandard. Thread-safe. */
 public final class ChunkCompression {
   /** The fastest level that still has an entropy coder, which takes a quarter off Base64. */
-  private static final int LEVEL = 1;
+  private static final int COMPRESSION_LEVEL = 1;
 
-  // Contexts are costly to create. There are as many as were ever used at the same time.
+  // Pooled, because contexts are costly to create. The pool grows to the peak number in concurrent
+  // use.
   private static final Queue<ZstdCompressCtx> COMPRESSORS = new ConcurrentLinkedQueue<>();
   private static final Queue<ZstdDecompressCtx> DECOMPRESSORS = new ConcurrentLinkedQueue<>();
 
@@ -68,18 +69,18 @@ public final class ChunkCompression {
     return Math.toIntExact(Zstd.compressBound(plainBytes));
   }
 
-  /** The bytes between two indexes: compressed, or a plain copy if that gains nothing. */
+  /** Returns a range of bytes compressed, or a plain copy if compression gains nothing. */
   public static byte[] compressIfShorter(byte[] plain, int from, int to) {
     byte[] target = new byte[maxCompressedBytes(to - from)];
     int length = compress(plain, from, to, target, 0);
     return length < to - from ? Arrays.copyOf(target, length) : Arrays.copyOfRange(plain, from, to);
   }
 
-  /** Returns the number of bytes written to {@code target}. */
+  /** Compresses a range of bytes, and returns the number of bytes written to {@code target}. */
   static int compress(byte[] plain, int from, int to, byte[] target, int offset) {
     ZstdCompressCtx context =
         Optional.ofNullable(COMPRESSORS.poll())
-            .orElseGet(() -> new ZstdCompressCtx().setLevel(LEVEL));
+            .orElseGet(() -> new ZstdCompressCtx().setLevel(COMPRESSION_LEVEL));
     try {
       return context.compressByteArray(
           target, offset, target.length - offset, plain, from, to - from);
@@ -88,7 +89,9 @@ public final class ChunkCompression {
     }
   }
 
-  /** Empty if the bytes are not a compressed value of that length. */
+  /**
+   * Decompresses a range of bytes; empty if they are not a compressed value of the given length.
+   */
   static Optional<byte[]> decompress(byte[] source, int from, int to, int plainBytes) {
     ZstdDecompressCtx context =
         Optional.ofNullable(DECOMPRESSORS.poll()).orElseGet(ZstdDecompressCtx::new);

@@ -9,29 +9,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Brings chunks that another replica has into this one, ahead of the log or of a snapshot. What is
- * imported is durable, so an interrupted transfer need not fetch it again. Used by one thread.
+ * Imports another replica's chunks into this one, ahead of the log or of a snapshot. Imported
+ * chunks are durable, so an interrupted transfer need not fetch them again. Not thread-safe.
  */
 public final class ChunkImporter {
   private static final int SALVAGE_BATCH_CHUNKS = 4096;
 
-  private final VolumeSet parts;
-  private final List<ChunkRecord> pending = new ArrayList<>();
+  private final VolumeSet volumeSet;
+  private final List<ChunkRecord> pendingRecords = new ArrayList<>();
   private long pendingBytes;
-  private SourceIndexes pendingSource = SourceIndexes.of(0);
+  private SourceIndexes pendingSourceIndexes = SourceIndexes.of(0);
 
   public ChunkImporter(ReplicaStore store) {
-    this.parts = store.parts();
+    this.volumeSet = store.parts();
   }
 
   /**
    * If the replica is empty, indexes the intact records of the volumes that its predecessor left.
    *
-   * @param sourceIndex of the replica that it is rebuilt from
+   * @param sourceIndex the applied log index of the replica that it is rebuilt from
    */
   public void salvage(long sourceIndex, Throttle throttle) throws IOException {
-    while (!parts.orphans().isEmpty() && parts.level().applied().isEmpty()) {
-      Optional<Integer> orphan = Optional.ofNullable(parts.orphans().pollFirst());
+    while (!volumeSet.orphans().isEmpty() && volumeSet.level().applied().isEmpty()) {
+      Optional<Integer> orphan = Optional.ofNullable(volumeSet.orphans().pollFirst());
       if (orphan.isPresent()) {
         salvage(orphan.get(), sourceIndex, throttle);
       }
@@ -40,8 +40,8 @@ public final class ChunkImporter {
 
   private void salvage(int volume, long sourceIndex, Throttle throttle) throws IOException {
     List<ChunkPointer> intact = new ArrayList<>();
-    parts.files().force(volume);
-    parts
+    volumeSet.files().force(volume);
+    volumeSet
         .files()
         .walk(
             volume,
@@ -57,53 +57,55 @@ public final class ChunkImporter {
             });
 
     for (List<ChunkPointer> batch : Lists.partition(intact, SALVAGE_BATCH_CHUNKS)) {
-      parts.writer().addSalvaged(batch, SourceIndexes.of(sourceIndex));
+      volumeSet.writer().addSalvaged(batch, SourceIndexes.of(sourceIndex));
     }
-    parts
+    volumeSet
         .writer()
         .write(
             update ->
                 update.change(
-                    volume, stats -> stats.withSize(parts.files().size(volume)).sealed()));
+                    volume, stats -> stats.withSize(volumeSet.files().size(volume)).sealed()));
   }
 
   /**
-   * Those of the chunks that must be fetched. Any that LevelDB itself holds are moved to a volume.
+   * Returns the chunks that must be fetched. Any that LevelDB itself holds are moved to a volume.
    *
    * @param chunks in key order
    */
   public List<ChunkVersion> missing(List<ChunkVersion> chunks) throws IOException {
-    Map<ChunkVersion, ChunkPointer> present = parts.index().pointers(chunks);
+    Map<ChunkVersion, ChunkPointer> present = volumeSet.index().pointers(chunks);
     List<ChunkVersion> missing = new ArrayList<>();
     List<ChunkRecord> inline = new ArrayList<>();
     long inlineBytes = 0;
     for (ChunkVersion chunk : chunks) {
-      if (present.containsKey(chunk) && parts.writer().isUsable(present.get(chunk))) {
+      if (present.containsKey(chunk) && volumeSet.writer().isUsable(present.get(chunk))) {
         continue;
       }
-      Optional<ChunkRecord> here =
-          parts
+      Optional<ChunkRecord> inlineRecord =
+          volumeSet
               .index()
-              .inline(parts.level(), chunk.key())
+              .inline(volumeSet.level(), chunk.key())
               .map(value -> ChunkRecord.of(chunk.key(), value))
               .filter(record -> record.version().equals(chunk));
-      here.ifPresentOrElse(inline::add, () -> missing.add(chunk));
-      inlineBytes += here.isPresent() ? chunk.checksum().length() : 0;
+      inlineRecord.ifPresentOrElse(inline::add, () -> missing.add(chunk));
+      inlineBytes += inlineRecord.isPresent() ? chunk.checksum().length() : 0;
       if (inlineBytes >= VolumeSet.BATCH_BYTES) {
-        parts.writer().rewrite(inline);
+        volumeSet.writer().rewrite(inline);
         inline.clear();
         inlineBytes = 0;
       }
     }
-    parts.writer().rewrite(inline);
+    volumeSet.writer().rewrite(inline);
     return missing;
   }
 
   /** Adds a chunk that the other replica had at a log index; it is stored by the next flush. */
   public void add(ChunkRecord record, long sourceIndex) throws IOException {
-    pendingSource =
-        pending.isEmpty() ? SourceIndexes.of(sourceIndex) : pendingSource.with(sourceIndex);
-    pending.add(record);
+    pendingSourceIndexes =
+        pendingRecords.isEmpty()
+            ? SourceIndexes.of(sourceIndex)
+            : pendingSourceIndexes.with(sourceIndex);
+    pendingRecords.add(record);
     pendingBytes += record.size();
 
     if (pendingBytes >= 2L * VolumeSet.BATCH_BYTES) {
@@ -112,9 +114,9 @@ public final class ChunkImporter {
   }
 
   public void flush() throws IOException {
-    if (!pending.isEmpty()) {
-      parts.writer().addFetched(pending, pendingSource);
-      pending.clear();
+    if (!pendingRecords.isEmpty()) {
+      volumeSet.writer().addFetched(pendingRecords, pendingSourceIndexes);
+      pendingRecords.clear();
       pendingBytes = 0;
     }
   }

@@ -24,28 +24,29 @@ import java.util.function.UnaryOperator;
  * thread may read; there is one {@link Update} at a time.
  */
 final class ChunkIndex {
-  private final LevelDbStore level;
+  private final LevelDbStore levelDb;
   private final Clock clock;
-  private final RecentChunkFilter recent;
-  private final NavigableMap<Integer, VolumeStats> volumes = new ConcurrentSkipListMap<>();
+  private final RecentChunkFilter recentChunks;
+  private final NavigableMap<Integer, VolumeStats> statsByVolume = new ConcurrentSkipListMap<>();
 
   /** Whether LevelDB itself may hold chunks, as earlier releases stored them. */
   private volatile boolean hasInlineChunks;
 
-  ChunkIndex(LevelDbStore level, Clock clock) {
-    this.level = level;
+  ChunkIndex(LevelDbStore levelDb, Clock clock) {
+    this.levelDb = levelDb;
     this.clock = clock;
-    this.recent = new RecentChunkFilter(level, clock);
-    this.hasInlineChunks = level.get(LocalKeys.migrated()).isEmpty();
-    try (KeyValueScan scan = level.scan(LocalKeys.stats())) {
+    this.recentChunks = new RecentChunkFilter(levelDb, clock);
+    this.hasInlineChunks = levelDb.get(LocalKeys.migrated()).isEmpty();
+    try (KeyValueScan scan = levelDb.scan(LocalKeys.stats())) {
       scan.forEachRemaining(
-          pair -> volumes.put(LocalKeys.volume(pair.key()), VolumeStats.fromBytes(pair.value())));
+          pair ->
+              statsByVolume.put(LocalKeys.volume(pair.key()), VolumeStats.fromBytes(pair.value())));
     }
   }
 
-  /** A live view. */
+  /** A live view of the statistics, by volume number. */
   NavigableMap<Integer, VolumeStats> volumes() {
-    return Collections.unmodifiableNavigableMap(volumes);
+    return Collections.unmodifiableNavigableMap(statsByVolume);
   }
 
   boolean hasInlineChunks() {
@@ -53,15 +54,18 @@ final class ChunkIndex {
   }
 
   /** The value of a chunk that is stored in LevelDB itself. */
-  Optional<byte[]> inline(ReplicaReader from, byte[] key) {
-    return hasInlineChunks ? from.get(key) : Optional.empty();
+  Optional<byte[]> inline(ReplicaReader reader, byte[] key) {
+    return hasInlineChunks ? reader.get(key) : Optional.empty();
   }
 
-  static Optional<ChunkPointer> pointer(ReplicaReader from, byte[] key) {
-    return from.get(LocalKeys.pointer(key)).map(value -> ChunkPointer.fromBytes(key, value));
+  static Optional<ChunkPointer> pointer(ReplicaReader reader, byte[] key) {
+    return reader.get(LocalKeys.pointer(key)).map(value -> ChunkPointer.fromBytes(key, value));
   }
 
-  /** The pointers of those chunks that are here in that version; the list is in key order. */
+  /**
+   * The pointers of those chunks that are stored locally in the given version. The list must be in
+   * key order.
+   */
   Map<ChunkVersion, ChunkPointer> pointers(List<ChunkVersion> chunks) {
     Map<ChunkVersion, ChunkPointer> found = new HashMap<>();
     if (chunks.isEmpty()) {
@@ -71,7 +75,7 @@ final class ChunkIndex {
     KeyRange range =
         new KeyRange(
             chunks.get(0).key(), KeyRange.beginningWith(chunks.get(chunks.size() - 1).key()).to());
-    try (KeyValueScan scan = level.scan(LocalKeys.pointers(range))) {
+    try (KeyValueScan scan = levelDb.scan(LocalKeys.pointers(range))) {
       while (scan.hasNext()) {
         KeyValueScan.Pair pair = scan.next();
         ChunkPointer pointer = ChunkPointer.fromBytes(LocalKeys.chunkKey(pair.key()), pair.value());
@@ -83,11 +87,11 @@ final class ChunkIndex {
     return found;
   }
 
-  /** The next live chunks of a volume from an offset on, until they have about so many bytes. */
+  /** The next live chunks of a volume from an offset on, up to about {@code maxBytes}. */
   List<ChunkPointer> liveChunks(int volume, int fromOffset, long maxBytes) {
     List<ChunkPointer> live = new ArrayList<>();
     long bytes = 0;
-    try (KeyValueScan scan = level.scan(LocalKeys.locations(volume, fromOffset))) {
+    try (KeyValueScan scan = levelDb.scan(LocalKeys.locations(volume, fromOffset))) {
       while (bytes < maxBytes && scan.hasNext()) {
         ChunkPointer pointer = ChunkPointer.fromBytesWithKey(scan.next().value());
         live.add(pointer);
@@ -98,14 +102,14 @@ final class ChunkIndex {
   }
 
   Update update(LevelDbBatch batch) {
-    recent.refresh();
+    recentChunks.refresh();
     return new Update(batch);
   }
 
   /** Changes that go into one batch. Each chunk is changed at most once. */
   final class Update {
     private final LevelDbBatch batch;
-    private final Map<Integer, Optional<VolumeStats>> changed = new HashMap<>();
+    private final Map<Integer, Optional<VolumeStats>> changedStats = new HashMap<>();
     private boolean endsMigration;
 
     private Update(LevelDbBatch batch) {
@@ -114,7 +118,7 @@ final class ChunkIndex {
 
     /** The pointer of a chunk before this update. */
     Optional<ChunkPointer> current(byte[] key) {
-      return recent.mayHavePointer(key) ? pointer(level, key) : Optional.empty();
+      return recentChunks.mayHavePointer(key) ? pointer(levelDb, key) : Optional.empty();
     }
 
     void put(Optional<ChunkPointer> current, ChunkPointer next) {
@@ -123,7 +127,7 @@ final class ChunkIndex {
       batch.put(LocalKeys.pointer(key), next.toBytes());
       batch.put(LocalKeys.location(next), next.toBytesWithKey());
       change(next.volume(), stats -> stats.plus(next));
-      recent.add(key);
+      recentChunks.add(key);
     }
 
     void remove(byte[] key, Optional<ChunkPointer> current) {
@@ -140,17 +144,17 @@ final class ChunkIndex {
       }
     }
 
-    /** Changes the statistics of a volume, or begins them. */
+    /** Changes the statistics of a volume, creating them if necessary. */
     void change(int volume, UnaryOperator<VolumeStats> change) {
       VolumeStats before =
-          changed
-              .getOrDefault(volume, Optional.ofNullable(volumes.get(volume)))
+          changedStats
+              .getOrDefault(volume, Optional.ofNullable(statsByVolume.get(volume)))
               .orElse(VolumeStats.NEW);
-      changed.put(volume, Optional.of(change.apply(before)));
+      changedStats.put(volume, Optional.of(change.apply(before)));
     }
 
     void dropVolume(int volume) {
-      changed.put(volume, Optional.empty());
+      changedStats.put(volume, Optional.empty());
     }
 
     void markMigrated() {
@@ -158,25 +162,26 @@ final class ChunkIndex {
       endsMigration = true;
     }
 
-    /** Completes the batch, has it written, and then shows the changes. */
+    /** Completes the batch, writes it, and then publishes the changed statistics. */
     void commit(BatchWrite write) throws IOException {
-      changed.replaceAll((volume, stats) -> stats.map(s -> s.datedAt(clock.millis())));
-      changed.forEach(
+      changedStats.replaceAll((volume, stats) -> stats.map(s -> s.datedAt(clock.millis())));
+      changedStats.forEach(
           (volume, stats) ->
               stats.ifPresentOrElse(
                   s -> batch.put(LocalKeys.stats(volume), s.toBytes()),
                   () -> batch.delete(LocalKeys.stats(volume))));
       write.write(batch);
-      changed.forEach(
+      changedStats.forEach(
           (volume, stats) ->
-              stats.ifPresentOrElse(s -> volumes.put(volume, s), () -> volumes.remove(volume)));
+              stats.ifPresentOrElse(
+                  s -> statsByVolume.put(volume, s), () -> statsByVolume.remove(volume)));
       if (endsMigration) {
         hasInlineChunks = false;
       }
     }
   }
 
-  /** One of LevelDB's ways to write a batch. */
+  /** Writes a batch to LevelDB, with or without a sync. */
   interface BatchWrite {
     void write(LevelDbBatch batch) throws IOException;
   }

@@ -5,14 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Where this replica keeps a chunk.
+ * Where this replica stores a chunk.
  *
- * @param size of its record
+ * @param size the size of the chunk's record in bytes
  */
 record ChunkPointer(ChunkVersion chunk, int volume, int offset, int size) {
-  private static final int BYTES = 3 * Integer.BYTES + ChunkChecksum.BYTES;
+  private static final int ENCODED_BYTES = 3 * Integer.BYTES + ChunkChecksum.BYTES;
 
-  /** From the key of a chunk and what {@link #toBytes} gave. */
+  /** Decodes a pointer from the chunk's key and the result of {@link #toBytes}. */
   static ChunkPointer fromBytes(byte[] key, byte[] bytes) {
     ByteBuffer fields = ByteBuffer.wrap(bytes);
     return new ChunkPointer(
@@ -24,11 +24,11 @@ record ChunkPointer(ChunkVersion chunk, int volume, int offset, int size) {
 
   /** The inverse of {@link #toBytesWithKey}. */
   static ChunkPointer fromBytesWithKey(byte[] bytes) {
-    return fromBytes(Arrays.copyOfRange(bytes, BYTES, bytes.length), bytes);
+    return fromBytes(Arrays.copyOfRange(bytes, ENCODED_BYTES, bytes.length), bytes);
   }
 
   byte[] toBytes() {
-    return ByteBuffer.wrap(new byte[BYTES])
+    return ByteBuffer.wrap(new byte[ENCODED_BYTES])
         .putLong(chunk.checksum().toLong())
         .putInt(volume)
         .putInt(offset)

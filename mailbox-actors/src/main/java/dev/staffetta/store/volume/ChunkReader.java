@@ -21,27 +21,27 @@ import org.slf4j.LoggerFactory;
 final class ChunkReader {
   private static final Logger log = LoggerFactory.getLogger(ChunkReader.class);
 
-  private final ReplicaReader level;
+  private final ReplicaReader levelDb;
   private final VolumeFiles files;
   private final ChunkWriter writer;
   private final ChunkSource peers;
-  private final AtomicLong repaired = new AtomicLong();
+  private final AtomicLong repairedChunkCount = new AtomicLong();
 
   /** Volumes in which a read has failed; the scrubber checks them first. */
-  private final NavigableSet<Integer> suspects = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Integer> suspectVolumes = new ConcurrentSkipListSet<>();
 
-  ChunkReader(ReplicaReader level, VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
-    this.level = level;
+  ChunkReader(ReplicaReader levelDb, VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
+    this.levelDb = levelDb;
     this.files = files;
     this.writer = writer;
     this.peers = peers;
-    suspects.addAll(writer.missingVolumes());
+    suspectVolumes.addAll(writer.missingVolumes());
   }
 
   /**
-   * The bytes of a chunk, from another replica if necessary.
+   * Returns the bytes of a chunk, from another replica if necessary.
    *
-   * @throws StoreException if no replica that can be reached has them
+   * @throws StoreException if no reachable replica has them
    */
   byte[] value(ChunkPointer pointer) {
     return record(pointer)
@@ -56,16 +56,18 @@ final class ChunkReader {
                         + ", and no other replica could supply it"));
   }
 
-  /** The local record; empty if it is damaged, which makes its volume a suspect. */
+  /**
+   * Reads the local record; empty if it is damaged, in which case its volume is marked as suspect.
+   */
   Optional<ChunkRecord> record(ChunkPointer pointer) {
     Optional<ChunkRecord> record = verify(pointer);
     if (record.isEmpty()) {
-      suspects.add(pointer.volume());
+      suspectVolumes.add(pointer.volume());
     }
     return record;
   }
 
-  /** The local record; empty if it is damaged. */
+  /** Reads the local record without marking its volume; empty if it is damaged. */
   Optional<ChunkRecord> verify(ChunkPointer pointer) {
     try {
       return files.read(pointer).filter(record -> !record.isPlaceholder());
@@ -84,7 +86,10 @@ final class ChunkReader {
     return copies;
   }
 
-  /** Readers and the scrubber may have fetched the same chunk; it is stored once. */
+  /**
+   * Stores the copies that are still needed: readers and the scrubber may have fetched the same
+   * chunk.
+   */
   private synchronized void store(List<ChunkPointer> damaged, List<ChunkRecord> copies) {
     Set<ChunkVersion> unrepaired =
         damaged.stream()
@@ -99,7 +104,7 @@ final class ChunkReader {
     Path file = files.path(damaged.get(0).volume());
     try {
       writer.rewrite(needed);
-      repaired.addAndGet(needed.size());
+      repairedChunkCount.addAndGet(needed.size());
       log.warn(
           "{}: repaired {} damaged chunks from another replica, beginning with {}",
           file,
@@ -116,15 +121,15 @@ final class ChunkReader {
 
   /** Whether the chunk has not been moved or deleted since its pointer was read. */
   boolean isCurrent(ChunkPointer pointer) {
-    return ChunkIndex.pointer(level, pointer.chunk().key()).equals(Optional.of(pointer));
+    return ChunkIndex.pointer(levelDb, pointer.chunk().key()).equals(Optional.of(pointer));
   }
 
   NavigableSet<Integer> suspects() {
-    return suspects;
+    return suspectVolumes;
   }
 
-  /** Since the replica was opened. */
+  /** The number of chunks repaired since the replica was opened. */
   long repairedChunks() {
-    return repaired.get();
+    return repairedChunkCount.get();
   }
 }

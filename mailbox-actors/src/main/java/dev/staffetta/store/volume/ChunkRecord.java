@@ -22,16 +22,16 @@ import java.util.zip.CRC32C;
 public final class ChunkRecord {
   static final int HEADER_BYTES = 38;
 
-  private static final int SIZE_AT = 4;
-  private static final int ENCODING_AT = 8;
-  private static final int CHECKSUM_AT = 9;
-  private static final int KEY_AT = 17;
+  private static final int SIZE_OFFSET = 4;
+  private static final int ENCODING_OFFSET = 8;
+  private static final int CHECKSUM_OFFSET = 9;
+  private static final int KEY_OFFSET = 17;
 
-  private static final byte PLAIN = 0;
-  private static final byte ZSTD = 1;
-  private static final byte PLACEHOLDER = 2;
+  private static final byte ENCODING_PLAIN = 0;
+  private static final byte ENCODING_ZSTD = 1;
+  private static final byte ENCODING_PLACEHOLDER = 2;
 
-  /** May be longer than the record. */
+  /** The encoded record; the array may be longer than the record. */
   private final byte[] bytes;
 
   private final int size;
@@ -46,34 +46,39 @@ public final class ChunkRecord {
     byte[] bytes = new byte[HEADER_BYTES + ChunkCompression.maxCompressedBytes(value.length)];
     int compressed = ChunkCompression.compress(value, 0, value.length, bytes, HEADER_BYTES);
     if (compressed < value.length) {
-      return sealed(bytes, compressed, ZSTD, key, ChunkChecksum.of(value));
+      return withHeader(bytes, compressed, ENCODING_ZSTD, key, ChunkChecksum.of(value));
     }
     System.arraycopy(value, 0, bytes, HEADER_BYTES, value.length);
-    return sealed(bytes, value.length, PLAIN, key, ChunkChecksum.of(value));
+    return withHeader(bytes, value.length, ENCODING_PLAIN, key, ChunkChecksum.of(value));
   }
 
   /** Wraps a payload that {@link ChunkCompression#compressIfShorter} has made. */
   static ChunkRecord ofPayload(byte[] key, ChunkChecksum checksum, ByteString payload) {
     byte[] bytes = new byte[HEADER_BYTES + payload.size()];
     payload.copyTo(bytes, HEADER_BYTES);
-    return sealed(
-        bytes, payload.size(), payload.size() == checksum.length() ? PLAIN : ZSTD, key, checksum);
+    return withHeader(
+        bytes,
+        payload.size(),
+        payload.size() == checksum.length() ? ENCODING_PLAIN : ENCODING_ZSTD,
+        key,
+        checksum);
   }
 
   public static ChunkRecord placeholder(ChunkVersion chunk) {
-    return sealed(new byte[HEADER_BYTES], 0, PLACEHOLDER, chunk.key(), chunk.checksum());
+    return withHeader(
+        new byte[HEADER_BYTES], 0, ENCODING_PLACEHOLDER, chunk.key(), chunk.checksum());
   }
 
-  private static ChunkRecord sealed(
+  private static ChunkRecord withHeader(
       byte[] bytes, int payloadBytes, byte encoding, byte[] key, ChunkChecksum checksum) {
     int size = HEADER_BYTES + payloadBytes;
-    ByteBuffer record = ByteBuffer.wrap(bytes).position(SIZE_AT);
+    ByteBuffer record = ByteBuffer.wrap(bytes).position(SIZE_OFFSET);
     record.putInt(size).put(encoding).putLong(checksum.toLong()).put(key);
     record.putInt(0, crc(bytes, size));
     return new ChunkRecord(bytes, size);
   }
 
-  /** Empty unless the bytes are exactly one intact record. */
+  /** Parses a record; empty unless the bytes are exactly one intact record. */
   public static Optional<ChunkRecord> parse(byte[] bytes) {
     boolean isIntact =
         bytes.length >= HEADER_BYTES
@@ -84,32 +89,32 @@ public final class ChunkRecord {
 
   /** The size that a record's header states; not verified. */
   static int sizeIn(byte[] header) {
-    return ByteBuffer.wrap(header).getInt(SIZE_AT);
+    return ByteBuffer.wrap(header).getInt(SIZE_OFFSET);
   }
 
   private static int crc(byte[] bytes, int size) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes, SIZE_AT, size - SIZE_AT);
+    crc.update(bytes, SIZE_OFFSET, size - SIZE_OFFSET);
     return (int) crc.getValue();
   }
 
   public ChunkVersion version() {
     return ChunkVersion.of(
-        Arrays.copyOfRange(bytes, KEY_AT, HEADER_BYTES),
-        ChunkChecksum.fromLong(ByteBuffer.wrap(bytes).getLong(CHECKSUM_AT)));
+        Arrays.copyOfRange(bytes, KEY_OFFSET, HEADER_BYTES),
+        ChunkChecksum.fromLong(ByteBuffer.wrap(bytes).getLong(CHECKSUM_OFFSET)));
   }
 
   public int size() {
     return size;
   }
 
-  /** The encoded record, not to be changed. */
+  /** The encoded record, which must not be modified. */
   public ByteBuffer encoded() {
     return ByteBuffer.wrap(bytes, 0, size);
   }
 
   boolean isPlaceholder() {
-    return bytes[ENCODING_AT] == PLACEHOLDER;
+    return bytes[ENCODING_OFFSET] == ENCODING_PLACEHOLDER;
   }
 
   void writeTo(OutputStream out) throws IOException {
@@ -120,9 +125,10 @@ public final class ChunkRecord {
   Optional<byte[]> value() {
     ChunkChecksum expected = version().checksum();
     Optional<byte[]> plain =
-        switch (bytes[ENCODING_AT]) {
-          case PLAIN -> Optional.of(Arrays.copyOfRange(bytes, HEADER_BYTES, size));
-          case ZSTD -> ChunkCompression.decompress(bytes, HEADER_BYTES, size, expected.length());
+        switch (bytes[ENCODING_OFFSET]) {
+          case ENCODING_PLAIN -> Optional.of(Arrays.copyOfRange(bytes, HEADER_BYTES, size));
+          case ENCODING_ZSTD ->
+              ChunkCompression.decompress(bytes, HEADER_BYTES, size, expected.length());
           default -> Optional.empty();
         };
     return plain.filter(value -> ChunkChecksum.of(value).equals(expected));

@@ -5,8 +5,8 @@ import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 
 /**
- * Names a chunk with certain bytes. The key alone is not enough: a content with a derived id may be
- * written again with other bytes.
+ * Identifies a chunk together with its exact bytes. The key alone is not enough: a content with a
+ * derived id may be written again with other bytes.
  */
 public record ChunkVersion(ContentId content, int number, ChunkChecksum checksum) {
   public static ChunkVersion of(byte[] key, ChunkChecksum checksum) {

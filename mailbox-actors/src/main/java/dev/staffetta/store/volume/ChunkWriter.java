@@ -38,19 +38,19 @@ final class ChunkWriter implements Closeable {
   private final VolumeFiles files;
   private final ChunkIndex index;
   private final ReplicaStore.Options options;
-  private final AtomicInteger lastVolume;
+  private final AtomicInteger lastVolumeNumber;
 
   /** Volumes that LevelDB refers to, but whose files were missing at startup. */
   private final Set<Integer> missing;
 
-  /** Guards index updates and appends to {@link #applied}. */
+  /** Guards index updates and the appends of applied chunks. */
   private final Object writeLock = new Object();
 
-  private final VolumeAppender applied;
+  private final VolumeAppender stateMachineAppender;
   private final Object backgroundLock = new Object();
-  private VolumeAppender background;
+  private VolumeAppender backgroundAppender;
 
-  /** Closes the volumes that were open when the process ended. */
+  /** Creates the writer, and seals the volumes that were open when the process ended. */
   ChunkWriter(
       LevelDbStore level,
       VolumeFiles files,
@@ -62,13 +62,13 @@ final class ChunkWriter implements Closeable {
     this.files = files;
     this.index = index;
     this.options = options;
-    this.applied = new VolumeAppender(files);
-    this.background = new VolumeAppender(files);
+    this.stateMachineAppender = new VolumeAppender(files);
+    this.backgroundAppender = new VolumeAppender(files);
     this.missing = Set.copyOf(Sets.difference(index.volumes().keySet(), onDisk));
-    this.lastVolume =
+    this.lastVolumeNumber =
         new AtomicInteger(
             Sets.union(index.volumes().keySet(), onDisk).stream().max(Integer::compare).orElse(0));
-    level.beforeSync(applied::force);
+    level.beforeSync(stateMachineAppender::force);
     for (Map.Entry<Integer, VolumeStats> volume : index.volumes().entrySet()) {
       if (volume.getValue().isOpen()) {
         sealAtFileSize(volume.getKey());
@@ -79,7 +79,7 @@ final class ChunkWriter implements Closeable {
     }
   }
 
-  /** What follows the last recorded chunk counts as garbage. */
+  /** Seals a volume; whatever follows its last recorded chunk counts as garbage. */
   private void sealAtFileSize(int volume) throws IOException {
     changeStats(volume, stats -> stats.withSize(files.size(volume)).sealed());
   }
@@ -88,12 +88,15 @@ final class ChunkWriter implements Closeable {
     return missing;
   }
 
-  /** Whether nothing is known to be wrong with the record. */
+  /** Whether the pointer is neither a placeholder nor into a missing volume. */
   boolean isUsable(ChunkPointer pointer) {
     return !pointer.isPlaceholder() && !missing.contains(pointer.volume());
   }
 
-  /** Applies a log entry: its chunks (empty: deleted), and the other changes in the batch. */
+  /**
+   * Applies a log entry: its chunks (an empty value means deleted), and the other changes in the
+   * batch.
+   */
   void apply(TermIndex entry, LevelDbBatch batch, Map<byte[], Optional<ChunkValue>> chunks)
       throws IOException {
     synchronized (writeLock) {
@@ -115,47 +118,54 @@ final class ChunkWriter implements Closeable {
           update.remove(key, current);
         } else if (!hasValue(current, chunk.getValue().get())) {
           if (!hasAppended) {
-            rollIfFull(applied).ifPresent(full -> update.change(full, VolumeStats::sealed));
+            rollIfFull(stateMachineAppender)
+                .ifPresent(full -> update.change(full, VolumeStats::sealed));
             hasAppended = true;
           }
-          update.put(current, applied.append(chunk.getValue().get().record(key)));
+          update.put(current, stateMachineAppender.append(chunk.getValue().get().record(key)));
         }
       }
-      batch.put(LocalKeys.tail(), applied.tail().toBytes());
+      batch.put(LocalKeys.tail(), stateMachineAppender.tail().toBytes());
       update.commit(changes -> level.apply(entry, changes));
     }
   }
 
-  /** A small message is written once for each of its recipients. */
+  /**
+   * Whether the chunk is already stored with this value, as when a small message is written for
+   * each of its recipients.
+   */
   private boolean hasValue(Optional<ChunkPointer> current, ChunkValue value) {
     return current
         .filter(pointer -> isUsable(pointer) && pointer.chunk().checksum().equals(value.checksum()))
         .isPresent();
   }
 
-  /** Returns the volume that was finished. */
+  /**
+   * Starts a new volume if the appender has none or its volume is full, and returns the volume that
+   * was finished.
+   */
   private OptionalInt rollIfFull(VolumeAppender appender) throws IOException {
     OptionalInt current = appender.volume();
     if (current.isPresent() && appender.tail().end() < options.volumeBytes()) {
       return OptionalInt.empty();
     }
-    appender.begin(lastVolume.incrementAndGet());
+    appender.begin(lastVolumeNumber.incrementAndGet());
     return current;
   }
 
   /** Makes all changes so far durable. */
   void sync() throws IOException {
     // Most of the waiting is done here, while entries are still being applied.
-    applied.force();
+    stateMachineAppender.force();
     synchronized (writeLock) {
       sync(level.newChanges());
     }
   }
 
   private void sync(LevelDbBatch batch) throws IOException {
-    applied.force();
-    // From now on, recovery cannot take back anything before this write.
-    batch.put(LocalKeys.tail(), applied.tail().toBytes());
+    stateMachineAppender.force();
+    // From now on, recovery cannot roll back anything before this write.
+    batch.put(LocalKeys.tail(), stateMachineAppender.tail().toBytes());
     level.sync(batch);
   }
 
@@ -163,8 +173,9 @@ final class ChunkWriter implements Closeable {
   void checkpoint(Path levelDb, Path volumes, SharedVolumes shared) throws IOException {
     synchronized (backgroundLock) {
       synchronized (writeLock) {
-        // A shared file does not change any more.
-        for (OptionalInt open : List.of(applied.volume(), background.volume())) {
+        // Seal the open volumes, because a shared file must not change any more.
+        for (OptionalInt open :
+            List.of(stateMachineAppender.volume(), backgroundAppender.volume())) {
           if (open.isPresent()) {
             seal(open.getAsInt());
           }
@@ -179,7 +190,7 @@ final class ChunkWriter implements Closeable {
   /** Stores new copies of chunks. One that was deleted or changed meanwhile is left as it is. */
   void rewrite(List<ChunkRecord> records) throws IOException {
     synchronized (backgroundLock) {
-      point(appendDurably(records), Optional.empty());
+      updatePointers(appendDurably(records), Optional.empty());
     }
   }
 
@@ -189,13 +200,13 @@ final class ChunkWriter implements Closeable {
    */
   void addFetched(List<ChunkRecord> records, SourceIndexes source) throws IOException {
     synchronized (backgroundLock) {
-      point(appendDurably(records), Optional.of(source));
+      updatePointers(appendDurably(records), Optional.of(source));
     }
   }
 
-  /** As {@link #addFetched}, for records that are already durable in a volume. */
+  /** Like {@link #addFetched}, for records that are already durable in a volume. */
   void addSalvaged(List<ChunkPointer> pointers, SourceIndexes source) throws IOException {
-    point(pointers, Optional.of(source));
+    updatePointers(pointers, Optional.of(source));
   }
 
   private List<ChunkPointer> appendDurably(List<ChunkRecord> records) throws IOException {
@@ -205,18 +216,18 @@ final class ChunkWriter implements Closeable {
       return pointers;
     }
     try {
-      OptionalInt full = rollIfFull(background);
+      OptionalInt full = rollIfFull(backgroundAppender);
       if (full.isPresent()) {
         changeStats(full.getAsInt(), VolumeStats::sealed);
       }
-      if (background.tail().end() == 0) {
+      if (backgroundAppender.tail().end() == 0) {
         // Recorded now, so that the file is deleted even if nothing ever points into it.
-        write(update -> update.change(background.tail().volume(), stats -> stats));
+        write(update -> update.change(backgroundAppender.tail().volume(), stats -> stats));
       }
       for (ChunkRecord record : records) {
-        pointers.add(background.append(record));
+        pointers.add(backgroundAppender.append(record));
       }
-      background.force();
+      backgroundAppender.force();
       return pointers;
     } catch (IOException e) {
       abandonBackgroundVolume();
@@ -225,14 +236,14 @@ final class ChunkWriter implements Closeable {
   }
 
   private void abandonBackgroundVolume() throws IOException {
-    VolumeAppender failed = background;
-    background = new VolumeAppender(files);
+    VolumeAppender failed = backgroundAppender;
+    backgroundAppender = new VolumeAppender(files);
     int volume = failed.tail().volume();
     failed.close();
     sealAtFileSize(volume);
   }
 
-  private void point(List<ChunkPointer> pointers, Optional<SourceIndexes> source)
+  private void updatePointers(List<ChunkPointer> pointers, Optional<SourceIndexes> source)
       throws IOException {
     synchronized (writeLock) {
       boolean isOutdated =
@@ -272,12 +283,12 @@ final class ChunkWriter implements Closeable {
   /** Ensures that nothing more is appended to a volume. */
   void seal(int volume) throws IOException {
     synchronized (backgroundLock) {
-      if (background.volume().equals(OptionalInt.of(volume))) {
-        background.finish();
+      if (backgroundAppender.volume().equals(OptionalInt.of(volume))) {
+        backgroundAppender.finish();
       }
       synchronized (writeLock) {
-        if (applied.volume().equals(OptionalInt.of(volume))) {
-          applied.finish();
+        if (stateMachineAppender.volume().equals(OptionalInt.of(volume))) {
+          stateMachineAppender.finish();
         }
         changeStats(volume, VolumeStats::sealed);
       }
@@ -286,7 +297,7 @@ final class ChunkWriter implements Closeable {
 
   /** Durably drops a sealed volume from the index, unless it has live chunks. */
   boolean drop(int volume) throws IOException {
-    applied.force();
+    stateMachineAppender.force();
     synchronized (writeLock) {
       if (!index.liveChunks(volume, 0, 1).isEmpty()) {
         return false;
@@ -317,13 +328,13 @@ final class ChunkWriter implements Closeable {
     }
   }
 
-  /** After LevelDB was closed, which keeps further appends out. */
+  /** Closes the appenders. Call it after LevelDB is closed, which prevents further appends. */
   @Override
   public void close() {
     synchronized (backgroundLock) {
       synchronized (writeLock) {
-        try (VolumeAppender first = applied;
-            VolumeAppender second = background) {
+        try (VolumeAppender first = stateMachineAppender;
+            VolumeAppender second = backgroundAppender) {
           log.debug("Closing volumes {} and {}", first.volume(), second.volume());
         } catch (IOException e) {
           log.warn("Cannot close a volume", e);

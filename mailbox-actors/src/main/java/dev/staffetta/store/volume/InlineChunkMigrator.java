@@ -18,17 +18,19 @@ import org.slf4j.LoggerFactory;
 public final class InlineChunkMigrator {
   private static final Logger log = LoggerFactory.getLogger(InlineChunkMigrator.class);
 
-  /** How much is moved before LevelDB is made to free it: the extra disk space needed. */
+  /**
+   * How much is moved before LevelDB is compacted to free it; this is the extra disk space needed.
+   */
   private static final long STEP_BYTES = 64 << 20;
 
-  private final String name;
-  private final VolumeSet parts;
-  private KeyRange remaining = KeyFamily.CHUNK.range();
+  private final String partitionName;
+  private final VolumeSet volumeSet;
+  private KeyRange remainingRange = KeyFamily.CHUNK.range();
   private boolean hasMovedAny;
 
-  public InlineChunkMigrator(String name, ReplicaStore store) {
-    this.name = name;
-    this.parts = store.parts();
+  public InlineChunkMigrator(String partitionName, ReplicaStore store) {
+    this.partitionName = partitionName;
+    this.volumeSet = store.parts();
   }
 
   /**
@@ -38,37 +40,38 @@ public final class InlineChunkMigrator {
    * @return whether more are left to move now
    */
   public boolean migrateSome(long spareBytes, Throttle throttle) throws IOException {
-    if (!parts.index().hasInlineChunks()
-        || !parts.options().usesVolumes().getAsBoolean()
+    if (!volumeSet.index().hasInlineChunks()
+        || !volumeSet.options().usesVolumes().getAsBoolean()
         || spareBytes < 4 * STEP_BYTES) {
       return false;
     }
     // Waits for an entry that is still being applied in the old format.
-    parts.writer().write(nothing -> {});
+    volumeSet.writer().write(nothing -> {});
     long moved = 0;
     List<ChunkRecord> records = nextBatch();
     while (!records.isEmpty() && moved < STEP_BYTES) {
       if (!hasMovedAny) {
         hasMovedAny = true;
-        log.info("{}: moving message bodies from LevelDB to volumes", name);
+        log.info("{}: moving message bodies from LevelDB to volumes", partitionName);
       }
-      parts.writer().rewrite(records);
-      remaining = remaining.after(records.get(records.size() - 1).version().key());
+      volumeSet.writer().rewrite(records);
+      remainingRange = remainingRange.after(records.get(records.size() - 1).version().key());
       long bytes = records.stream().mapToLong(record -> record.version().checksum().length()).sum();
       moved += bytes;
       throttle.acquire(bytes);
       records = nextBatch();
     }
     boolean isDone = records.isEmpty();
-    parts
+    volumeSet
         .level()
         .compact(
             new KeyRange(
-                KeyFamily.CHUNK.range().from(), isDone ? remaining.to() : remaining.from()));
+                KeyFamily.CHUNK.range().from(),
+                isDone ? remainingRange.to() : remainingRange.from()));
     if (isDone) {
-      parts.writer().write(ChunkIndex.Update::markMigrated);
+      volumeSet.writer().write(ChunkIndex.Update::markMigrated);
       if (hasMovedAny) {
-        log.info("{}: all message bodies are in volumes", name);
+        log.info("{}: all message bodies are in volumes", partitionName);
       }
     }
     return !isDone;
@@ -77,7 +80,7 @@ public final class InlineChunkMigrator {
   private List<ChunkRecord> nextBatch() {
     List<ChunkRecord> records = new ArrayList<>();
     long bytes = 0;
-    try (KeyValueScan scan = parts.level().scan(remaining)) {
+    try (KeyValueScan scan = volumeSet.level().scan(remainingRange)) {
       while (bytes < VolumeSet.BATCH_BYTES && scan.hasNext()) {
         KeyValueScan.Pair pair = scan.next();
         if (StoreKeys.isChunk(pair.key())) {

@@ -20,15 +20,15 @@ import java.util.Arrays;
  * </pre>
  */
 final class LocalKeys {
-  private static final int POINTER = 1;
-  private static final int LOCATION = 2;
-  private static final int STATS = 3;
+  private static final int POINTER_TAG = 1;
+  private static final int LOCATION_TAG = 2;
+  private static final int STATS_TAG = 3;
   private static final int PREFIX_BYTES = 2;
 
   private LocalKeys() {}
 
   static byte[] pointer(byte[] chunkKey) {
-    return key(POINTER).bytes(chunkKey).build();
+    return key(POINTER_TAG).bytes(chunkKey).build();
   }
 
   static KeyRange pointers(KeyRange chunks) {
@@ -50,11 +50,11 @@ final class LocalKeys {
   }
 
   static byte[] stats(int volume) {
-    return key(STATS).int32(volume).build();
+    return key(STATS_TAG).int32(volume).build();
   }
 
   static KeyRange stats() {
-    return key(STATS).range();
+    return key(STATS_TAG).range();
   }
 
   /** The volume in a key of {@link #stats(int)}. */
@@ -79,7 +79,7 @@ final class LocalKeys {
   }
 
   private static byte[] location(int volume, int offset) {
-    return key(LOCATION).int32(volume).int32(offset).build();
+    return key(LOCATION_TAG).int32(volume).int32(offset).build();
   }
 
   private static KeyBuilder key(int kind) {

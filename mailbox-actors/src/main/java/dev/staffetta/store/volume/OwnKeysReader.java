@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Reads a replica without the keys that a split gave to another partition. A read of such a key, or
- * within its owner's range, was routed before the split, and fails temporarily.
+ * Reads a replica without the keys that a split moved to another partition. A read of such a key,
+ * or within its owner's range, was routed before the split, and fails temporarily.
  *
- * <p>The share is looked at after the read, so that a split in between is noticed.
+ * <p>The share is checked after the read, so that a split in between is noticed.
  */
 public record OwnKeysReader(ReplicaStore replica) implements ReplicaReader {
   @Override

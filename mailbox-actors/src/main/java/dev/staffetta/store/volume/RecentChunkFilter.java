@@ -23,50 +23,50 @@ final class RecentChunkFilter {
   private static final int MAX_KEYS = 1024;
   private static final Duration WINDOW = Duration.ofHours(1);
 
-  private final ReplicaReader level;
+  private final ReplicaReader levelDb;
   private final Clock clock;
 
   /** All keys in the window that have or had a pointer. */
-  private final NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+  private final NavigableSet<byte[]> keysInWindow = new TreeSet<>(Arrays::compareUnsigned);
 
   private KeyRange window = new KeyRange(new byte[0], new byte[0]);
   private Instant windowEnd = Instant.MIN;
 
-  RecentChunkFilter(ReplicaReader level, Clock clock) {
-    this.level = level;
+  RecentChunkFilter(ReplicaReader levelDb, Clock clock) {
+    this.levelDb = levelDb;
     this.clock = clock;
   }
 
-  /** Moves the window if it has passed; only while all added keys are in LevelDB. */
+  /** Moves the window if it has passed. Call it only while all added keys are in LevelDB. */
   void refresh() {
     Instant now = clock.instant();
     if (now.isBefore(windowEnd)) {
       return;
     }
-    keys.clear();
+    keysInWindow.clear();
     window = new KeyRange(new byte[0], new byte[0]);
     KeyRange next = new KeyRange(firstKeyAt(now), firstKeyAt(now.plus(WINDOW)));
     List<byte[]> present = new ArrayList<>();
-    try (KeyValueScan scan = level.scan(LocalKeys.pointers(next))) {
+    try (KeyValueScan scan = levelDb.scan(LocalKeys.pointers(next))) {
       while (present.size() <= MAX_KEYS && scan.hasNext()) {
         present.add(LocalKeys.chunkKey(scan.next().key()));
       }
     }
     windowEnd = now.plus(WINDOW);
-    // There are more only if the clock was set back.
+    // There are more keys than the limit only if the clock was set back.
     if (present.size() <= MAX_KEYS) {
       window = next;
-      keys.addAll(present);
+      keysInWindow.addAll(present);
     }
   }
 
   boolean mayHavePointer(byte[] key) {
-    return !window.contains(key) || keys.contains(key);
+    return !window.contains(key) || keysInWindow.contains(key);
   }
 
   void add(byte[] key) {
-    if (window.contains(key) && keys.add(key) && keys.size() > MAX_KEYS) {
-      window = window.after(keys.pollFirst());
+    if (window.contains(key) && keysInWindow.add(key) && keysInWindow.size() > MAX_KEYS) {
+      window = window.after(keysInWindow.pollFirst());
     }
   }
 

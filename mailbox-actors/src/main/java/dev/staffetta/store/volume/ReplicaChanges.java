@@ -11,7 +11,7 @@ import java.util.TreeMap;
 public final class ReplicaChanges {
   private final LevelDbBatch batch;
 
-  /** Empty: deleted. */
+  /** The changed chunks by key; an empty value means deleted. */
   private final Map<byte[], Optional<ChunkValue>> chunks = new TreeMap<>(Arrays::compareUnsigned);
 
   private boolean requestsVerification;

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A scan that shows what every replica has: local keys are left out, and pointers appear under the
- * keys of their chunks.
+ * A scan of the replicated data only: local keys are omitted, and pointers appear under the keys of
+ * their chunks.
  */
 final class ReplicaScan implements KeyValueScan {
   private static final Comparator<Pair> BY_KEY =
@@ -31,12 +31,12 @@ final class ReplicaScan implements KeyValueScan {
   /**
    * Begins the scan.
    *
-   * @param level a snapshot, in which no chunk is both inline and in a volume
-   * @param inline what to show of a chunk that LevelDB itself holds
-   * @param inVolume what to show of one that a volume holds
+   * @param snapshot a snapshot, in which no chunk is both inline and in a volume
+   * @param inline maps the value of a chunk stored in LevelDB to the value returned
+   * @param inVolume maps the pointer of a chunk stored in a volume to the value returned
    */
   ReplicaScan(
-      ReplicaReader level,
+      ReplicaReader snapshot,
       KeyRange range,
       UnaryOperator<byte[]> inline,
       Function<ChunkPointer, byte[]> inVolume,
@@ -46,10 +46,10 @@ final class ReplicaScan implements KeyValueScan {
       KeyRange local = KeyFamily.LOCAL.range();
       Iterator<Pair> replicated =
           Iterators.concat(
-              open(level, range.intersect(new KeyRange(new byte[0], local.from()))),
-              open(level, range.intersect(new KeyRange(local.to(), range.to()))));
+              open(snapshot, range.intersect(new KeyRange(new byte[0], local.from()))),
+              open(snapshot, range.intersect(new KeyRange(local.to(), range.to()))));
       Iterator<Pair> pointers =
-          open(level, range.intersect(KeyFamily.CHUNK.range()).map(LocalKeys::pointers));
+          open(snapshot, range.intersect(KeyFamily.CHUNK.range()).map(LocalKeys::pointers));
       this.pairs =
           Iterators.mergeSorted(
               List.of(
@@ -67,11 +67,11 @@ final class ReplicaScan implements KeyValueScan {
     }
   }
 
-  private Iterator<Pair> open(ReplicaReader level, Optional<KeyRange> range) {
+  private Iterator<Pair> open(ReplicaReader snapshot, Optional<KeyRange> range) {
     if (range.isEmpty()) {
       return Collections.emptyIterator();
     }
-    KeyValueScan scan = level.scan(range.get());
+    KeyValueScan scan = snapshot.scan(range.get());
     scans.add(scan);
     return scan;
   }

@@ -27,7 +27,7 @@ import org.apache.ratis.server.protocol.TermIndex;
  */
 public final class ReplicaStore implements ReplicaReader, Closeable {
   /**
-   * How one is opened.
+   * The options for opening a replica's store.
    *
    * @param volumeBytes the size at which a volume is full
    * @param usesVolumes whether chunks go to volumes, or to LevelDB as in earlier releases; once
@@ -39,22 +39,22 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
       BooleanSupplier usesVolumes,
       Clock clock) {}
 
-  private final VolumeSet parts;
-  private final LevelDbStore level;
+  private final VolumeSet volumeSet;
+  private final LevelDbStore levelDatabase;
 
   private volatile Optional<KeyShare> share;
 
-  private ReplicaStore(VolumeSet parts) {
-    this.parts = parts;
-    this.level = parts.level();
-    this.share = KeyShare.of(level);
+  private ReplicaStore(VolumeSet volumeSet) {
+    this.volumeSet = volumeSet;
+    this.levelDatabase = volumeSet.level();
+    this.share = KeyShare.of(levelDatabase);
   }
 
   /**
    * Opens a replica's directories, and creates what is missing.
    *
-   * @param onDamage is told when LevelDB is found damaged later
-   * @throws DamagedReplicaException when it is found damaged now
+   * @param onDamage called if LevelDB is found damaged later
+   * @throws DamagedReplicaException if it is found damaged while opening
    */
   public static ReplicaStore open(
       Path levelDb, Path volumes, Options options, ChunkSource peers, Consumer<String> onDamage)
@@ -70,11 +70,11 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
       Consumer<String> onDamage)
       throws IOException {
     VolumeRecovery.run(levelDb, files);
-    LevelDbStore level = LevelDbStore.open(levelDb, options.levelDb(), onDamage);
+    LevelDbStore levelDatabase = LevelDbStore.open(levelDb, options.levelDb(), onDamage);
     try {
-      return new ReplicaStore(VolumeSet.of(level, files, options, peers));
+      return new ReplicaStore(VolumeSet.of(levelDatabase, files, options, peers));
     } catch (IOException | RuntimeException e) {
-      level.close();
+      levelDatabase.close();
       throw e;
     }
   }
@@ -83,14 +83,14 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
   @Override
   public Optional<byte[]> get(byte[] key) {
     if (!StoreKeys.isChunk(key)) {
-      return level.get(key);
+      return levelDatabase.get(key);
     }
-    try (VolumeReaper.Pin pin = parts.reaper().pin()) {
-      // In this order, because the migration moves a chunk from the first place to the second.
-      return parts
+    try (VolumeReaper.Pin pin = volumeSet.reaper().pin()) {
+      // Read in this order, because the migration moves a chunk from LevelDB to a volume.
+      return volumeSet
           .index()
-          .inline(level, key)
-          .or(() -> ChunkIndex.pointer(level, key).map(parts.reader()::value));
+          .inline(levelDatabase, key)
+          .or(() -> ChunkIndex.pointer(levelDatabase, key).map(volumeSet.reader()::value));
     }
   }
 
@@ -98,52 +98,55 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
   public KeyValueScan scan(KeyRange range) {
     if (range.intersect(KeyFamily.CHUNK.range()).isEmpty()
         && range.intersect(KeyFamily.LOCAL.range()).isEmpty()) {
-      return level.scan(range);
+      return levelDatabase.scan(range);
     }
     ReplicaView view = view();
     return view.scan(range, view::close);
   }
 
-  /** The data as it is now; must be closed. */
+  /** Returns a point-in-time view of the data, which must be closed. */
   public ReplicaView view() {
-    return new ReplicaView(level, parts.reaper(), parts.reader());
+    return new ReplicaView(levelDatabase, volumeSet.reaper(), volumeSet.reader());
   }
 
-  /** The last entry applied; empty: none yet. */
+  /** The last applied log entry; empty if there is none yet. */
   public Optional<TermIndex> applied() {
-    return level.applied();
+    return levelDatabase.applied();
   }
 
-  /** Starts the changes of one entry. */
+  /** Starts the changes of one log entry. */
   public ReplicaChanges newChanges() {
-    return new ReplicaChanges(level.newChanges());
+    return new ReplicaChanges(levelDatabase.newChanges());
   }
 
   /** Applies changes atomically, and records which entry they were. */
   public void apply(TermIndex entry, ReplicaChanges changes) {
     try {
-      parts.writer().apply(entry, changes.batch(), changes.chunks());
+      volumeSet.writer().apply(entry, changes.batch(), changes.chunks());
     } catch (IOException e) {
       throw new StoreException("cannot write to a volume: " + e.getMessage(), e);
     }
     if (changes.changesShare()) {
-      share = KeyShare.of(level);
+      share = KeyShare.of(levelDatabase);
     }
   }
 
-  /** Empty if no split has concerned the partition. */
+  /** The partition's key share; empty if it has not been part of a split. */
   public Optional<KeyShare> share() {
     return share;
   }
 
-  /** The number of partitions right after the last split that concerned this one; 0: none has. */
+  /**
+   * The number of partitions right after the last split that involved this one; 0 if there was
+   * none.
+   */
   public int epoch() {
     return share.map(KeyShare::epoch).orElse(0);
   }
 
-  /** Whether it still has keys that a split gave to another partition. */
+  /** Whether the replica still has keys that a split moved to another partition. */
   public boolean isCleaningUp() {
-    return share.isPresent() && level.get(StoreKeys.cleanupCursor()).isPresent();
+    return share.isPresent() && levelDatabase.get(StoreKeys.cleanupCursor()).isPresent();
   }
 
   /**
@@ -151,22 +154,22 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
    * its messages. Only on the applying thread.
    */
   public void checkpoint(Path levelDb, Path volumes) throws IOException {
-    parts.writer().checkpoint(levelDb, volumes, parts.shared());
+    volumeSet.writer().checkpoint(levelDb, volumes, volumeSet.shared());
   }
 
   Optional<SharedVolumes.SharedFile> sharedFile(int volume) {
-    return share.isPresent() ? parts.shared().of(volume) : Optional.empty();
+    return share.isPresent() ? volumeSet.shared().of(volume) : Optional.empty();
   }
 
-  /** Makes all that was applied durable. */
+  /** Makes all applied entries durable. */
   public void sync() throws IOException {
-    parts.writer().sync();
+    volumeSet.writer().sync();
   }
 
-  /** About how much disk space it takes. Of a shared volume, only its own chunks count. */
+  /** The replica's approximate disk usage. Of a shared volume, only this replica's chunks count. */
   public long diskBytes() {
     return levelDbBytes()
-        + parts.index().volumes().entrySet().stream()
+        + volumeSet.index().volumes().entrySet().stream()
             .mapToLong(
                 volume ->
                     sharedFile(volume.getKey()).isPresent()
@@ -175,52 +178,52 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
             .sum();
   }
 
-  /** About how many bytes LevelDB has. */
+  /** The approximate size of the LevelDB. */
   public long levelDbBytes() {
-    return level.approximateBytes(StoreKeys.all()) + level.bufferedBytes();
+    return levelDatabase.approximateBytes(StoreKeys.all()) + levelDatabase.bufferedBytes();
   }
 
   /** The bytes in volumes that are not garbage. */
   public long liveVolumeBytes() {
-    return parts.index().volumes().values().stream().mapToLong(VolumeStats::liveBytes).sum();
+    return volumeSet.index().volumes().values().stream().mapToLong(VolumeStats::liveBytes).sum();
   }
 
   /** Before this index, the replica may have had chunks that it fetched ahead of the log. */
   public long fetchedUpTo() {
-    return parts.writer().fetchedUpTo();
+    return volumeSet.writer().fetchedUpTo();
   }
 
-  /** What the scrubber last saved; it stays on this replica. */
+  /** The state that the scrubber last saved; it is local to this replica. */
   public Optional<byte[]> scrubState() {
-    return level.get(LocalKeys.scrubState());
+    return levelDatabase.get(LocalKeys.scrubState());
   }
 
   public void saveScrubState(byte[] state) {
-    LevelDbBatch batch = level.newChanges();
+    LevelDbBatch batch = levelDatabase.newChanges();
     batch.put(LocalKeys.scrubState(), state);
-    level.write(batch);
+    levelDatabase.write(batch);
   }
 
   /** Whether new chunks go to volumes. */
   public boolean usesVolumes() {
-    return parts.options().usesVolumes().getAsBoolean();
+    return volumeSet.options().usesVolumes().getAsBoolean();
   }
 
-  /** The LevelDB within, for its owner to track; it has pointers in place of chunks. */
+  /** The underlying LevelDB, for its owner to track; it has pointers in place of chunks. */
   public LevelDbStore level() {
-    return level;
+    return levelDatabase;
   }
 
   VolumeSet parts() {
-    return parts;
+    return volumeSet;
   }
 
   /** See {@link LevelDbStore#close}. */
   @Override
   public void close() throws IOException {
-    try (VolumeFiles files = parts.files();
-        ChunkWriter writer = parts.writer()) {
-      level.close();
+    try (VolumeFiles files = volumeSet.files();
+        ChunkWriter writer = volumeSet.writer()) {
+      levelDatabase.close();
     }
   }
 }

@@ -9,27 +9,27 @@ import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * A replica's data at one moment. While it is open, the volumes that it refers to are kept and the
- * replica cannot close. For one thread at a time.
+ * A point-in-time view of a replica's data. While it is open, the volumes that it refers to are
+ * kept and the replica cannot close. Not thread-safe.
  */
 public final class ReplicaView implements AutoCloseable {
   private final VolumeReaper.Pin pin;
   private final LevelDbSnapshot snapshot;
   private final ChunkReader reader;
-  private Optional<KeyShare> filter = Optional.empty();
+  private Optional<KeyShare> keyShare = Optional.empty();
 
-  ReplicaView(LevelDbStore level, VolumeReaper reaper, ChunkReader reader) {
+  ReplicaView(LevelDbStore levelDb, VolumeReaper reaper, ChunkReader reader) {
     this.reader = reader;
     this.pin = reaper.pin();
     try {
-      this.snapshot = level.snapshot();
+      this.snapshot = levelDb.snapshot();
     } catch (RuntimeException | Error e) {
       pin.close();
       throw e;
     }
   }
 
-  /** The last entry applied; empty: none yet. */
+  /** The last applied log entry; empty if there is none yet. */
   public Optional<TermIndex> applied() {
     return LevelDbStore.applied(snapshot);
   }
@@ -39,9 +39,9 @@ public final class ReplicaView implements AutoCloseable {
     return KeyShare.of(snapshot).map(KeyShare::epoch).orElse(0);
   }
 
-  /** Hides the keys that a split gave to another partition, and returns this view. */
+  /** Hides the keys that a split moved to another partition, and returns this view. */
   public ReplicaView withoutForeignKeys() {
-    filter = KeyShare.of(snapshot);
+    keyShare = KeyShare.of(snapshot);
     return this;
   }
 
@@ -49,14 +49,14 @@ public final class ReplicaView implements AutoCloseable {
   public Optional<byte[]> metadata(byte[] key) {
     return snapshot
         .get(key)
-        .filter(value -> filter.stream().noneMatch(share -> share.isForeign(key)));
+        .filter(value -> keyShare.stream().noneMatch(share -> share.isForeign(key)));
   }
 
   private KeyValueScan filtered(KeyValueScan scan) {
-    return filter.map(share -> share.filter(scan)).orElse(scan);
+    return keyShare.map(share -> share.filter(scan)).orElse(scan);
   }
 
-  /** The pairs of a range; to be closed before the view. */
+  /** Scans a range; close the scan before the view. */
   public KeyValueScan scan(KeyRange range) {
     return scan(range, () -> {});
   }
@@ -65,7 +65,7 @@ public final class ReplicaView implements AutoCloseable {
     return filtered(new ReplicaScan(snapshot, range, value -> value, reader::value, onClose));
   }
 
-  /** As {@link #scan}, with a {@link ChunkChecksum} in place of each chunk. It reads no volume. */
+  /** Like {@link #scan}, with a {@link ChunkChecksum} in place of each chunk. Reads no volume. */
   public KeyValueScan scanChecksums(KeyRange range) {
     return filtered(
         new ReplicaScan(
@@ -76,7 +76,7 @@ public final class ReplicaView implements AutoCloseable {
             () -> {}));
   }
 
-  /** A chunk for another replica; empty if it is not here in that version, or is damaged. */
+  /** Reads a chunk for another replica; empty if this version is not stored here, or is damaged. */
   public Optional<ChunkRecord> record(ChunkVersion chunk) {
     byte[] key = chunk.key();
     Optional<ChunkPointer> pointer = ChunkIndex.pointer(snapshot, key);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What all replicas of a node together need of the volumes that they share since a split. Half of
- * such a volume is garbage to each of them, but compacting it would free nothing.
+ * The combined usage, by all replicas of a node, of the volumes that they share since a split. Half
+ * of such a volume is garbage to each of them, but compacting it would free nothing.
  */
 public final class SharedVolumeUsage {
   public static final SharedVolumeUsage UNKNOWN = of(List.of());
@@ -21,7 +21,7 @@ public final class SharedVolumeUsage {
 
   private SharedVolumeUsage() {}
 
-  /** As it is now. */
+  /** Measures the current usage. */
   public static SharedVolumeUsage of(List<ReplicaStore> replicas) {
     SharedVolumeUsage usage = new SharedVolumeUsage();
     for (ReplicaStore replica : replicas) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * from or that were split from it. Thread-safe.
  */
 final class SharedVolumes {
-  /** A file with more than one name. */
+  /** A file with more than one hard link. */
   record SharedFile(long inode, int links) {}
 
   private record Sighting(Optional<SharedFile> file, long atNanos) {}
@@ -26,7 +26,7 @@ final class SharedVolumes {
   private static final Duration RECHECK_AFTER = Duration.ofSeconds(30);
 
   private final VolumeFiles files;
-  private final Map<Integer, Sighting> seen = new ConcurrentHashMap<>();
+  private final Map<Integer, Sighting> lastChecks = new ConcurrentHashMap<>();
 
   SharedVolumes(VolumeFiles files) {
     this.files = files;
@@ -42,13 +42,17 @@ final class SharedVolumes {
       }
     }
     DurableFile.forceDirectory(directory);
-    seen.clear();
+    lastChecks.clear();
   }
 
-  /** Empty if the volume is this replica's alone, which only a split changes. */
+  /**
+   * The shared file of a volume; empty if the volume belongs to this replica alone, which only a
+   * split changes.
+   */
   Optional<SharedFile> of(int volume) {
     long now = System.nanoTime();
-    return seen.compute(
+    return lastChecks
+        .compute(
             volume,
             (number, last) ->
                 last != null
@@ -59,7 +63,7 @@ final class SharedVolumes {
   }
 
   void forget(int volume) {
-    seen.remove(volume);
+    lastChecks.remove(volume);
   }
 
   private static Optional<SharedFile> inspect(Path file) {

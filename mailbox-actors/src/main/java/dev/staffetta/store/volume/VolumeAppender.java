@@ -16,7 +16,10 @@ final class VolumeAppender implements Closeable {
   private final VolumeFiles files;
   private final AtomicReference<VolumeTail> tail = new AtomicReference<>(VolumeTail.NONE);
 
-  /** Linux reports a failed write-back to only one of several concurrent fsyncs. */
+  /**
+   * Serializes fsyncs, because Linux reports a failed write-back to only one of several concurrent
+   * ones.
+   */
   private final Object forceLock = new Object();
 
   private volatile Optional<IOException> failure = Optional.empty();
@@ -30,12 +33,12 @@ final class VolumeAppender implements Closeable {
     return tail.get();
   }
 
-  /** The volume that it appends to. */
+  /** The current volume; empty if none is open. */
   OptionalInt volume() {
     return out.isPresent() ? OptionalInt.of(tail().volume()) : OptionalInt.empty();
   }
 
-  /** Finishes the present volume, and creates another. */
+  /** Finishes the current volume, and creates a new one. */
   void begin(int volume) throws IOException {
     finish();
     out = Optional.of(files.create(volume));
@@ -71,7 +74,7 @@ final class VolumeAppender implements Closeable {
     }
   }
 
-  /** Makes the present volume durable, and appends no more to it. */
+  /** Makes the current volume durable, and stops appending to it. */
   void finish() throws IOException {
     force();
     close();

@@ -16,18 +16,18 @@ import java.util.Optional;
  * for erasure, or to merge the small volumes that restarts leave.
  */
 public final class VolumeCompactor {
-  /** A volume is small below one part in this many of the full size. */
-  private static final int SMALL_DIVISOR = 16;
+  /** A volume is small if it is below the full size divided by this. */
+  private static final int SMALL_VOLUME_DIVISOR = 16;
 
   private static final int MAX_SMALL_VOLUMES = 8;
 
   private final ReplicaStore store;
-  private final VolumeSet parts;
+  private final VolumeSet volumeSet;
   private final StoreSettings.Volumes settings;
 
   public VolumeCompactor(ReplicaStore store, StoreSettings.Volumes settings) {
     this.store = store;
-    this.parts = store.parts();
+    this.volumeSet = store.parts();
     this.settings = settings;
   }
 
@@ -39,7 +39,7 @@ public final class VolumeCompactor {
    */
   public boolean compactNext(long spareBytes, SharedVolumeUsage shared, Throttle throttle)
       throws IOException {
-    if (parts.level().applied().isEmpty()) {
+    if (volumeSet.level().applied().isEmpty()) {
       // The replica is being filled, perhaps from the volumes of its predecessor.
       return false;
     }
@@ -48,29 +48,31 @@ public final class VolumeCompactor {
     if (volume.isPresent()) {
       compact(volume.get(), throttle);
     }
-    parts.reaper().reap();
+    volumeSet.reaper().reap();
     return volume.isPresent();
   }
 
-  /** Not while a volume is missing: one of them may hold its chunks. */
+  /**
+   * Retires the orphaned files, but not while a volume is missing: one of them may hold its chunks.
+   */
   private void retireOrphans() {
-    if (parts.orphans().isEmpty()
-        || parts.writer().missingVolumes().stream()
-            .anyMatch(parts.index().volumes()::containsKey)) {
+    if (volumeSet.orphans().isEmpty()
+        || volumeSet.writer().missingVolumes().stream()
+            .anyMatch(volumeSet.index().volumes()::containsKey)) {
       return;
     }
-    for (Integer orphan = parts.orphans().pollFirst();
+    for (Integer orphan = volumeSet.orphans().pollFirst();
         orphan != null;
-        orphan = parts.orphans().pollFirst()) {
-      parts.reaper().retire(orphan);
+        orphan = volumeSet.orphans().pollFirst()) {
+      volumeSet.reaper().retire(orphan);
     }
   }
 
   private Optional<Integer> choose(long spareBytes, SharedVolumeUsage shared) {
-    Map<Integer, VolumeStats> volumes = parts.index().volumes();
-    boolean merges =
+    Map<Integer, VolumeStats> volumes = volumeSet.index().volumes();
+    boolean shouldMerge =
         volumes.values().stream().filter(this::isSmallAndSealed).count() > MAX_SMALL_VOLUMES;
-    long overdue = parts.options().clock().millis() - settings.eraseWithin().toMillis();
+    long overdueMillis = volumeSet.options().clock().millis() - settings.eraseWithin().toMillis();
     return volumes.entrySet().stream()
         .filter(
             volume ->
@@ -81,22 +83,22 @@ public final class VolumeCompactor {
                 isDue(
                         volume.getValue(),
                         freedBytes(volume.getKey(), volume.getValue(), shared),
-                        overdue)
-                    || (merges && isSmallAndSealed(volume.getValue())))
+                        overdueMillis)
+                    || (shouldMerge && isSmallAndSealed(volume.getValue())))
         .min(
             Comparator.comparingDouble(
                 volume -> volume.getValue().liveBytes() / (volume.getValue().size() + 1.0)))
         .map(Map.Entry::getKey);
   }
 
-  /** A damaged volume waits for the scrubber. */
+  /** Whether a volume's live chunks can be copied now; a damaged volume waits for the scrubber. */
   private boolean canCopy(int volume, VolumeStats stats, long spareBytes) {
     return stats.liveBytes() <= spareBytes
         && stats.damagedChunks() == 0
-        && !parts.reader().suspects().contains(volume);
+        && !volumeSet.reader().suspects().contains(volume);
   }
 
-  /** What is freed once every replica that has the file has compacted it. */
+  /** The bytes freed once every replica that shares the file has compacted it. */
   private long freedBytes(int volume, VolumeStats stats, SharedVolumeUsage shared) {
     return store
         .sharedFile(volume)
@@ -109,38 +111,38 @@ public final class VolumeCompactor {
     if (stats.deadBytes() == 0) {
       return stats.size() == 0 && !stats.isOpen();
     }
-    // Otherwise a queue whose mail leaves at once would begin a volume for every few messages.
+    // Otherwise a queue whose mail leaves immediately would start a volume for every few messages.
     boolean isWorthSealing =
-        !stats.isOpen() || stats.deadBytes() >= settings.sizeBytes() / SMALL_DIVISOR / 4;
+        !stats.isOpen() || stats.deadBytes() >= settings.sizeBytes() / SMALL_VOLUME_DIVISOR / 4;
     return stats.deadSinceMillis() <= overdueMillis
         || (isWorthSealing && freedBytes >= settings.compactAbove() * stats.size());
   }
 
   private boolean isSmallAndSealed(VolumeStats stats) {
-    return !stats.isOpen() && stats.size() < settings.sizeBytes() / SMALL_DIVISOR;
+    return !stats.isOpen() && stats.size() < settings.sizeBytes() / SMALL_VOLUME_DIVISOR;
   }
 
   private void compact(int volume, Throttle throttle) throws IOException {
-    parts.writer().seal(volume);
-    List<ChunkPointer> live = parts.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
+    volumeSet.writer().seal(volume);
+    List<ChunkPointer> live = volumeSet.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
     while (!live.isEmpty()) {
       List<ChunkRecord> records =
-          live.stream().flatMap(pointer -> parts.reader().record(pointer).stream()).toList();
-      parts.writer().rewrite(records);
+          live.stream().flatMap(pointer -> volumeSet.reader().record(pointer).stream()).toList();
+      volumeSet.writer().rewrite(records);
       throttle.acquire(records.stream().mapToLong(ChunkRecord::size).sum());
       if (records.size() < live.size()) {
         return;
       }
       live =
-          parts
+          volumeSet
               .index()
               .liveChunks(volume, live.get(live.size() - 1).offset() + 1, VolumeSet.BATCH_BYTES);
     }
-    if (!parts.writer().drop(volume)) {
+    if (!volumeSet.writer().drop(volume)) {
       throw new IOException(
-          parts.files().path(volume) + " still has live chunks after its compaction");
+          volumeSet.files().path(volume) + " still has live chunks after its compaction");
     }
-    parts.reaper().retire(volume);
-    parts.shared().forget(volume);
+    volumeSet.reaper().retire(volume);
+    volumeSet.shared().forget(volume);
   }
 }

@@ -30,22 +30,25 @@ import org.slf4j.LoggerFactory;
  * through streams, not channels, because interrupting one thread would close a channel for all.
  */
 class VolumeFiles implements Closeable {
-  /** Sees each record of a volume. */
+  /** Visits each record of a volume. */
   interface RecordVisitor {
     /** Returns whether to continue; the record is empty if it is damaged. */
     boolean visit(int offset, Optional<ChunkRecord> record) throws IOException;
   }
 
   private static final Logger log = LoggerFactory.getLogger(VolumeFiles.class);
-  private static final Pattern NAME = Pattern.compile("(\\d{1,9})\\.vol");
+  private static final Pattern FILE_NAME_PATTERN = Pattern.compile("(\\d{1,9})\\.vol");
   private static final int MAX_IDLE_HANDLES = 16;
 
   private record Handle(int volume, RandomAccessFile file) {}
 
   private final Path directory;
 
-  /** Most recently used first. Guarded by this, as is the next. */
-  private final Deque<Handle> idle = new ArrayDeque<>();
+  /**
+   * Open file handles that are not in use, most recently used first. Guarded by this, as is the
+   * next field.
+   */
+  private final Deque<Handle> idleHandles = new ArrayDeque<>();
 
   private boolean isClosed;
 
@@ -62,7 +65,7 @@ class VolumeFiles implements Closeable {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
         for (Path file : files) {
-          Matcher name = NAME.matcher(file.getFileName().toString());
+          Matcher name = FILE_NAME_PATTERN.matcher(file.getFileName().toString());
           if (name.matches()) {
             volumes.add(Integer.parseInt(name.group(1)));
           }
@@ -72,12 +75,12 @@ class VolumeFiles implements Closeable {
     return volumes;
   }
 
-  /** 0 if the file is missing. */
+  /** The size of a volume's file; 0 if it is missing. */
   long size(int volume) {
     return path(volume).toFile().length();
   }
 
-  /** Creates an empty volume whose name is durable. */
+  /** Creates an empty volume whose directory entry is durable. */
   FileOutputStream create(int volume) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectory(directory);
@@ -125,25 +128,27 @@ class VolumeFiles implements Closeable {
     return ChunkRecord.parse(bytes).filter(record -> record.version().equals(pointer.chunk()));
   }
 
-  /** Visits the records between two offsets, as far as their sizes lead from one to the next. */
+  /**
+   * Visits the records between two offsets, as far as their size fields lead from one to the next.
+   */
   void walk(int volume, int from, long to, RecordVisitor visitor) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path(volume).toFile(), "r")) {
       long end = Math.min(to, file.length());
       byte[] header = new byte[ChunkRecord.HEADER_BYTES];
-      int at = from;
-      while (end - at >= header.length) {
-        file.seek(at);
+      int offset = from;
+      while (end - offset >= header.length) {
+        file.seek(offset);
         file.readFully(header);
         int size = ChunkRecord.sizeIn(header);
-        if (size < header.length || size > Math.min(end - at, WriteBatch.MAX_BYTES)) {
+        if (size < header.length || size > Math.min(end - offset, WriteBatch.MAX_BYTES)) {
           return;
         }
         byte[] bytes = Arrays.copyOf(header, size);
         file.readFully(bytes, header.length, size - header.length);
-        if (!visitor.visit(at, ChunkRecord.parse(bytes))) {
+        if (!visitor.visit(offset, ChunkRecord.parse(bytes))) {
           return;
         }
-        at += size;
+        offset += size;
       }
     }
   }
@@ -153,7 +158,10 @@ class VolumeFiles implements Closeable {
     Files.deleteIfExists(path(volume));
   }
 
-  /** Has the next read open the file again, and so notice if it is gone. */
+  /**
+   * Closes a volume's idle handles, so that the next read reopens the file and notices if it is
+   * gone.
+   */
   synchronized void closeHandles(int volume) throws IOException {
     for (Optional<Handle> handle = takeIdle(volume);
         handle.isPresent();
@@ -170,7 +178,7 @@ class VolumeFiles implements Closeable {
   }
 
   private synchronized Optional<Handle> takeIdle(int volume) {
-    for (Iterator<Handle> handles = idle.iterator(); handles.hasNext(); ) {
+    for (Iterator<Handle> handles = idleHandles.iterator(); handles.hasNext(); ) {
       Handle handle = handles.next();
       if (handle.volume() == volume) {
         handles.remove();
@@ -181,17 +189,17 @@ class VolumeFiles implements Closeable {
   }
 
   private synchronized void release(Handle handle) throws IOException {
-    idle.addFirst(handle);
-    while (idle.size() > (isClosed ? 0 : MAX_IDLE_HANDLES)) {
-      idle.removeLast().file().close();
+    idleHandles.addFirst(handle);
+    while (idleHandles.size() > (isClosed ? 0 : MAX_IDLE_HANDLES)) {
+      idleHandles.removeLast().file().close();
     }
   }
 
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
-    while (!idle.isEmpty()) {
-      idle.removeLast().file().close();
+    while (!idleHandles.isEmpty()) {
+      idleHandles.removeLast().file().close();
     }
   }
 }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Builds the pointers and volume statistics of a LevelDB that will replace a replica's present one
- * and take over its volumes. Until this is closed, none of them is deleted. For one thread at a
- * time.
+ * Builds the pointers and volume statistics of a LevelDB that will replace a replica's current one
+ * and take over its volumes. Until the handover is closed, none of the volumes is deleted. Not
+ * thread-safe.
  */
 public final class VolumeHandover implements AutoCloseable {
-  private final VolumeSet parts;
+  private final VolumeSet volumeSet;
   private final VolumeReaper.Pin pin;
-  private final Map<Integer, VolumeStats> volumes = new HashMap<>();
+  private final Map<Integer, VolumeStats> statsByVolume = new HashMap<>();
 
   public VolumeHandover(ReplicaStore present) {
-    this.parts = present.parts();
-    this.pin = parts.reaper().pin();
+    this.volumeSet = present.parts();
+    this.pin = volumeSet.reaper().pin();
   }
 
   /**
@@ -29,7 +29,7 @@ public final class VolumeHandover implements AutoCloseable {
    * @param chunks in key order
    */
   public List<SnapshotPair> pointersTo(List<ChunkVersion> chunks) throws IOException {
-    Map<ChunkVersion, ChunkPointer> present = parts.index().pointers(chunks);
+    Map<ChunkVersion, ChunkPointer> present = volumeSet.index().pointers(chunks);
     List<SnapshotPair> pairs = new ArrayList<>();
     for (ChunkVersion chunk : chunks) {
       ChunkPointer pointer = present.get(chunk);
@@ -38,21 +38,22 @@ public final class VolumeHandover implements AutoCloseable {
       }
       pairs.add(pair(LocalKeys.pointer(chunk.key()), pointer.toBytes()));
       pairs.add(pair(LocalKeys.location(pointer), pointer.toBytesWithKey()));
-      volumes.put(
-          pointer.volume(), volumes.getOrDefault(pointer.volume(), VolumeStats.NEW).plus(pointer));
+      statsByVolume.put(
+          pointer.volume(),
+          statsByVolume.getOrDefault(pointer.volume(), VolumeStats.NEW).plus(pointer));
     }
     return pairs;
   }
 
   /** Makes the volumes durable, and returns the remaining pairs of the new LevelDB. */
   public List<SnapshotPair> finish() throws IOException {
-    parts.writer().sync();
+    volumeSet.writer().sync();
     List<SnapshotPair> pairs = new ArrayList<>();
-    volumes.forEach(
+    statsByVolume.forEach(
         (volume, counted) ->
             pairs.add(pair(LocalKeys.stats(volume), stats(volume, counted).toBytes())));
     pairs.add(pair(LocalKeys.migrated(), new byte[0]));
-    parts
+    volumeSet
         .level()
         .get(LocalKeys.scrubState())
         .ifPresent(state -> pairs.add(pair(LocalKeys.scrubState(), state)));
@@ -60,15 +61,15 @@ public final class VolumeHandover implements AutoCloseable {
   }
 
   private VolumeStats stats(int volume, VolumeStats counted) {
-    VolumeStats before = parts.index().volumes().getOrDefault(volume, VolumeStats.NEW);
+    VolumeStats before = volumeSet.index().volumes().getOrDefault(volume, VolumeStats.NEW);
     return new VolumeStats(
-            Math.max(counted.size(), parts.files().size(volume)),
+            Math.max(counted.size(), volumeSet.files().size(volume)),
             counted.liveBytes(),
             before.deadSinceMillis(),
             before.verifiedRound(),
             Math.max(counted.damagedChunks(), before.damagedChunks()),
             before.isOpen())
-        .datedAt(parts.options().clock().millis());
+        .datedAt(volumeSet.options().clock().millis());
   }
 
   private static SnapshotPair pair(byte[] key, byte[] value) {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * Thread-safe.
  */
 final class VolumeReaper {
-  /** Keeps every volume that is referenced at the time it is taken. */
+  /** Prevents the deletion of every volume that is referenced when the pin is taken. */
   final class Pin implements AutoCloseable {
     private final long number;
 
@@ -23,34 +23,34 @@ final class VolumeReaper {
     @Override
     public void close() {
       synchronized (VolumeReaper.this) {
-        pins.remove(number);
+        activePins.remove(number);
       }
     }
   }
 
   private final VolumeFiles files;
-  private final NavigableSet<Long> pins = new TreeSet<>();
+  private final NavigableSet<Long> activePins = new TreeSet<>();
 
   /** For each dropped volume, the number of the first pin that cannot need it. */
-  private final Map<Integer, Long> retired = new HashMap<>();
+  private final Map<Integer, Long> retiredVolumes = new HashMap<>();
 
-  private long nextPin;
+  private long nextPinNumber;
 
   VolumeReaper(VolumeFiles files) {
     this.files = files;
   }
 
   synchronized Pin pin() {
-    pins.add(nextPin);
-    return new Pin(nextPin++);
+    activePins.add(nextPinNumber);
+    return new Pin(nextPinNumber++);
   }
 
-  /** LevelDB has durably dropped this volume. */
+  /** Schedules the deletion of a volume that LevelDB has durably dropped. */
   synchronized void retire(int volume) {
-    retired.put(volume, nextPin);
+    retiredVolumes.put(volume, nextPinNumber);
   }
 
-  /** Deletes what can be deleted now; from one thread. */
+  /** Deletes the retired volumes that no pin holds. Call it from one thread only. */
   void reap() throws IOException {
     for (int volume : takeUnpinned()) {
       files.delete(volume);
@@ -58,10 +58,12 @@ final class VolumeReaper {
   }
 
   private synchronized List<Integer> takeUnpinned() {
-    long oldest = pins.isEmpty() ? nextPin : pins.first();
+    long oldest = activePins.isEmpty() ? nextPinNumber : activePins.first();
     List<Integer> unpinned =
-        retired.keySet().stream().filter(volume -> retired.get(volume) <= oldest).toList();
-    unpinned.forEach(retired::remove);
+        retiredVolumes.keySet().stream()
+            .filter(volume -> retiredVolumes.get(volume) <= oldest)
+            .toList();
+    unpinned.forEach(retiredVolumes::remove);
     return unpinned;
   }
 }

@@ -18,9 +18,9 @@ final class VolumeRecovery {
 
   private VolumeRecovery() {}
 
-  static void run(Path level, VolumeFiles files) throws IOException {
-    LevelDbLogRollback writes = LevelDbLogRollback.of(level, LocalKeys.tail());
-    VolumeTail last = writes.lastValue().map(VolumeTail::fromBytes).orElse(VolumeTail.NONE);
+  static void run(Path levelDbDirectory, VolumeFiles files) throws IOException {
+    LevelDbLogRollback rollback = LevelDbLogRollback.of(levelDbDirectory, LocalKeys.tail());
+    VolumeTail last = rollback.lastValue().map(VolumeTail::fromBytes).orElse(VolumeTail.NONE);
     if (last.durable() == last.end()) {
       return;
     }
@@ -42,7 +42,7 @@ final class VolumeRecovery {
           "{} is incomplete from byte {} on: replaying the later writes from the Raft log",
           files.path(last.volume()),
           intactEnd.get());
-      writes.discardFrom(
+      rollback.discardFrom(
           value -> {
             VolumeTail tail = VolumeTail.fromBytes(value);
             return tail.volume() == last.volume() && tail.end() > intactEnd.get();

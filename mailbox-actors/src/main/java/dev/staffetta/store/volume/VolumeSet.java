@@ -22,7 +22,7 @@ record VolumeSet(
     SharedVolumes shared,
     NavigableSet<Integer> orphans,
     ReplicaStore.Options options) {
-  /** How much background work reads, writes and fsyncs at a time. */
+  /** The number of bytes that background work reads, writes and fsyncs at a time. */
   static final int BATCH_BYTES = 4 << 20;
 
   static VolumeSet of(

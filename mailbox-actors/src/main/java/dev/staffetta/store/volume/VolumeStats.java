@@ -5,12 +5,13 @@ import java.nio.ByteBuffer;
 /**
  * What a replica records about one volume.
  *
- * @param size of the file
- * @param liveBytes of the records that pointers refer to
- * @param deadSinceMillis when the first record became garbage; 0: none has
- * @param verifiedRound the last verification that has read it
- * @param damagedChunks that could not be read or repaired when it was last checked
- * @param isOpen it may be appended to, so after a crash the file may be longer than {@code size}
+ * @param size the size of the file in bytes
+ * @param liveBytes the size of the records that pointers refer to
+ * @param deadSinceMillis when the first record became garbage; 0 if none has
+ * @param verifiedRound the last verification round that has read the volume
+ * @param damagedChunks the chunks that could not be read or repaired at the last check
+ * @param isOpen whether it may be appended to, so that after a crash the file may be longer than
+ *     {@code size}
  */
 record VolumeStats(
     long size,
@@ -21,7 +22,7 @@ record VolumeStats(
     boolean isOpen) {
   static final VolumeStats NEW = new VolumeStats(0, 0, 0, 0, 0, true);
 
-  private static final int BYTES = 4 * Long.BYTES + Integer.BYTES + 1;
+  private static final int ENCODED_BYTES = 4 * Long.BYTES + Integer.BYTES + 1;
 
   static VolumeStats fromBytes(byte[] bytes) {
     ByteBuffer fields = ByteBuffer.wrap(bytes);
@@ -35,7 +36,7 @@ record VolumeStats(
   }
 
   byte[] toBytes() {
-    return ByteBuffer.wrap(new byte[BYTES])
+    return ByteBuffer.wrap(new byte[ENCODED_BYTES])
         .putLong(size)
         .putLong(liveBytes)
         .putLong(deadSinceMillis)

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * @param durable the offset up to which it has been fsynced
  */
 record VolumeTail(int volume, int durable, int end) {
-  /** Before the first volume. */
+  /** The tail before the first volume is created. */
   static final VolumeTail NONE = new VolumeTail(0, 0, 0);
 
   static VolumeTail fromBytes(ByteBuffer fields) {

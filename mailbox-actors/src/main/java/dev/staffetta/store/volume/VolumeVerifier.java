@@ -21,34 +21,37 @@ import org.slf4j.LoggerFactory;
 public final class VolumeVerifier {
   private static final Logger log = LoggerFactory.getLogger(VolumeVerifier.class);
 
-  /** Before a volume whose damage could not be repaired is checked again; it doubles each time. */
+  /**
+   * The first delay before a volume whose damage could not be repaired is checked again; it doubles
+   * each time.
+   */
   private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
 
   private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
   private record Retry(Instant at, Duration delay) {}
 
-  private final VolumeSet parts;
-  private final Map<Integer, Retry> retries = new HashMap<>();
+  private final VolumeSet volumeSet;
+  private final Map<Integer, Retry> retriesByVolume = new HashMap<>();
 
   public VolumeVerifier(ReplicaStore store) {
-    this.parts = store.parts();
-    parts
+    this.volumeSet = store.parts();
+    volumeSet
         .index()
         .volumes()
         .forEach(
             (volume, stats) -> {
               if (stats.damagedChunks() > 0) {
-                parts.reader().suspects().add(volume);
+                volumeSet.reader().suspects().add(volume);
               }
             });
   }
 
   /** Checks one volume in which damage has been seen; returns whether one was due. */
   public boolean repairNext(Throttle throttle) throws IOException {
-    Instant now = parts.options().clock().instant();
-    for (int volume : parts.reader().suspects()) {
-      if (!retries.containsKey(volume) || !now.isBefore(retries.get(volume).at())) {
+    Instant now = volumeSet.options().clock().instant();
+    for (int volume : volumeSet.reader().suspects()) {
+      if (!retriesByVolume.containsKey(volume) || !now.isBefore(retriesByVolume.get(volume).at())) {
         verify(volume, 0, throttle);
         return true;
       }
@@ -58,15 +61,15 @@ public final class VolumeVerifier {
 
   /** The number of the newest volume; a verification need not go beyond it. */
   public int newestVolume() {
-    return Optional.ofNullable(parts.index().volumes().lastEntry())
+    return Optional.ofNullable(volumeSet.index().volumes().lastEntry())
         .map(Map.Entry::getKey)
         .orElse(0);
   }
 
-  /** Checks one volume that a round of verification has not; returns whether there was one. */
+  /** Checks one volume that the given round has not verified yet; returns whether there was one. */
   public boolean verifyNext(long round, int upToVolume, Throttle throttle) throws IOException {
     for (Map.Entry<Integer, VolumeStats> volume :
-        parts.index().volumes().headMap(upToVolume, true).entrySet()) {
+        volumeSet.index().volumes().headMap(upToVolume, true).entrySet()) {
       if (volume.getValue().verifiedRound() < round) {
         verify(volume.getKey(), round, throttle);
         return true;
@@ -75,59 +78,60 @@ public final class VolumeVerifier {
     return false;
   }
 
-  /** Chunks that are damaged, and that no other replica could supply. */
+  /** The number of damaged chunks that no other replica could supply. */
   public long damagedChunks() {
-    return parts.reader().suspects().stream()
-        .flatMap(volume -> Stream.ofNullable(parts.index().volumes().get(volume)))
+    return volumeSet.reader().suspects().stream()
+        .flatMap(volume -> Stream.ofNullable(volumeSet.index().volumes().get(volume)))
         .mapToLong(VolumeStats::damagedChunks)
         .sum();
   }
 
-  /** Since the replica was opened, by this or by a read. */
+  /** The number of chunks repaired since the replica was opened, by verification or by a read. */
   public long repairedChunks() {
-    return parts.reader().repairedChunks();
+    return volumeSet.reader().repairedChunks();
   }
 
   private void verify(int volume, long round, Throttle throttle) throws IOException {
-    parts.files().closeHandles(volume);
-    List<ChunkPointer> lost = new ArrayList<>();
-    try (VolumeReaper.Pin pin = parts.reaper().pin()) {
-      List<ChunkPointer> live = parts.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
+    volumeSet.files().closeHandles(volume);
+    List<ChunkPointer> unrepaired = new ArrayList<>();
+    try (VolumeReaper.Pin pin = volumeSet.reaper().pin()) {
+      List<ChunkPointer> live = volumeSet.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
       while (!live.isEmpty()) {
         List<ChunkPointer> damaged =
-            live.stream().filter(pointer -> parts.reader().verify(pointer).isEmpty()).toList();
+            live.stream().filter(pointer -> volumeSet.reader().verify(pointer).isEmpty()).toList();
         if (!damaged.isEmpty()) {
-          parts.reader().repair(damaged);
-          damaged.stream().filter(parts.reader()::isCurrent).forEach(lost::add);
+          volumeSet.reader().repair(damaged);
+          damaged.stream().filter(volumeSet.reader()::isCurrent).forEach(unrepaired::add);
         }
         throttle.acquire(live.stream().mapToLong(ChunkPointer::size).sum());
         live =
-            parts
+            volumeSet
                 .index()
                 .liveChunks(volume, live.get(live.size() - 1).offset() + 1, VolumeSet.BATCH_BYTES);
       }
     }
-    parts.writer().changeStats(volume, stats -> stats.checked(round, lost.size()));
-    if (lost.isEmpty()) {
-      parts.reader().suspects().remove(volume);
-      retries.remove(volume);
+    volumeSet.writer().changeStats(volume, stats -> stats.checked(round, unrepaired.size()));
+    if (unrepaired.isEmpty()) {
+      volumeSet.reader().suspects().remove(volume);
+      retriesByVolume.remove(volume);
     } else {
-      retryLater(volume, lost);
+      retryLater(volume, unrepaired);
     }
   }
 
-  private void retryLater(int volume, List<ChunkPointer> lost) {
+  private void retryLater(int volume, List<ChunkPointer> unrepaired) {
     Duration delay =
-        Optional.ofNullable(retries.get(volume))
+        Optional.ofNullable(retriesByVolume.get(volume))
             .map(last -> Comparators.min(last.delay().multipliedBy(2), MAX_RETRY_DELAY))
             .orElse(FIRST_RETRY_DELAY);
-    retries.put(volume, new Retry(parts.options().clock().instant().plus(delay), delay));
-    parts.reader().suspects().add(volume);
+    retriesByVolume.put(
+        volume, new Retry(volumeSet.options().clock().instant().plus(delay), delay));
+    volumeSet.reader().suspects().add(volume);
     log.error(
         "{}: {} chunks are damaged and no other replica could supply them, beginning with {}; retrying in {} s",
-        parts.files().path(volume),
-        lost.size(),
-        lost.get(0).chunk(),
+        volumeSet.files().path(volume),
+        unrepaired.size(),
+        unrepaired.get(0).chunk(),
         delay.toSeconds());
   }
 }
