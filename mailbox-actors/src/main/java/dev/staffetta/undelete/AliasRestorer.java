@@ -27,23 +27,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Puts a restored account back into an alias or list, unless that address is somebody else's now.
- * Thread-safe.
+ * Puts a restored account back into an alias or list, unless that address belongs to somebody else
+ * now. Thread-safe.
  *
- * <p>An alias has no identity, and ends with its last member. So one that exists counts as the old
- * one if it still has one of the old members. The members of an alias that is created again are
+ * <p>An alias has no identity, and is deleted with its last member. So an existing alias counts as
+ * the old one if it still has one of the old members. The members of a recreated alias are
  * recorded, so that accounts which were removed one by one can be restored in any order.
  */
 public final class AliasRestorer {
   private final RecordStore records;
   private final Directory directory;
 
-  /** What became of an alias. */
+  /** The result of restoring an alias. */
   public enum Outcome {
     CREATED,
-    /** It exists, and has the members that were to join. */
+    /** The alias exists, and has the members that were to join. */
     JOINED,
-    /** Its address is an account now, or an alias of other people. */
+    /** The address now belongs to an account, or to an unrelated alias. */
     TAKEN
   }
 
@@ -52,7 +52,7 @@ public final class AliasRestorer {
     this.directory = directory;
   }
 
-  /** The short form in which members are remembered. */
+  /** The hashes under which an alias's members are recorded. */
   public static Set<Long> fingerprints(Collection<MailAddress> members) {
     return members.stream()
         .map(member -> AccountId.fold(member.localPart()) + "@" + member.domain())
@@ -60,7 +60,7 @@ public final class AliasRestorer {
         .collect(Collectors.toSet());
   }
 
-  /** The alias of exactly this address. */
+  /** Finds the alias with exactly this address. */
   public CompletionStage<Optional<Alias>> find(MailAddress address) {
     return directory
         .listing()
@@ -72,10 +72,10 @@ public final class AliasRestorer {
   }
 
   /**
-   * May be repeated.
+   * Recreates an alias, or adds members to it. Idempotent.
    *
-   * @param ifMissing what is created if there is no such alias
-   * @param joining the targets that are added if there is
+   * @param ifMissing the alias to create if there is none
+   * @param joining the targets to add if it exists
    * @param members the {@link #fingerprints} of all its old targets
    */
   public CompletionStage<Outcome> restore(
@@ -89,8 +89,8 @@ public final class AliasRestorer {
   }
 
   /**
-   * Names a sender of a list again. False if the list is gone, open to anyone, or has none of its
-   * old members.
+   * Restores a permitted sender of a list. Returns false if the list is gone, is open to anyone,
+   * has none of its old members, or has the maximum number of senders.
    */
   public CompletionStage<Boolean> restoreSender(
       MailAddress list, MailAddress sender, Set<Long> members) {
@@ -99,7 +99,8 @@ public final class AliasRestorer {
             found -> {
               Optional<ListPolicy> policy =
                   found
-                      .filter(it -> !Collections.disjoint(fingerprints(it.targets()), members))
+                      .filter(
+                          alias -> !Collections.disjoint(fingerprints(alias.targets()), members))
                       .map(Alias::policy)
                       .filter(ListPolicy::isRestricted);
               if (policy.isEmpty() || policy.get().senders().contains(sender)) {

@@ -18,12 +18,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** Gives a restored folder or account its METADATA annotations (RFC 5464) back. Thread-safe. */
+/** Restores the METADATA annotations (RFC 5464) of a restored folder or account. Thread-safe. */
 public record AnnotationRestorer(AccountDataStore accountData, Folders folders) {
   /**
-   * Adds the entries that a mailbox lacks. False if they would exceed the account's limits.
+   * Adds the entries that a mailbox lacks. Returns false if they would exceed the account's limits.
    *
-   * @param mailbox its number, or {@link MetadataAnnotations#ACCOUNT}
+   * @param mailbox the mailbox number, or {@link MetadataAnnotations#ACCOUNT}
    */
   public CompletionStage<Boolean> addMissing(
       AccountId account, long mailbox, Map<String, ByteString> saved) {
@@ -45,7 +45,7 @@ public record AnnotationRestorer(AccountDataStore accountData, Folders folders) 
                     }));
   }
 
-  /** Hands the annotations of a deleted mailbox to the one that takes its place. */
+  /** Moves the annotations of a deleted mailbox to the one that replaces it. */
   CompletionStage<Boolean> move(long deleted, MailboxId to) {
     return change(
         to.account(), all -> withMissing(without(all, deleted), to.number(), all.of(deleted)));

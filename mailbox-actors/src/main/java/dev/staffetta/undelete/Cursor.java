@@ -32,7 +32,7 @@ record Cursor(boolean isInFolders, String after) {
     return new Cursor(text.get().startsWith("f"), text.get().substring(1));
   }
 
-  /** The keys from here to the end of the folders, or of the messages. */
+  /** The keys from this position to the end of the folders, or of the messages. */
   KeyRange rest(AccountId account) {
     byte[] prefix = isInFolders ? UndeleteKeys.folders(account) : UndeleteKeys.messages(account);
     return KeyRange.beginningWith(prefix)
