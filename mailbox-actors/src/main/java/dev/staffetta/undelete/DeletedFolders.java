@@ -30,20 +30,20 @@ import java.util.function.Function;
  */
 final class DeletedFolders {
   private final RecordStore records;
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final Folders folders;
   private final ShardedMailboxes mailboxes;
-  private final AnnotationRestorer annotations;
+  private final AnnotationRestorer annotationRestorer;
 
   DeletedFolders(
       RecordStore records,
-      RetentionPolicy policy,
+      RetentionPolicy retentionPolicy,
       Folders folders,
       ShardedMailboxes mailboxes,
       AccountDataStore accountData) {
-    this.annotations = new AnnotationRestorer(accountData, folders);
+    this.annotationRestorer = new AnnotationRestorer(accountData, folders);
     this.records = records;
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.folders = folders;
     this.mailboxes = mailboxes;
   }
@@ -66,8 +66,8 @@ final class DeletedFolders {
 
   /** Records the mailbox that is about to be deleted, if the account has it. */
   CompletionStage<Void> beforeDeletion(
-      AccountId account, Function<FolderTree, Optional<MailboxId>> which) {
-    return policy
+      AccountId account, Function<FolderTree, Optional<MailboxId>> selectMailbox) {
+    return retentionPolicy
         .retention(account)
         .thenCompose(
             retention ->
@@ -77,7 +77,7 @@ final class DeletedFolders {
                         .tree(account)
                         .thenCompose(
                             tree ->
-                                which
+                                selectMailbox
                                     .apply(tree)
                                     .filter(id -> id.number() != MailboxId.INBOX)
                                     .flatMap(id -> describe(tree, id.number(), retention.get()))
@@ -85,14 +85,14 @@ final class DeletedFolders {
                                     .orElseGet(Stages::done)));
   }
 
-  /** The retention of the messages of a deleted mailbox; empty: they are not kept. */
+  /** The retention of the messages of a deleted mailbox; empty if they are not kept. */
   CompletionStage<Optional<Retention>> retentionOf(MailboxId mailbox) {
     return find(mailbox.account(), mailbox.number())
         .thenApply(
             found ->
                 found
                     .map(DeletedFolders::retention)
-                    .filter(retention -> !retention.hasExpired(policy.now())));
+                    .filter(retention -> !retention.hasExpired(retentionPolicy.now())));
   }
 
   /** Completes when all messages of a deleted folder have their records, which may take a while. */
@@ -105,7 +105,9 @@ final class DeletedFolders {
                     : Stages.done());
   }
 
-  /** Creates a folder again, unless there is one of its name; then its messages join that one. */
+  /**
+   * Recreates a deleted folder. If a folder with its name exists, the messages go into that one.
+   */
   CompletionStage<MailboxId> restore(AccountId account, DeletedFolder folder) {
     String name = folder.getName();
     byte[] key = UndeleteKeys.folder(account, folder.getMailbox());
@@ -114,9 +116,9 @@ final class DeletedFolders {
             mailbox ->
                 folder.getRestored()
                     ? CompletableFuture.completedStage(mailbox)
-                    : annotations
+                    : annotationRestorer
                         .move(folder.getMailbox(), mailbox)
-                        .thenCompose(moved -> arrange(account, folder))
+                        .thenCompose(moved -> restoreUseAndSortOrder(account, folder))
                         .thenCompose(
                             arranged ->
                                 folder.getSubscribed()
@@ -144,10 +146,10 @@ final class DeletedFolders {
         .get(account.key(), key)
         .thenCompose(
             value ->
-                value.isPresent() && retention(parse(value.get())).hasExpired(policy.now())
+                value.isPresent() && retention(parse(value.get())).hasExpired(retentionPolicy.now())
                     ? records
                         .write(account.key(), WriteBatch.builder().markFreesSpace().delete(key))
-                        .thenCompose(erased -> annotations.erase(account, mailbox))
+                        .thenCompose(erased -> annotationRestorer.erase(account, mailbox))
                     : CompletableFuture.completedStage(false));
   }
 
@@ -168,7 +170,7 @@ final class DeletedFolders {
                               awaitRecords(account, parse(pair.value()))
                                   .thenCompose(
                                       done ->
-                                          annotations.erase(
+                                          annotationRestorer.erase(
                                               account, parse(pair.value()).getMailbox()))));
         });
   }
@@ -224,8 +226,11 @@ final class DeletedFolders {
                                 "a folder was deleted while it was being restored; try again")));
   }
 
-  /** Takes neither a special use from another folder, nor anything from one that has its own. */
-  private CompletionStage<Void> arrange(AccountId account, DeletedFolder folder) {
+  /**
+   * Restores a folder's special use and sort order, unless it has either already. A special use is
+   * never taken from another folder.
+   */
+  private CompletionStage<Void> restoreUseAndSortOrder(AccountId account, DeletedFolder folder) {
     return folders
         .tree(account)
         .thenCompose(

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A deleted folder or message, as lists show it. The components are JSON fields, and times are RFC
- * 3339 in UTC.
+ * A deleted folder or message, as shown in listings. The components are JSON fields, and times are
+ * RFC 3339 in UTC.
  *
  * @param type {@code folder} or {@code message}
- * @param id names a message in a {@link Selection}; this and the rest are empty for a folder
+ * @param id identifies a message in a {@link Selection}; this and the following components are
+ *     empty for a folder
  * @param size in bytes
  */
 public record DeletedItem(
@@ -51,6 +52,8 @@ public record DeletedItem(
   }
 
   /**
+   * Describes a deleted message.
+   *
    * @param envelope empty if the content has just been erased
    */
   static DeletedItem of(DeletedMailReader.Entry entry, Optional<MessageEnvelope> envelope) {

@@ -29,11 +29,11 @@ public final class DeletedMail {
   /** The maximum number of items in one page of a list. */
   public static final int MAX_LISTED = 1000;
 
-  private static final Duration TIME_PER_CALL = Duration.ofSeconds(2);
+  private static final Duration MAX_TIME_PER_CALL = Duration.ofSeconds(2);
 
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final DeletedMailReader reader;
-  private final DeletedFolders folders;
+  private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
   private final MessageEraser eraser;
   private final ContentStore contents;
@@ -43,8 +43,8 @@ public final class DeletedMail {
    * What one call restored.
    *
    * @param folders the deleted folders that exist again
-   * @param overQuota messages that stay deleted because they do not fit the quota
-   * @param next the cursor to continue with; empty: the restore is complete
+   * @param overQuota the number of messages that stay deleted because they do not fit the quota
+   * @param next the cursor to continue with; empty if the restore is complete
    */
   public record Restored(
       long messages, long bytes, List<String> folders, long overQuota, Optional<String> next) {}
@@ -57,26 +57,26 @@ public final class DeletedMail {
   public record Purged(long messages, boolean hasMore) {}
 
   DeletedMail(
-      RetentionPolicy policy,
+      RetentionPolicy retentionPolicy,
       DeletedMailReader reader,
-      DeletedFolders folders,
+      DeletedFolders deletedFolders,
       MessageRestorer restorer,
       MessageEraser eraser,
       ContentStore contents,
       Quotas quotas) {
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.reader = reader;
-    this.folders = folders;
+    this.deletedFolders = deletedFolders;
     this.restorer = restorer;
     this.eraser = eraser;
     this.contents = contents;
     this.quotas = quotas;
   }
 
-  /** For how long what an account deletes now is kept; zero: not at all. */
+  /** For how long mail that an account deletes now is kept; zero if it is not kept. */
   public CompletionStage<Duration> retention(AccountId account) {
-    return policy.isUpgraded()
-        ? policy.period(account)
+    return retentionPolicy.isUpgraded()
+        ? retentionPolicy.period(account)
         : CompletableFuture.completedStage(Duration.ZERO);
   }
 
@@ -89,13 +89,13 @@ public final class DeletedMail {
     }
     int maximum = selection.ids().isEmpty() ? limit : MAX_LISTED;
     List<DeletedItem> items = new ArrayList<>();
-    return walk(
+    return runSteps(
             cursor,
             () -> items.size() >= maximum,
             position ->
                 reader
                     .read(account, selection, position)
-                    .thenApply(page -> first(page, maximum - items.size()))
+                    .thenApply(page -> truncate(page, maximum - items.size()))
                     .thenCompose(
                         page ->
                             describe(account, page)
@@ -107,16 +107,16 @@ public final class DeletedMail {
   /**
    * Restores folders and messages. Messages get new UIDs and keep their flags and dates.
    *
-   * @param ignoresQuota otherwise messages that do not fit stay deleted, and are counted
+   * @param ignoresQuota if false, messages that do not fit the quota stay deleted, and are counted
    */
   public CompletionStage<Restored> restore(
       AccountId account, Selection selection, Optional<String> cursor, boolean ignoresQuota) {
-    RestoreRun run = new RestoreRun(account, ignoresQuota, quotas, folders, restorer);
-    return policy
+    RestoreRun run = new RestoreRun(account, ignoresQuota, quotas, deletedFolders, restorer);
+    return retentionPolicy
         .whenUpgraded(() -> restorer.completePending(account))
         .thenCompose(
             done ->
-                walk(
+                runSteps(
                     cursor,
                     () -> false,
                     position ->
@@ -135,11 +135,11 @@ public final class DeletedMail {
   public CompletionStage<Purged> purge(AccountId account) {
     AtomicLong erased = new AtomicLong();
     // Folders first: without its record, a mailbox that is being deleted keeps no more messages.
-    return policy
-        .whenUpgraded(() -> folders.eraseAll(account))
+    return retentionPolicy
+        .whenUpgraded(() -> deletedFolders.eraseAll(account))
         .thenCompose(
             done ->
-                walk(
+                runSteps(
                     Optional.empty(),
                     () -> false,
                     position ->
@@ -153,14 +153,17 @@ public final class DeletedMail {
         .thenApply(next -> new Purged(erased.get(), next.isPresent()));
   }
 
-  /** Runs steps until the end, the time of one call is up, or there is enough; gives the rest. */
-  private CompletionStage<Optional<Cursor>> walk(
+  /**
+   * Runs steps until the end is reached, the call's time is up, or there are enough results;
+   * returns the cursor to continue with.
+   */
+  private CompletionStage<Optional<Cursor>> runSteps(
       Optional<String> start,
       BooleanSupplier isEnough,
       Function<Cursor, CompletionStage<Optional<Cursor>>> step) {
-    long deadline = System.nanoTime() + TIME_PER_CALL.toNanos();
+    long deadlineNanos = System.nanoTime() + MAX_TIME_PER_CALL.toNanos();
     AtomicReference<Optional<Cursor>> rest = new AtomicReference<>();
-    return policy
+    return retentionPolicy
         .whenUpgraded(
             () ->
                 Stages.repeat(
@@ -170,13 +173,13 @@ public final class DeletedMail {
                             .thenApply(
                                 next -> {
                                   rest.set(next);
-                                  boolean isLate = System.nanoTime() - deadline > 0;
+                                  boolean isLate = System.nanoTime() - deadlineNanos > 0;
                                   return next.filter(more -> !isLate && !isEnough.getAsBoolean());
                                 })))
         .thenApply(done -> rest.get());
   }
 
-  private static Batch first(Batch page, int count) {
+  private static Batch truncate(Batch page, int count) {
     if (page.folders().size() > count) {
       long last = page.folders().get(count - 1).getMailbox();
       return new Batch(
@@ -193,7 +196,7 @@ public final class DeletedMail {
   private CompletionStage<List<DeletedItem>> describe(AccountId account, Batch page) {
     List<DeletedItem> items = new ArrayList<>();
     page.folders().forEach(folder -> items.add(DeletedItem.of(folder)));
-    // The content store may answer for only the first of those that it is asked for.
+    // The content store may return summaries for only a prefix of the requested contents.
     return Stages.repeat(
             page.messages(),
             rest ->

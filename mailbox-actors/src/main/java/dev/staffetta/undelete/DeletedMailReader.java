@@ -27,22 +27,22 @@ final class DeletedMailReader {
       DeletedFolder.newBuilder().setName("Recovered").setSubscribed(true).build();
 
   private final RecordStore records;
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final Folders folders;
 
   /**
    * A deleted message and its folder.
    *
-   * @param deletedFolder empty: its mailbox still exists
+   * @param deletedFolder empty if the message's mailbox still exists
    */
   record Entry(DeletedMessage record, String folder, Optional<DeletedFolder> deletedFolder) {}
 
-  /** Either list, or both, may be empty although more follows. */
+  /** One page of results. Either list, or both, may be empty although more follows. */
   record Batch(List<DeletedFolder> folders, List<Entry> messages, Optional<Cursor> next) {}
 
-  DeletedMailReader(RecordStore records, RetentionPolicy policy, Folders folders) {
+  DeletedMailReader(RecordStore records, RetentionPolicy retentionPolicy, Folders folders) {
     this.records = records;
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.folders = folders;
   }
 
@@ -61,9 +61,9 @@ final class DeletedMailReader {
   }
 
   /**
-   * The records that stand for a loss. An expunged message does not while the account has a copy in
-   * some folder, or deleted a copy later. This is decided here and not at the expunge, where two
-   * mailboxes could each rely on the other's copy.
+   * Filters the records down to real losses. An expunged message is not lost while the account has
+   * a copy in some folder, or deleted a copy later. This is decided here and not at the expunge,
+   * where two mailboxes could each rely on the other's copy.
    */
   CompletionStage<List<DeletedMessage>> withoutCopies(
       AccountId account, List<DeletedMessage> deleted) {
@@ -80,8 +80,9 @@ final class DeletedMailReader {
               List<DeletedMessage> lost = new ArrayList<>();
               for (int i = 0; i < deleted.size(); i++) {
                 DeletedMessage record = deleted.get(i);
-                byte[] own = record.reference(account);
-                boolean isLast = keys.get(2 * i + 1).filter(k -> Arrays.equals(k, own)).isPresent();
+                byte[] ownReference = record.reference(account);
+                boolean isLast =
+                    keys.get(2 * i + 1).filter(k -> Arrays.equals(k, ownReference)).isPresent();
                 if (record.cause() == DeletedMessage.Cause.FOLDER_DELETED
                     || (keys.get(2 * i).isEmpty() && isLast)) {
                   lost.add(record);
@@ -156,20 +157,22 @@ final class DeletedMailReader {
   private CompletionStage<List<Entry>> select(
       AccountId account, FolderTree tree, Selection selection, List<DeletedMessage> all) {
     Map<Long, String> names = DeletedFolders.names(tree);
-    List<Long> gone =
+    List<Long> deletedMailboxes =
         all.stream()
             .map(DeletedMessage::mailbox)
             .filter(number -> !names.containsKey(number))
             .distinct()
             .toList();
     return records
-        .get(account.key(), gone.stream().map(n -> UndeleteKeys.folder(account, n)).toList())
+        .get(
+            account.key(),
+            deletedMailboxes.stream().map(n -> UndeleteKeys.folder(account, n)).toList())
         .thenCombine(
             withoutCopies(account, all),
             (values, lost) -> {
               List<Entry> entries = new ArrayList<>();
               for (DeletedMessage record : lost) {
-                int index = gone.indexOf(record.mailbox());
+                int index = deletedMailboxes.indexOf(record.mailbox());
                 Optional<DeletedFolder> deleted =
                     index < 0
                         ? Optional.empty()
@@ -188,7 +191,8 @@ final class DeletedMailReader {
   }
 
   private boolean isSelected(Selection selection, String folder, Retention retention) {
-    return selection.includes(folder, retention.deletedAt()) && !retention.hasExpired(policy.now());
+    return selection.includes(folder, retention.deletedAt())
+        && !retention.hasExpired(retentionPolicy.now());
   }
 
   private static boolean isUnwantedDraft(Selection selection, FolderTree tree, Entry entry) {

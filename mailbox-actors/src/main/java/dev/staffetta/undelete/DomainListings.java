@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Saves and restores what a domain knows of an account, which goes when the account is removed: its
- * address, forwarding and suspension, whether it has filters, and the aliases and lists that name
- * it.
+ * Saves and restores a domain's data about an account, which is deleted when the account is
+ * removed: its address, forwarding and suspension, whether it has filters, and the aliases and
+ * lists that name it.
  */
 record DomainListings(
     ShardedDirectory directory, FilterSettingsStore filters, RemovedRouting routing) {
@@ -41,9 +41,10 @@ record DomainListings(
   }
 
   /**
-   * Lists an account at the address of its id, and returns what did not come back. May be repeated.
+   * Registers an account at the address of its id, and returns descriptions of what could not be
+   * restored. Idempotent.
    *
-   * @param hasSameAddress otherwise its forwarding and aliases are not restored
+   * @param hasSameAddress if false, its forwarding and aliases are not restored
    */
   CompletionStage<List<String>> restore(
       AccountId account, RemovedAccount record, boolean hasSameAddress) {

@@ -30,10 +30,10 @@ final class DueTaskRunner {
   private static final Logger log = LoggerFactory.getLogger(DueTaskRunner.class);
 
   private static final int TASKS_PER_READ = 1000;
-  private static final int CONCURRENT_NAMES = 4;
+  private static final int MAX_CONCURRENT_TASK_GROUPS = 4;
 
   private final Store store;
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final Handler handler;
   private final ActorSystem<?> system;
   private final Duration interval;
@@ -47,25 +47,26 @@ final class DueTaskRunner {
   DueTaskRunner(
       ActorSystem<?> system,
       Store store,
-      RetentionPolicy policy,
+      RetentionPolicy retentionPolicy,
       Handler handler,
       Duration interval) {
     this.store = store;
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.handler = handler;
     this.system = system;
     this.interval = interval;
   }
 
-  /** Runs until the system ends. */
+  /** Starts the periodic runs, which continue until the actor system terminates. */
   void start() {
-    DueQueue due = new DueQueue(store, DueIndex.UNDELETE_TASK, policy::now, TASKS_PER_READ);
+    DueQueue due =
+        new DueQueue(store, DueIndex.UNDELETE_TASK, retentionPolicy::now, TASKS_PER_READ);
     new LeaderJob(
             "expiry",
             Level.DEBUG,
             store,
             partition ->
-                policy.isUpgraded()
+                retentionPolicy.isUpgraded()
                     ? due.drain(partition, entries -> run(partition, entries))
                     : Stages.done())
         .start(JobTimer.of(system), interval);
@@ -78,7 +79,7 @@ final class DueTaskRunner {
             .collect(Collectors.groupingBy(task -> Map.entry(task.name(), task.kind())))
             .values();
     return Source.from(List.copyOf(groups))
-        .mapAsyncUnordered(CONCURRENT_NAMES, this::attempt)
+        .mapAsyncUnordered(MAX_CONCURRENT_TASK_GROUPS, this::attempt)
         .mapConcat(succeeded -> succeeded)
         .runWith(Sink.seq(), system)
         .thenCompose(succeeded -> delete(partition, succeeded));

@@ -30,34 +30,35 @@ import java.util.stream.Collectors;
  * Expunges messages that have been in Trash or Junk for longer than their domain allows.
  *
  * <p>A mailbox does not know its special use, so every event that adds messages to one other than
- * INBOX schedules a task that is due at once. Here it is dropped, or scheduled again for the date
- * at which the messages expire. UIDs ascend, so one UID stands for all that arrived before it.
+ * INBOX schedules a task that is due immediately. This class drops the task, or reschedules it for
+ * the date at which the messages expire. UIDs ascend, so one UID stands for all that arrived before
+ * it.
  */
 final class FolderExpiry {
-  private static final Map<SpecialUse, DomainSetting<Duration>> SETTINGS =
+  private static final Map<SpecialUse, DomainSetting<Duration>> EXPIRY_SETTINGS =
       Map.of(
           SpecialUse.TRASH, DomainSettings.TRASH_EXPIRY,
           SpecialUse.JUNK, DomainSettings.JUNK_EXPIRY);
 
   /** Every node knows a domain's new settings after this time. */
-  private static final Duration SETTINGS_DELAY = Duration.ofSeconds(5);
+  private static final Duration SETTINGS_PROPAGATION_DELAY = Duration.ofSeconds(5);
 
   private static final int ACCOUNTS_PER_TASK = 100;
 
   private final RecordStore records;
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final Folders folders;
   private final Mailboxes mailboxes;
   private final DirectoryListing directory;
 
   FolderExpiry(
       RecordStore records,
-      RetentionPolicy policy,
+      RetentionPolicy retentionPolicy,
       Folders folders,
       Mailboxes mailboxes,
       DirectoryListing directory) {
     this.records = records;
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.folders = folders;
     this.mailboxes = mailboxes;
     this.directory = directory;
@@ -79,10 +80,14 @@ final class FolderExpiry {
                             byMailbox.getOrDefault(folder.getKey().number(), List.of()))));
   }
 
-  /** Has the messages that are in a domain's Trash and Junk folders now expire too. */
+  /**
+   * If an expiry setting has changed, applies it to the messages already in the domain's Trash and
+   * Junk folders.
+   */
   CompletionStage<Void> onSettingsChanged(String domain, Set<String> changedNames) {
-    return SETTINGS.values().stream().anyMatch(setting -> changedNames.contains(setting.name()))
-        ? scheduleScan(domain, "", policy.now().plus(SETTINGS_DELAY))
+    return EXPIRY_SETTINGS.values().stream()
+            .anyMatch(setting -> changedNames.contains(setting.name()))
+        ? scheduleScan(domain, "", retentionPolicy.now().plus(SETTINGS_PROPAGATION_DELAY))
         : Stages.done();
   }
 
@@ -100,7 +105,7 @@ final class FolderExpiry {
                     .thenCompose(
                         done ->
                             page.next()
-                                .map(next -> scheduleScan(domain, next, policy.now()))
+                                .map(next -> scheduleScan(domain, next, retentionPolicy.now()))
                                 .orElseGet(Stages::done)));
   }
 
@@ -113,11 +118,14 @@ final class FolderExpiry {
                     periods.entrySet(), folder -> scanFolder(folder.getKey(), folder.getValue())));
   }
 
-  /** The mailbox stamped a new arrival with the wall clock, which may have been behind. */
+  /**
+   * Decodes a task's arrival. A new arrival gets a fresh time, because the mailbox stamped it with
+   * the wall clock, which may have been behind.
+   */
   private Arrival arrival(DueTask task) {
     Arrival stamped = Arrival.of(task);
     return stamped.time().equals(task.due())
-        ? new Arrival(stamped.mailbox(), stamped.uid(), policy.periodStart())
+        ? new Arrival(stamped.mailbox(), stamped.uid(), retentionPolicy.periodStart())
         : stamped;
   }
 
@@ -133,7 +141,9 @@ final class FolderExpiry {
                         period,
                         List.of(
                             new Arrival(
-                                mailbox.number(), status.uidNext() - 1, policy.periodStart()))));
+                                mailbox.number(),
+                                status.uidNext() - 1,
+                                retentionPolicy.periodStart()))));
   }
 
   private CompletionStage<Void> scheduleScan(String domain, String after, Instant due) {
@@ -142,14 +152,14 @@ final class FolderExpiry {
         .thenAccept(written -> {});
   }
 
-  /** None for an account that has been removed. */
+  /** The expiry period of each expiring mailbox; empty for an account that has been removed. */
   private CompletionStage<Map<MailboxId, Duration>> expiringFolders(AccountId account) {
-    return policy
+    return retentionPolicy
         .domainSettings(account)
         .thenCompose(
             domain -> {
               Map<SpecialUse, Duration> periods = new EnumMap<>(SpecialUse.class);
-              SETTINGS.forEach(
+              EXPIRY_SETTINGS.forEach(
                   (use, setting) ->
                       domain
                           .get(setting)
@@ -175,7 +185,7 @@ final class FolderExpiry {
   }
 
   private CompletionStage<Void> expire(MailboxId mailbox, Duration period, List<Arrival> arrivals) {
-    Instant cutoff = policy.now().minus(period);
+    Instant cutoff = retentionPolicy.now().minus(period);
     Map<Boolean, Optional<Arrival>> byIsRecent =
         arrivals.stream()
             .collect(
@@ -201,12 +211,12 @@ final class FolderExpiry {
                 .orElseGet(Stages::done));
   }
 
-  /** Never has a message expire early. */
-  private static Arrival merge(Arrival one, Arrival other) {
+  /** Merges two arrivals, keeping the later time so that no message expires early. */
+  private static Arrival merge(Arrival first, Arrival second) {
     return new Arrival(
-        one.mailbox(),
-        Math.max(one.uid(), other.uid()),
-        one.time().isAfter(other.time()) ? one.time() : other.time());
+        first.mailbox(),
+        Math.max(first.uid(), second.uid()),
+        first.time().isAfter(second.time()) ? first.time() : second.time());
   }
 
   private static Mailboxes.Expunge upTo(long uid) {

@@ -23,28 +23,28 @@ import org.slf4j.LoggerFactory;
 
 /** Erases the records of deleted messages, and hands their contents to the content sweeper. */
 final class MessageEraser {
-  /** Erasing down to this part of the limit keeps the next expunge from reading all records. */
+  /** Erasing down to this fraction of the limit keeps the next expunge from reading all records. */
   private static final double LOW_WATER_MARK = 0.9;
 
   private static final Logger log = LoggerFactory.getLogger(MessageEraser.class);
 
   private final RecordStore records;
-  private final RetentionPolicy policy;
+  private final RetentionPolicy retentionPolicy;
   private final DeletedMailReader reader;
   private final MessageRestorer restorer;
-  private final Duration contentGrace;
+  private final Duration contentGracePeriod;
 
   MessageEraser(
       RecordStore records,
-      RetentionPolicy policy,
+      RetentionPolicy retentionPolicy,
       DeletedMailReader reader,
       MessageRestorer restorer,
-      Duration contentGrace) {
+      Duration contentGracePeriod) {
     this.records = records;
-    this.policy = policy;
+    this.retentionPolicy = retentionPolicy;
     this.reader = reader;
     this.restorer = restorer;
-    this.contentGrace = contentGrace;
+    this.contentGracePeriod = contentGracePeriod;
   }
 
   /** Erases the messages of one deletion, whose ids have a common prefix. */
@@ -53,10 +53,13 @@ final class MessageEraser {
     return records.eachPage(
         account.key(),
         KeyRange.beginningWith(prefix),
-        page -> erase(account, DeletedMailReader.parse(page), contentGrace));
+        page -> erase(account, DeletedMailReader.parse(page), contentGracePeriod));
   }
 
-  /** Erases a page of an account's messages, contents at the next sweep; says how many. */
+  /**
+   * Erases one page of an account's deleted messages, and returns their number. Their contents go
+   * at the next sweep.
+   */
   CompletionStage<Integer> purgePage(AccountId account) {
     return records
         .scan(account.key(), Cursor.MESSAGES.rest(account))
@@ -64,7 +67,10 @@ final class MessageEraser {
         .thenCompose(page -> erase(account, page, Duration.ZERO).thenApply(done -> page.size()));
   }
 
-  /** If an account is over its limit, erases records of mere copies, and then the oldest. */
+  /**
+   * If an account is over its limit, erases the records of messages that still have a copy, and
+   * then the oldest.
+   */
   CompletionStage<Void> enforceLimit(AccountId account) {
     return records
         .get(account.key(), UndeleteKeys.usage(account))
@@ -73,7 +79,7 @@ final class MessageEraser {
             usage ->
                 usage == 0
                     ? Stages.done()
-                    : policy
+                    : retentionPolicy
                         .limitInBytes(account)
                         .thenCompose(
                             limit -> usage <= limit ? Stages.done() : trim(account, limit)));
@@ -82,7 +88,7 @@ final class MessageEraser {
   private CompletionStage<Void> trim(AccountId account, long limit) {
     log.info(
         "Deleted mail of {} exceeds its limit of {} bytes; erasing the oldest", account, limit);
-    AtomicLong room = new AtomicLong((long) (limit * LOW_WATER_MARK));
+    AtomicLong remainingBytes = new AtomicLong((long) (limit * LOW_WATER_MARK));
     return records.eachPage(
         account.key(),
         Cursor.MESSAGES.rest(account),
@@ -94,30 +100,33 @@ final class MessageEraser {
                   lost -> {
                     Set<DeletedMessage> erased = new LinkedHashSet<>(page);
                     for (DeletedMessage record : lost) {
-                      if (room.addAndGet(-record.weightInBytes()) >= 0) {
+                      if (remainingBytes.addAndGet(-record.weightInBytes()) >= 0) {
                         erased.remove(record);
                       }
                     }
-                    return erase(account, List.copyOf(erased), contentGrace);
+                    return erase(account, List.copyOf(erased), contentGracePeriod);
                   });
         });
   }
 
-  /** Tries again with those that are left if a restore or another erasure comes in between. */
+  /**
+   * Erases messages, and retries with the remaining ones if a restore or another erasure
+   * intervenes.
+   */
   private CompletionStage<Void> erase(
       AccountId account, List<DeletedMessage> messages, Duration grace) {
     return Stages.repeat(
         messages,
-        left ->
-            left.isEmpty()
+        pending ->
+            pending.isEmpty()
                 ? CompletableFuture.completedStage(Optional.empty())
                 : records
-                    .write(account.key(), batch(account, left, grace))
+                    .write(account.key(), batch(account, pending, grace))
                     .thenCompose(
                         isWritten ->
                             isWritten
                                 ? CompletableFuture.completedStage(Optional.empty())
-                                : remaining(account, left).thenApply(Optional::of)));
+                                : remaining(account, pending).thenApply(Optional::of)));
   }
 
   private WriteBatch.Builder batch(
@@ -125,7 +134,8 @@ final class MessageEraser {
     WriteBatch.Builder batch =
         WriteBatch.builder().markFreesSpace().requireAbsent(UndeleteKeys.pendingRestore(account));
     ContentBatchWriter contents =
-        new ContentBatchWriter(batch, grace.isZero() ? policy.now() : policy.periodStart(), grace);
+        new ContentBatchWriter(
+            batch, grace.isZero() ? retentionPolicy.now() : retentionPolicy.periodStart(), grace);
     for (DeletedMessage record : messages) {
       record.deleteIn(batch, account);
       batch.delete(StoreKeys.holder(record.message().content(), account.key()));

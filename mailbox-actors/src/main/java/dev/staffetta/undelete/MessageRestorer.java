@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Appends deleted messages to a mailbox exactly once, whoever dies and whoever runs concurrently.
+ * Appends deleted messages to a mailbox exactly once, despite crashes and concurrent restores.
  *
- * <p>It first writes its intent, with an operation id, under the account's one key for that. Then
- * it appends, which the mailbox deduplicates by that id. Last it deletes the intent and the records
- * together. Whoever finds an intent completes it, and nobody erases records while there is one.
+ * <p>It first writes its intent, with an operation id, under the account's single intent key. Then
+ * it appends, which the mailbox deduplicates by that id. Finally it deletes the intent and the
+ * records together. Any caller that finds an intent completes it, and no records are erased while
+ * one exists.
  */
 final class MessageRestorer {
   /** Keeps an append well within one message between nodes. */
@@ -43,9 +44,9 @@ final class MessageRestorer {
   }
 
   /**
-   * Restores the first of some messages, as many as fit one append.
+   * Restores as many leading messages as fit into one append.
    *
-   * @return those that were restored; none if another restore or an erasure came in between
+   * @return the restored messages; none if another restore or an erasure intervened
    */
   CompletionStage<List<DeletedMessage>> restore(MailboxId target, List<DeletedMessage> messages) {
     AccountId account = target.account();
@@ -76,7 +77,10 @@ final class MessageRestorer {
                     : completePending(account).thenApply(done -> List.of()));
   }
 
-  /** Completes the account's intent if it has one, or drops it if the mailbox refuses for good. */
+  /**
+   * Completes the account's intent if it has one, or drops it if the mailbox rejects it
+   * permanently.
+   */
   CompletionStage<Void> completePending(AccountId account) {
     return records
         .get(account.key(), UndeleteKeys.pendingRestore(account))
@@ -98,7 +102,7 @@ final class MessageRestorer {
     List<DeletedMessage> messages =
         intent.getMessagesList().stream().map(DeletedMessage::of).toList();
     byte[] key = UndeleteKeys.pendingRestore(account);
-    WriteBatch.Builder end =
+    WriteBatch.Builder finalBatch =
         WriteBatch.builder().markFreesSpace().requireEquals(key, value).delete(key);
     return mailboxes
         .append(
@@ -110,12 +114,12 @@ final class MessageRestorer {
                 isTemporary(failure)
                     ? CompletableFuture.failedStage(failure)
                     : records
-                        .write(account.key(), end)
+                        .write(account.key(), finalBatch)
                         .thenCompose(dropped -> CompletableFuture.failedStage(failure)))
         .thenCompose(
             appended -> {
-              messages.forEach(message -> message.deleteIn(end, account));
-              return records.write(account.key(), end);
+              messages.forEach(message -> message.deleteIn(finalBatch, account));
+              return records.write(account.key(), finalBatch);
             })
         .thenApply(ended -> messages);
   }

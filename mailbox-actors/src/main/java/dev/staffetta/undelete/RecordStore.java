@@ -24,34 +24,36 @@ final class RecordStore {
     this.store = store;
   }
 
-  CompletionStage<Optional<byte[]>> get(String name, byte[] key) {
-    return get(name, List.of(key)).thenApply(values -> values.get(0));
+  CompletionStage<Optional<byte[]>> get(String ownerName, byte[] key) {
+    return get(ownerName, List.of(key)).thenApply(values -> values.get(0));
   }
 
-  CompletionStage<List<Optional<byte[]>>> get(String name, List<byte[]> keys) {
+  CompletionStage<List<Optional<byte[]>>> get(String ownerName, List<byte[]> keys) {
     return keys.isEmpty()
         ? CompletableFuture.completedStage(List.of())
-        : store.getAtLeader(store.partitionOf(name), keys);
+        : store.getAtLeader(store.partitionOf(ownerName), keys);
   }
 
-  CompletionStage<List<Optional<byte[]>>> firstKeys(String name, List<byte[]> prefixes) {
+  CompletionStage<List<Optional<byte[]>>> firstKeys(String ownerName, List<byte[]> prefixes) {
     return prefixes.isEmpty()
         ? CompletableFuture.completedStage(List.of())
-        : store.firstKeysAtLeader(store.partitionOf(name), prefixes);
+        : store.firstKeysAtLeader(store.partitionOf(ownerName), prefixes);
   }
 
-  /** The first pairs of a range, at most {@link #PAGE_SIZE}; none only if it has none. */
-  CompletionStage<List<KeyValueScan.Pair>> scan(String name, KeyRange range) {
-    return store.scanAtLeader(store.partitionOf(name), range, PAGE_SIZE);
+  /** The first pairs of a range, at most {@link #PAGE_SIZE}; empty only if the range is empty. */
+  CompletionStage<List<KeyValueScan.Pair>> scan(String ownerName, KeyRange range) {
+    return store.scanAtLeader(store.partitionOf(ownerName), range, PAGE_SIZE);
   }
 
   /** Runs a step for each page of a range. */
   CompletionStage<Void> eachPage(
-      String name, KeyRange range, Function<List<KeyValueScan.Pair>, CompletionStage<?>> step) {
+      String ownerName,
+      KeyRange range,
+      Function<List<KeyValueScan.Pair>, CompletionStage<?>> step) {
     return Stages.repeat(
         range,
         rest ->
-            scan(name, rest)
+            scan(ownerName, rest)
                 .thenCompose(
                     page ->
                         page.isEmpty()
@@ -62,9 +64,10 @@ final class RecordStore {
                                         Optional.of(rest.after(page.get(page.size() - 1).key())))));
   }
 
-  /** Writes a batch, and says whether its requirements were met. */
-  CompletionStage<Boolean> write(String name, WriteBatch.Builder batch) {
-    return CompareAndSet.isApplied(store.writeAtLeader(store.partitionOf(name), batch.build()));
+  /** Writes a batch, and returns whether its requirements were met. */
+  CompletionStage<Boolean> write(String ownerName, WriteBatch.Builder batch) {
+    return CompareAndSet.isApplied(
+        store.writeAtLeader(store.partitionOf(ownerName), batch.build()));
   }
 
   CompletionStage<Boolean> schedule(DueTask task) {

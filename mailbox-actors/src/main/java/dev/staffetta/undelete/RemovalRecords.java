@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 record RemovalRecords(RecordStore records, Folders folders) {
 
-  /** A record as it was read; changes to it fail if it is another one by then. */
+  /** A record as it was read; updates fail if the stored record has changed since. */
   record Stored(AccountId account, RemovedAccount record) {
     Retention retention() {
       return Retention.ofMillis(record.getRemovedAt(), record.getExpiresAt());
@@ -58,14 +58,14 @@ record RemovalRecords(RecordStore records, Folders folders) {
         .thenCompose(indexed -> put(WriteBatch.builder(), account, record));
   }
 
-  /** Empty if the record has changed since it was read. */
+  /** Replaces a record; returns empty if it has changed since it was read. */
   CompletionStage<Optional<Stored>> replace(Stored before, RemovedAccount record) {
     return put(unchanged(before), before.account(), record)
         .thenApply(
             isWritten -> Optional.of(new Stored(before.account(), record)).filter(s -> isWritten));
   }
 
-  /** Its task stays, and finds nothing to do. */
+  /** Deletes a record and its index entry. Its erasure task stays, and finds nothing to do. */
   CompletionStage<Boolean> delete(Stored removal) {
     AccountId account = removal.account();
     return records
@@ -81,7 +81,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
                     : CompletableFuture.completedStage(false));
   }
 
-  /** The record under a key, with the address that the account had. */
+  /** Finds the record under an account's key, with the address that the account had. */
   CompletionStage<Optional<Stored>> find(AccountId account) {
     return records
         .get(account.key(), UndeleteKeys.removal(account))
@@ -92,7 +92,7 @@ record RemovalRecords(RecordStore records, Folders folders) {
                     .map(record -> new Stored(account.withAddress(record.getAddress()), record)));
   }
 
-  /** The removed accounts that had an address, the newest first; those that have expired too. */
+  /** The removed accounts that had an address, newest first, including expired ones. */
   CompletionStage<List<Stored>> at(String address) {
     List<Stored> found = new ArrayList<>();
     return records

@@ -29,21 +29,23 @@ import java.util.stream.Stream;
  * operation may be repeated after a failure. Thread-safe.
  */
 public final class RemovedAccounts {
-  /** A removal that has not followed its record within this time never will. */
+  /**
+   * If an account is still active this long after its removal was recorded, the removal has failed.
+   */
   private static final Duration MAX_REMOVAL_TIME = Duration.ofMinutes(10);
 
   private final RecordStore records;
   private final RemovalRecords removals;
-  private final RetentionPolicy policy;
-  private final DomainListings listings;
-  private final AccountRetention entities;
-  private final DeletedMail mail;
-  private final FolderExpiry expiry;
+  private final RetentionPolicy retentionPolicy;
+  private final DomainListings domainListings;
+  private final AccountRetention accountRetention;
+  private final DeletedMail deletedMail;
+  private final FolderExpiry folderExpiry;
 
   /**
-   * A removed account, as lists show it. The components are JSON fields.
+   * A removed account, as shown in listings. The components are JSON fields.
    *
-   * @param size of its mail, in bytes
+   * @param size the size of its mail in bytes
    * @param fromEarlierDomain whether its domain has been removed since, and may be another tenant's
    */
   public record Removal(
@@ -52,10 +54,12 @@ public final class RemovedAccounts {
   /**
    * A request to restore an account.
    *
-   * @param id of the removal; empty: the last one, unless its domain has been removed since
-   * @param target its address from now on
-   * @param selection must not ask for a part of the account
-   * @param isOperator only operators reach the accounts of a domain that has been removed since
+   * @param id the removal's id; if empty, the last removal, unless its domain has been removed
+   *     since
+   * @param target the account's address from now on
+   * @param selection must not ask for only a part of the account
+   * @param isOperator only operators may restore the accounts of a domain that has been removed
+   *     since
    */
   public record Restore(
       MailAddress address,
@@ -65,9 +69,9 @@ public final class RemovedAccounts {
       boolean isOperator) {}
 
   /**
-   * An account that is back.
+   * A restored account.
    *
-   * @param notRestored what it had, and has no more
+   * @param notRestored descriptions of what it had before and could not get back
    */
   public record Restored(AccountId account, List<String> notRestored) {}
 
@@ -76,18 +80,18 @@ public final class RemovedAccounts {
 
   RemovedAccounts(
       RemovalRecords removals,
-      RetentionPolicy policy,
-      DomainListings listings,
-      AccountRetention entities,
-      DeletedMail mail,
-      FolderExpiry expiry) {
+      RetentionPolicy retentionPolicy,
+      DomainListings domainListings,
+      AccountRetention accountRetention,
+      DeletedMail deletedMail,
+      FolderExpiry folderExpiry) {
     this.records = removals.records();
     this.removals = removals;
-    this.policy = policy;
-    this.listings = listings;
-    this.entities = entities;
-    this.mail = mail;
-    this.expiry = expiry;
+    this.retentionPolicy = retentionPolicy;
+    this.domainListings = domainListings;
+    this.accountRetention = accountRetention;
+    this.deletedMail = deletedMail;
+    this.folderExpiry = folderExpiry;
   }
 
   /** The refusal for an address that has neither an account nor a removed one. */
@@ -99,7 +103,7 @@ public final class RemovedAccounts {
 
   /** The account that has an address, unless its removal or restore was interrupted. */
   public CompletionStage<Optional<AccountId>> findExisting(MailAddress address) {
-    return listings
+    return domainListings
         .directory()
         .findAccount(address)
         .thenCompose(
@@ -113,8 +117,8 @@ public final class RemovedAccounts {
 
   /** The removed accounts of an address that can be restored, the newest first. */
   public CompletionStage<List<Removal>> list(MailAddress address, boolean isOperator) {
-    List<Removal> shown = new ArrayList<>();
-    return policy
+    List<Removal> described = new ArrayList<>();
+    return retentionPolicy
         .whenUpgraded(() -> removals.domainGeneration(address.domain()))
         .thenCompose(
             generation ->
@@ -122,25 +126,27 @@ public final class RemovedAccounts {
                     .thenCompose(
                         all ->
                             Stages.each(
-                                all, one -> describe(one, generation).thenAccept(shown::add))))
-        .thenApply(done -> shown);
+                                all,
+                                candidate ->
+                                    describe(candidate, generation).thenAccept(described::add))))
+        .thenApply(done -> described);
   }
 
   /** Restores a removed account with its mail, UIDs, credentials and settings. */
   public CompletionStage<Restored> restore(Restore request) {
-    return policy
+    return retentionPolicy
         .whenUpgraded(() -> removals.domainGeneration(request.address().domain()))
         .thenCompose(
             generation ->
                 restorable(request.address(), generation, request.isOperator())
                     .thenApply(all -> choose(request, all, generation))
-                    .thenCompose(removal -> begin(removal, request.target()))
-                    .thenCompose(removal -> complete(removal, generation)));
+                    .thenCompose(removal -> beginRestore(removal, request.target()))
+                    .thenCompose(removal -> completeRestore(removal, generation)));
   }
 
-  /** Erases the removed accounts of an address, and what its present account has deleted. */
+  /** Erases the removed accounts of an address, and the deleted mail of its current account. */
   public CompletionStage<Purged> purge(MailAddress address) {
-    return policy
+    return retentionPolicy
         .whenUpgraded(() -> removals.at(normalized(address)))
         .thenCombine(findExisting(address), Map::entry)
         .thenCompose(
@@ -152,20 +158,21 @@ public final class RemovedAccounts {
                 return expireNow(removed.get(0))
                     .thenCompose(this::eraseSome)
                     .thenApply(
-                        some ->
+                        purged ->
                             new Purged(
-                                some.hasMore() ? 0 : 1,
-                                some.messages(),
-                                hasMore || some.hasMore()));
+                                purged.hasMore() ? 0 : 1,
+                                purged.messages(),
+                                hasMore || purged.hasMore()));
               }
-              return mail.purge(existing.orElseThrow(() -> nothingAt(address)))
-                  .thenApply(some -> new Purged(0, some.messages(), some.hasMore()));
+              return deletedMail
+                  .purge(existing.orElseThrow(() -> nothingAt(address)))
+                  .thenApply(purged -> new Purged(0, purged.messages(), purged.hasMore()));
             });
   }
 
-  /** Records an account that is about to be removed, and says whether it is to be retained. */
+  /** Records an account that is about to be removed, and returns whether it is to be retained. */
   CompletionStage<Boolean> beforeRemoval(AccountId account) {
-    if (!policy.isUpgraded()) {
+    if (!retentionPolicy.isUpgraded()) {
       return CompletableFuture.completedStage(false);
     }
     return removals
@@ -180,7 +187,7 @@ public final class RemovedAccounts {
                     : record(account, retention.get()).thenApply(written -> true));
   }
 
-  /** Erases a removed account if its time has come. */
+  /** Erases a removed account if its retention has expired. */
   CompletionStage<?> eraseIfExpired(AccountId account) {
     return removals
         .isActive(account)
@@ -195,9 +202,12 @@ public final class RemovedAccounts {
                                 : isActive ? dropIfStale(found.get()) : erase(found.get())));
   }
 
-  /** Without retention, an account that still has deleted mail is retained for no time. */
+  /**
+   * The retention of an account that is being removed. With retention off, an account that still
+   * has deleted mail gets one of zero length.
+   */
   private CompletionStage<Optional<Retention>> retention(AccountId account) {
-    return policy
+    return retentionPolicy
         .retention(account)
         .thenCompose(
             retention ->
@@ -207,13 +217,17 @@ public final class RemovedAccounts {
                         .firstKeys(account.key(), List.of(UndeleteKeys.all(account)))
                         .thenApply(
                             keys ->
-                                keys.get(0).map(any -> new Retention(policy.now(), policy.now()))));
+                                keys.get(0)
+                                    .map(
+                                        any ->
+                                            new Retention(
+                                                retentionPolicy.now(), retentionPolicy.now()))));
   }
 
   private CompletionStage<Boolean> record(AccountId account, Retention retention) {
-    return entities
+    return accountRetention
         .strengthenPassword(account)
-        .thenCompose(done -> listings.save(account))
+        .thenCompose(done -> domainListings.save(account))
         .thenCombine(
             removals.domainGeneration(account.domain()),
             (record, generation) ->
@@ -238,7 +252,7 @@ public final class RemovedAccounts {
   }
 
   private CompletionStage<Removal> describe(Stored removal, long generation) {
-    return listings
+    return domainListings
         .directory()
         .quota(removal.account())
         .thenApply(
@@ -255,7 +269,7 @@ public final class RemovedAccounts {
     MailAddress address = request.address();
     Stored removal =
         all.stream()
-            .filter(one -> request.id().map(one.id()::equals).orElse(true))
+            .filter(candidate -> request.id().map(candidate.id()::equals).orElse(true))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -283,13 +297,16 @@ public final class RemovedAccounts {
     return removal;
   }
 
-  /** Notes the target, so that an interrupted restore cannot leave the account at two addresses. */
-  private CompletionStage<Stored> begin(Stored removal, MailAddress target) {
+  /**
+   * Records the target address, so that an interrupted restore cannot leave the account at two
+   * addresses.
+   */
+  private CompletionStage<Stored> beginRestore(Stored removal, MailAddress target) {
     AccountId wanted = removal.account().withAddress(normalized(target));
     AccountAddressValidator.requireValid(wanted);
-    String begun = removal.record().getRestoringAs();
-    AccountId earlier = begun.isEmpty() ? removal.account() : wanted.withAddress(begun);
-    return listings
+    String restoringAs = removal.record().getRestoringAs();
+    AccountId earlier = restoringAs.isEmpty() ? removal.account() : wanted.withAddress(restoringAs);
+    return domainListings
         .directory()
         .findAccount(earlier.mailAddress())
         .thenCompose(
@@ -306,20 +323,23 @@ public final class RemovedAccounts {
             });
   }
 
-  /** The entity comes last: until it is active, nobody logs in and the record counts. */
-  private CompletionStage<Restored> complete(Stored removal, long generation) {
+  /**
+   * Completes a restore. The entity is reinstated last: until it is active, nobody can log in and
+   * the removal record stays valid.
+   */
+  private CompletionStage<Restored> completeRestore(Stored removal, long generation) {
     RemovedAccount record = removal.record();
     AccountId account = removal.account().withAddress(record.getRestoringAs());
     boolean hasSameAddress =
         account.address().equals(record.getAddress()) && record.getDomainGeneration() == generation;
-    return listings
+    return domainListings
         .restore(account, record, hasSameAddress)
         .thenCompose(
             omissions ->
-                entities
+                accountRetention
                     .reinstate(account)
                     .thenCompose(active -> removals.delete(removal))
-                    .thenCompose(deleted -> expiry.scanAccount(account))
+                    .thenCompose(deleted -> folderExpiry.scanAccount(account))
                     .thenApply(
                         scanned ->
                             new Restored(
@@ -338,13 +358,18 @@ public final class RemovedAccounts {
             .map(type -> "any " + type.description()));
   }
 
-  /** From then on it cannot be restored, and the background job completes what is interrupted. */
+  /**
+   * Expires a removal now, so that it can no longer be restored and the background job completes an
+   * interrupted erasure.
+   */
   private CompletionStage<Stored> expireNow(Stored removal) {
     return hasExpired(removal)
         ? CompletableFuture.completedStage(removal)
         : update(
             removal,
-            removal.record().toBuilder().setExpiresAt(policy.now().toEpochMilli()).build());
+            removal.record().toBuilder()
+                .setExpiresAt(retentionPolicy.now().toEpochMilli())
+                .build());
   }
 
   private CompletionStage<Stored> update(Stored removal, RemovedAccount record) {
@@ -362,24 +387,30 @@ public final class RemovedAccounts {
   private CompletionStage<Void> erase(Stored removal) {
     return Stages.repeat(
         removal,
-        same -> eraseSome(same).thenApply(some -> Optional.of(same).filter(s -> some.hasMore())));
+        pending ->
+            eraseSome(pending)
+                .thenApply(purged -> Optional.of(pending).filter(s -> purged.hasMore())));
   }
 
   private CompletionStage<DeletedMail.Purged> eraseSome(Stored removal) {
-    return mail.purge(removal.account())
+    return deletedMail
+        .purge(removal.account())
         .thenCompose(
-            some ->
-                some.hasMore()
-                    ? CompletableFuture.completedStage(some)
-                    : entities
+            purged ->
+                purged.hasMore()
+                    ? CompletableFuture.completedStage(purged)
+                    : accountRetention
                         .erase(removal.account())
                         .thenCompose(erased -> removals.delete(removal))
-                        .thenApply(deleted -> some));
+                        .thenApply(deleted -> purged));
   }
 
-  /** The account is active: its removal has not happened, or not yet. */
+  /**
+   * Handles the expired record of an account that is still active: deletes it if the removal has
+   * failed, or checks again later.
+   */
   private CompletionStage<Void> dropIfStale(Stored removal) {
-    Instant now = policy.now();
+    Instant now = retentionPolicy.now();
     CompletionStage<Boolean> written =
         removal.retention().deletedAt().plus(MAX_REMOVAL_TIME).isBefore(now)
             ? removals.delete(removal)
@@ -389,7 +420,7 @@ public final class RemovedAccounts {
   }
 
   private boolean hasExpired(Stored removal) {
-    return removal.retention().hasExpired(policy.now());
+    return removal.retention().hasExpired(retentionPolicy.now());
   }
 
   private static String normalized(MailAddress address) {

@@ -22,16 +22,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Saves and restores a removed account's forwarding, and its place in the aliases and lists of its
- * own domain. Those of other domains are other administrators' to set. Thread-safe.
+ * Saves and restores a removed account's forwarding, and its membership in the aliases and lists of
+ * its own domain. Those of other domains are left to their administrators. Thread-safe.
  */
 record RemovedRouting(Directory directory, AliasRestorer aliases) {
-  /** These keep the record of a removal small. */
+  /** This limit and the next keep the record of a removal small. */
   private static final int MAX_ALIASES = 1000;
 
   private static final int MAX_RECORD_BYTES = 128 << 10;
 
-  /** The holder of an address in the account's domain that was an alias, or nobody's. */
+  /** The holder saved for an address in the account's domain that was an alias, or unassigned. */
   private static final String NO_ACCOUNT = "";
 
   CompletionStage<Void> save(AccountId account, RemovedAccount.Builder record) {
@@ -60,7 +60,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
             });
   }
 
-  /** Returns what did not come back. May be repeated. */
+  /** Restores the routing, and returns descriptions of what could not be restored. Idempotent. */
   CompletionStage<List<String>> restore(AccountId account, RemovedAccount record) {
     List<String> omissions = new ArrayList<>();
     if (record.getHasMoreAliases()) {
@@ -73,7 +73,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
                     record.getAliasesList(),
                     name -> {
                       MailAddress alias = new MailAddress(name, account.domain());
-                      return ifPossible(
+                      return omitIfRefused(
                           "the alias " + alias,
                           restoreAlias(alias, account, record, omissions),
                           omissions);
@@ -86,7 +86,10 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
         .thenApply(done -> omissions);
   }
 
-  /** What stays behind when an account comes back under another address, or to another tenant. */
+  /**
+   * Describes what is not restored when an account comes back under another address, or to another
+   * tenant.
+   */
   static List<String> describe(RemovedAccount record) {
     String domain = new AccountId(record.getAddress()).domain();
     return Streams.concat(
@@ -132,9 +135,10 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
 
   private static void saveAlias(
       Predicate<MailAddress> isOwn, Aliases.Alias alias, RemovedAccount.Builder record) {
-    List<String> own = alias.targets().stream().filter(isOwn).map(RemovedRouting::text).toList();
+    List<String> ownTargets =
+        alias.targets().stream().filter(isOwn).map(RemovedRouting::text).toList();
     boolean isSender = alias.policy().senders().stream().anyMatch(isOwn);
-    if (own.isEmpty() && !isSender) {
+    if (ownTargets.isEmpty() && !isSender) {
       return;
     }
     if (record.getMembershipsCount() == MAX_ALIASES
@@ -144,7 +148,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     }
     Membership.Builder membership =
         Membership.newBuilder()
-            .addAllTargets(own)
+            .addAllTargets(ownTargets)
             .addAllMembers(AliasRestorer.fingerprints(alias.targets()));
     alias
         .list()
@@ -159,7 +163,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
                     .setRewritesFrom(policy.rewritesFrom()));
     String name = alias.address().localPart();
     record.putMemberships(name, membership.build());
-    if (!own.isEmpty()) {
+    if (!ownTargets.isEmpty()) {
       record.addAliases(name);
     }
     if (isSender) {
@@ -176,7 +180,10 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
   private CompletionStage<Void> saveHolders(
       AccountId account, Predicate<MailAddress> isOwn, RemovedAccount.Builder record) {
     Set<String> named = new HashSet<>(record.getForwardTargetsList());
-    record.getMembershipsMap().values().forEach(it -> named.addAll(it.getList().getSendersList()));
+    record
+        .getMembershipsMap()
+        .values()
+        .forEach(membership -> named.addAll(membership.getList().getSendersList()));
     named.removeIf(text -> isOwn.test(address(text)));
     return Stages.each(named, text -> saveHolder(address(text), account.domain(), record));
   }
@@ -204,12 +211,12 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
 
   private CompletionStage<Void> restoreForward(
       AccountId account, RemovedAccount record, List<String> omissions) {
-    return current(record.getForwardTargetsList(), record, "the forwarding to ", omissions)
+    return currentAddresses(record.getForwardTargetsList(), record, "the forwarding to ", omissions)
         .thenCompose(
             targets ->
                 targets.isEmpty()
                     ? Stages.done()
-                    : ifPossible(
+                    : omitIfRefused(
                         "the forwarding",
                         directory.forward(
                             new Aliases.Forward(account, targets, record.getForwardKeepsCopy())),
@@ -223,9 +230,10 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
       return directory.extendAlias(alias, List.of(account.mailAddress()));
     }
     Membership saved = record.getMembershipsOrThrow(alias.localPart());
-    List<MailAddress> own = saved.getTargetsList().stream().map(RemovedRouting::address).toList();
+    List<MailAddress> ownTargets =
+        saved.getTargetsList().stream().map(RemovedRouting::address).toList();
     List<String> lostSenders = new ArrayList<>();
-    return current(
+    return currentAddresses(
             saved.getList().getSendersList(),
             record,
             "in the list " + alias + ", the sender ",
@@ -233,8 +241,8 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
         .thenCompose(
             senders ->
                 aliases.restore(
-                    new Aliases.Alias(alias, own, policy(saved, senders)),
-                    own,
+                    new Aliases.Alias(alias, ownTargets, policy(saved, senders)),
+                    ownTargets,
                     Set.copyOf(saved.getMembersList())))
         .thenAccept(
             outcome -> {
@@ -250,15 +258,15 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
       String name, AccountId account, RemovedAccount record, List<String> omissions) {
     MailAddress list = new MailAddress(name, account.domain());
     Membership saved = record.getMembershipsOrDefault(name, Membership.getDefaultInstance());
-    String what = "the right to post to " + list;
-    return ifPossible(
-        what,
+    String description = "the right to post to " + list;
+    return omitIfRefused(
+        description,
         aliases
             .restoreSender(list, account.mailAddress(), Set.copyOf(saved.getMembersList()))
             .thenAccept(
                 isNamed -> {
                   if (!isNamed) {
-                    omissions.add(what + ": the list is gone, or has changed");
+                    omissions.add(description + ": the list is gone, or has changed");
                   }
                 }),
         omissions);
@@ -278,25 +286,31 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
             list.getRewritesFrom()));
   }
 
-  /** An account's address follows a rename, and never passes to a later holder. */
-  private CompletionStage<List<MailAddress>> current(
-      List<String> saved, RemovedAccount record, String what, List<String> omissions) {
+  /**
+   * Maps saved addresses to current ones. An account's address follows a rename, and never passes
+   * to a later holder.
+   */
+  private CompletionStage<List<MailAddress>> currentAddresses(
+      List<String> saved, RemovedAccount record, String description, List<String> omissions) {
     List<MailAddress> found = new ArrayList<>();
     return Stages.each(
             saved,
             text ->
-                current(text, record)
+                currentAddresses(text, record)
                     .thenAccept(
                         now ->
                             now.ifPresentOrElse(
                                 found::add,
                                 () ->
                                     omissions.add(
-                                        what + text + ": it is gone, or somebody else's now"))))
+                                        description
+                                            + text
+                                            + ": it is gone, or somebody else's now"))))
         .thenApply(done -> found);
   }
 
-  private CompletionStage<Optional<MailAddress>> current(String text, RemovedAccount record) {
+  private CompletionStage<Optional<MailAddress>> currentAddresses(
+      String text, RemovedAccount record) {
     MailAddress old = address(text);
     MailAddress held = record.containsHolders(text) ? old : withoutDetail(old);
     if (!record.containsHolders(text(held))) {
@@ -327,9 +341,12 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
         : address;
   }
 
-  /** A limit may have been reached since, or a target may be gone. */
-  private static CompletionStage<Void> ifPossible(
-      String what, CompletionStage<?> change, List<String> omissions) {
+  /**
+   * Records a permanent refusal of a change as an omission: a limit may have been reached since, or
+   * a target may be gone.
+   */
+  private static CompletionStage<Void> omitIfRefused(
+      String description, CompletionStage<?> change, List<String> omissions) {
     return change.handle(
         (done, failure) -> {
           if (failure != null) {
@@ -337,7 +354,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
             if (refusal.code() == Refusal.Code.UNAVAILABLE) {
               throw refusal;
             }
-            omissions.add(what + ": " + refusal.getMessage());
+            omissions.add(description + ": " + refusal.getMessage());
           }
           return null;
         });

@@ -19,42 +19,44 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One request's share of a restore, and its counts. Its steps run one after the other, so the
- * fields need no lock.
+ * The part of a restore that one request performs, and its counts. Its steps run sequentially, so
+ * the fields need no lock.
  */
 final class RestoreRun {
   private final AccountId account;
   private final boolean ignoresQuota;
   private final Quotas quotas;
-  private final DeletedFolders folders;
+  private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
 
   private final Set<String> restoredFolders = new TreeSet<>();
-  private long messages;
-  private long bytes;
-  private long overQuota;
+  private long restoredMessages;
+  private long restoredBytes;
+  private long overQuotaMessages;
 
   RestoreRun(
       AccountId account,
       boolean ignoresQuota,
       Quotas quotas,
-      DeletedFolders folders,
+      DeletedFolders deletedFolders,
       MessageRestorer restorer) {
     this.account = account;
     this.ignoresQuota = ignoresQuota;
     this.quotas = quotas;
-    this.folders = folders;
+    this.deletedFolders = deletedFolders;
     this.restorer = restorer;
   }
 
-  /** Restores a page, and says whether that was all of it; if not, it has to be read again. */
+  /**
+   * Restores a page, and returns whether all of it was handled; if not, it has to be read again.
+   */
   CompletionStage<Boolean> restore(Batch page) {
     return Stages.each(
             page.folders(),
             folder ->
-                folders
+                deletedFolders
                     .awaitRecords(account, folder)
-                    .thenCompose(done -> folders.restore(account, folder))
+                    .thenCompose(done -> deletedFolders.restore(account, folder))
                     .thenRun(() -> restoredFolders.add(folder.getName())))
         .thenCompose(done -> withinQuota(page.messages()))
         .thenCompose(
@@ -62,14 +64,19 @@ final class RestoreRun {
                 restoreMessages(fitting)
                     .thenApply(
                         isComplete -> {
-                          overQuota += isComplete ? page.messages().size() - fitting.size() : 0;
+                          overQuotaMessages +=
+                              isComplete ? page.messages().size() - fitting.size() : 0;
                           return isComplete;
                         }));
   }
 
   DeletedMail.Restored result(Optional<Cursor> next) {
     return new DeletedMail.Restored(
-        messages, bytes, List.copyOf(restoredFolders), overQuota, next.map(Cursor::text));
+        restoredMessages,
+        restoredBytes,
+        List.copyOf(restoredFolders),
+        overQuotaMessages,
+        next.map(Cursor::text));
   }
 
   private CompletionStage<List<Entry>> withinQuota(List<Entry> entries) {
@@ -101,9 +108,9 @@ final class RestoreRun {
     entries.forEach(
         entry ->
             byMailbox.computeIfAbsent(entry.record().mailbox(), n -> new ArrayList<>()).add(entry));
-    long expected = messages + entries.size();
+    long expected = restoredMessages + entries.size();
     return Stages.each(byMailbox.values(), this::restoreToOneFolder)
-        .thenApply(done -> messages == expected);
+        .thenApply(done -> restoredMessages == expected);
   }
 
   private CompletionStage<Void> restoreToOneFolder(List<Entry> entries) {
@@ -116,8 +123,8 @@ final class RestoreRun {
         .thenCompose(mailbox -> restorer.restore(mailbox, inOldOrder))
         .thenAccept(
             restored -> {
-              messages += restored.size();
-              bytes += restored.stream().mapToLong(record -> record.message().size()).sum();
+              restoredMessages += restored.size();
+              restoredBytes += restored.stream().mapToLong(record -> record.message().size()).sum();
             });
   }
 
@@ -129,7 +136,7 @@ final class RestoreRun {
               if (!folder.getRestored()) {
                 restoredFolders.add(folder.getName());
               }
-              return folders.restore(account, folder);
+              return deletedFolders.restore(account, folder);
             })
         .orElseGet(
             () ->

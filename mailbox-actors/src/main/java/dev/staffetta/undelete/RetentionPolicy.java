@@ -23,24 +23,24 @@ import java.util.function.Supplier;
 final class RetentionPolicy {
   private final UndeleteSettings settings;
   private final Directory directory;
-  private final DomainSettingsStore domains;
+  private final DomainSettingsStore domainSettingsStore;
   private final BooleanSupplier isUpgraded;
-  private final ClockGuard clock;
+  private final ClockGuard clockGuard;
 
   RetentionPolicy(
       UndeleteSettings settings,
       Directory directory,
-      DomainSettingsStore domains,
+      DomainSettingsStore domainSettingsStore,
       BooleanSupplier isUpgraded,
-      ClockGuard clock) {
+      ClockGuard clockGuard) {
     this.settings = settings;
     this.directory = directory;
-    this.domains = domains;
+    this.domainSettingsStore = domainSettingsStore;
     this.isUpgraded = isUpgraded;
-    this.clock = clock;
+    this.clockGuard = clockGuard;
   }
 
-  /** The retention of what is deleted now; empty: it is not kept. */
+  /** The retention of mail that is deleted now; empty if it is not kept. */
   CompletionStage<Optional<Retention>> retention(AccountId account) {
     if (!isUpgraded.getAsBoolean()) {
       return CompletableFuture.completedStage(Optional.empty());
@@ -55,14 +55,16 @@ final class RetentionPolicy {
             });
   }
 
-  /** Zero: deleted mail is not kept. */
+  /** The account's retention period; zero if deleted mail is not kept. */
   CompletionStage<Duration> period(AccountId account) {
     return domainSettings(account)
         .thenApply(
             domain -> domain.get(DomainSettings.UNDELETE_RETENTION).orElse(settings.retention()));
   }
 
-  /** An account that may store any amount may also keep any amount of deleted mail. */
+  /**
+   * The limit on an account's deleted mail, a multiple of its quota; unlimited if its storage is.
+   */
   CompletionStage<Long> limitInBytes(AccountId account) {
     return directory
         .quota(account)
@@ -79,7 +81,7 @@ final class RetentionPolicy {
   CompletionStage<DomainSettings> domainSettings(AccountId account) {
     return directory
         .withCurrentAddress(account)
-        .thenCompose(current -> domains.cached(current.domain()));
+        .thenCompose(current -> domainSettingsStore.cached(current.domain()));
   }
 
   /** Refuses during a rolling upgrade, when there are no records and old nodes cannot scan. */
@@ -96,13 +98,13 @@ final class RetentionPolicy {
     return isUpgraded.getAsBoolean();
   }
 
-  /** The time by which things are due and expire. */
+  /** The current time for deciding what is due or has expired. */
   Instant now() {
-    return clock.earliest().instant();
+    return clockGuard.earliest().instant();
   }
 
-  /** The time from which a period counts that begins now. */
+  /** The start time for a retention period that begins now. */
   Instant periodStart() {
-    return clock.latest().instant();
+    return clockGuard.latest().instant();
   }
 }

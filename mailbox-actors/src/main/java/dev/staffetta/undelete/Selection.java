@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which deleted messages and folders a request means. All conditions must hold.
+ * Which deleted messages and folders a request applies to. All conditions must hold.
  *
- * @param folder with the folders below it
+ * @param folder this folder and the folders below it
  * @param since deleted at that time or later
- * @param ids of messages; empty: any message, and folders too
- * @param includesReplacedDrafts whether drafts count that a newer version has replaced
+ * @param ids message ids; if empty, any message, and folders too
+ * @param includesReplacedDrafts whether to include drafts that a newer version has replaced
  */
 public record Selection(
     Optional<String> folder,
     Optional<Instant> since,
     List<String> ids,
     boolean includesReplacedDrafts) {
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
+  private static final Pattern ID_PATTERN = Pattern.compile("[0-9a-f]{40}");
 
   public static final Selection ALL =
       new Selection(Optional.empty(), Optional.empty(), List.of(), false);
@@ -32,7 +32,7 @@ public record Selection(
       throw new Refusal(
           Refusal.Code.CANNOT, "at most " + RecordStore.PAGE_SIZE + " ids can be given at a time");
     }
-    if (!ids.stream().allMatch(ID.asMatchPredicate())) {
+    if (!ids.stream().allMatch(ID_PATTERN.asMatchPredicate())) {
       throw new Refusal(
           Refusal.Code.CANNOT, "the id of a deleted message has 40 hexadecimal digits");
     }

@@ -29,17 +29,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The parts of undelete on one node, and the calls that deletions make into them. Thread-safe. */
 public final class Undelete {
-  private final RetentionPolicy policy;
-  private final DeletedFolders folders;
+  private final RetentionPolicy retentionPolicy;
+  private final DeletedFolders deletedFolders;
   private final MessageRestorer restorer;
   private final MessageEraser eraser;
-  private final FolderExpiry expiry;
-  private final DeletedMail mail;
-  private final RemovedAccounts accounts;
-  private final AliasRestorer aliases;
-  private final DueTaskRunner runner;
+  private final FolderExpiry folderExpiry;
+  private final DeletedMail deletedMail;
+  private final RemovedAccounts removedAccounts;
+  private final AliasRestorer aliasRestorer;
+  private final DueTaskRunner taskRunner;
 
-  /** What undelete is built on. */
+  /** The services that undelete uses. */
   public record Dependencies(
       Store store,
       ShardedDirectory directory,
@@ -52,84 +52,110 @@ public final class Undelete {
       AccountRetention entities) {}
 
   /**
+   * Wires the parts.
+   *
    * @param isUpgraded whether all nodes run this release; until then nothing is retained
    */
   public Undelete(
       ActorSystem<?> system,
       UndeleteSettings settings,
-      Dependencies with,
+      Dependencies dependencies,
       BooleanSupplier isUpgraded) {
-    ClockGuard clock = with.store().clock();
-    RecordStore records = new RecordStore(with.store());
-    ShardedDirectory directory = with.directory();
-    this.policy = new RetentionPolicy(settings, directory, with.domains(), isUpgraded, clock);
-    this.folders =
-        new DeletedFolders(records, policy, with.folders(), with.mailboxes(), with.accountData());
-    this.restorer = new MessageRestorer(records, with.mailboxes(), clock.earliest());
-    DeletedMailReader reader = new DeletedMailReader(records, policy, with.folders());
+    ClockGuard clock = dependencies.store().clock();
+    RecordStore records = new RecordStore(dependencies.store());
+    ShardedDirectory directory = dependencies.directory();
+    this.retentionPolicy =
+        new RetentionPolicy(settings, directory, dependencies.domains(), isUpgraded, clock);
+    this.deletedFolders =
+        new DeletedFolders(
+            records,
+            retentionPolicy,
+            dependencies.folders(),
+            dependencies.mailboxes(),
+            dependencies.accountData());
+    this.restorer = new MessageRestorer(records, dependencies.mailboxes(), clock.earliest());
+    DeletedMailReader reader =
+        new DeletedMailReader(records, retentionPolicy, dependencies.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();
-    this.eraser = new MessageEraser(records, policy, reader, restorer, grace);
-    this.expiry =
-        new FolderExpiry(records, policy, with.folders(), with.mailboxes(), directory.listing());
-    this.mail =
-        new DeletedMail(policy, reader, folders, restorer, eraser, with.contents(), directory);
-    this.aliases = new AliasRestorer(records, directory);
-    this.accounts =
+    this.eraser = new MessageEraser(records, retentionPolicy, reader, restorer, grace);
+    this.folderExpiry =
+        new FolderExpiry(
+            records,
+            retentionPolicy,
+            dependencies.folders(),
+            dependencies.mailboxes(),
+            directory.listing());
+    this.deletedMail =
+        new DeletedMail(
+            retentionPolicy,
+            reader,
+            deletedFolders,
+            restorer,
+            eraser,
+            dependencies.contents(),
+            directory);
+    this.aliasRestorer = new AliasRestorer(records, directory);
+    this.removedAccounts =
         new RemovedAccounts(
-            new RemovalRecords(records, with.folders()),
-            policy,
-            new DomainListings(directory, with.filters(), new RemovedRouting(directory, aliases)),
-            with.entities(),
-            mail,
-            expiry);
-    this.runner =
-        new DueTaskRunner(system, with.store(), policy, this::run, settings.sweepInterval());
+            new RemovalRecords(records, dependencies.folders()),
+            retentionPolicy,
+            new DomainListings(
+                directory, dependencies.filters(), new RemovedRouting(directory, aliasRestorer)),
+            dependencies.entities(),
+            deletedMail,
+            folderExpiry);
+    this.taskRunner =
+        new DueTaskRunner(
+            system, dependencies.store(), retentionPolicy, this::run, settings.sweepInterval());
   }
 
-  /** Starts to erase what expires, until the system ends. */
+  /** Starts erasing expired data, until the actor system terminates. */
   public void start() {
-    runner.start();
+    taskRunner.start();
   }
 
   /** Deleted messages and folders. */
   public DeletedMail mail() {
-    return mail;
+    return deletedMail;
   }
 
   /** Puts restored accounts back into their aliases. */
   public AliasRestorer aliases() {
-    return aliases;
+    return aliasRestorer;
   }
 
   /** Removed accounts. */
   public RemovedAccounts accounts() {
-    return accounts;
+    return removedAccounts;
   }
 
-  /** The retention of messages that are expunged now; empty: they are not kept. */
+  /** The retention of messages that are expunged now; empty if they are not kept. */
   public CompletionStage<Optional<Retention>> retention(AccountId account) {
-    return policy.retention(account);
+    return retentionPolicy.retention(account);
   }
 
-  /** To be completed before a folder is deleted, so that it can be restored. */
+  /** Records a folder so that it can be restored. Must complete before the folder is deleted. */
   public CompletionStage<Void> beforeFolderDeletion(
-      AccountId account, Function<FolderTree, Optional<MailboxId>> which) {
-    return folders.beforeDeletion(account, which);
+      AccountId account, Function<FolderTree, Optional<MailboxId>> selectMailbox) {
+    return deletedFolders.beforeDeletion(account, selectMailbox);
   }
 
-  /** The retention of the messages of a deleted mailbox; empty: they are not kept. */
+  /** The retention of the messages of a deleted mailbox; empty if they are not kept. */
   public CompletionStage<Optional<Retention>> retentionOfDeleted(MailboxId mailbox) {
-    return folders.retentionOf(mailbox);
+    return deletedFolders.retentionOf(mailbox);
   }
 
-  /** To be completed before an account is removed; says whether its entity is to retain it. */
+  /**
+   * Records an account, and returns whether its entity is to retain it. Must complete before the
+   * account is removed.
+   */
   public CompletionStage<Boolean> beforeAccountRemoval(AccountId account) {
-    return accounts.beforeRemoval(account);
+    return removedAccounts.beforeRemoval(account);
   }
 
-  /** Has a change to a domain's expiry settings apply to what is in Trash and Junk already. */
+  /** Applies a change of a domain's expiry settings to the messages already in Trash and Junk. */
   public CompletionStage<Void> afterSettingsChange(String domain, Set<String> names) {
-    return expiry.onSettingsChanged(domain, names);
+    return folderExpiry.onSettingsChanged(domain, names);
   }
 
   private CompletionStage<?> run(List<DueTask> tasks) {
@@ -140,15 +166,16 @@ public final class Undelete {
       case ERASE_FOLDER ->
           Stages.each(
               tasks,
-              task -> folders.eraseIfExpired(task.account(), Long.parseLong(task.argument())));
-      case ERASE_ACCOUNT -> accounts.eraseIfExpired(first.account());
+              task ->
+                  deletedFolders.eraseIfExpired(task.account(), Long.parseLong(task.argument())));
+      case ERASE_ACCOUNT -> removedAccounts.eraseIfExpired(first.account());
       case CHECK_ACCOUNT ->
           restorer
               .completePending(first.account())
               .thenCompose(done -> eraser.enforceLimit(first.account()));
-      case EXPIRE_FOLDER -> expiry.expire(first.account(), tasks);
+      case EXPIRE_FOLDER -> folderExpiry.expire(first.account(), tasks);
       case SCAN_DOMAIN ->
-          Stages.each(tasks, task -> expiry.scanDomain(task.name(), task.argument()));
+          Stages.each(tasks, task -> folderExpiry.scanDomain(task.name(), task.argument()));
     };
   }
 }
