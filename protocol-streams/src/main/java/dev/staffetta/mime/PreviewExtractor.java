@@ -93,10 +93,8 @@ public final class PreviewExtractor {
    */
   public String finish(int maxCharacters) {
     if (bytesNeeded(part) == part.bodySize()) {
-      text.append(
-          decoder
-              .finish()); // A truncated body is not flushed, since it may end in the middle of a
-                          // character.
+      // A truncated body is not flushed, since it may end in the middle of a character.
+      text.append(decoder.finish());
     }
     String shown = isHtml(part) ? ofHtml(text.toString()) : ofPlain(text.toString());
     return shown.codePointCount(0, shown.length()) <= maxCharacters

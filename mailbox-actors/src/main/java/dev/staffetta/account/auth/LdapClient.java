@@ -79,8 +79,8 @@ final class LdapClient {
    */
   boolean verifyPassword(AccountId account, String password) throws LDAPException {
     if (password.isEmpty()) {
-      return false; // RFC 4513 5.1.2: a bind with an empty password succeeds without
-                    // authenticating.
+      // RFC 4513 5.1.2: a bind with an empty password succeeds without authenticating.
+      return false;
     }
     return ask(
         connection -> {

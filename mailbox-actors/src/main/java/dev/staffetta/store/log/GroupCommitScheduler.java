@@ -158,7 +158,7 @@ public final class GroupCommitScheduler implements Executor {
 
   @SuppressWarnings(
       "ReferenceEquality") // Compares by identity: a different list means that this round has
-                           // already been sent.
+  // already been sent.
   private void sendLate(List<Runnable> round) {
     List<Runnable> late;
     synchronized (this) {

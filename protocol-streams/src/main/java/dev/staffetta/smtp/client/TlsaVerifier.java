@@ -29,8 +29,8 @@ final class TlsaVerifier {
     for (Tlsa record : security.tlsa()) {
       try {
         if (record.usage() == USAGE_END_ENTITY && matches(record, chain.get(0))) {
-          return; // For DANE-EE, the certificate's names and validity dates are ignored (RFC 7672
-                  // 3.1.1).
+          // For DANE-EE, the certificate's names and validity dates are ignored (RFC 7672 3.1.1).
+          return;
         }
         if (record.usage() == USAGE_TRUST_ANCHOR && isAnchored(record, chain)) {
           CertificateNameVerifier.check(chain.get(0), security.names());
