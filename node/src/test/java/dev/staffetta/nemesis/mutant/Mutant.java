@@ -7,11 +7,11 @@ public enum Mutant {
   /** A write is acknowledged when it is in memory, and goes to Raft's log a moment later. */
   ACKNOWLEDGED_EARLY(
       "mailbox-actors/src/main/java/dev/staffetta/store/log/PartitionWriter.java",
-      "answered = raft.apply(data).thenApply(PartitionWriter::parse);",
+      "answered = raftLog.apply(data).thenApply(PartitionWriter::parse);",
       "taken.forEach(w -> w.done().complete(null));"
           + " answered = CompletableFuture.supplyAsync(() -> 1,"
           + " CompletableFuture.delayedExecutor(300, java.util.concurrent.TimeUnit.MILLISECONDS))"
-          + ".thenCompose(now -> raft.apply(data)).thenApply(PartitionWriter::parse);"),
+          + ".thenCompose(now -> raftLog.apply(data)).thenApply(PartitionWriter::parse);"),
 
   /** The store takes a stale writer's events, whatever came before them. */
   NO_FENCING(
@@ -34,7 +34,7 @@ public enum Mutant {
   /** Compaction, repair and transfers point to their copies before those are durable. */
   POINTER_SWAPPED_EARLY(
       "mailbox-actors/src/main/java/dev/staffetta/store/volume/ChunkWriter.java",
-      "background.force();",
+      "backgroundAppender.force();",
       ""),
 
   /** A delivery that is tried again is not recognised. */
@@ -50,7 +50,7 @@ public enum Mutant {
   GROWING_PIECES(
       new Change(
           "mailbox-actors/src/main/java/dev/staffetta/store/link/LinkLogAppender.java",
-          "unanswered = Optional.of(piece);",
+          "unansweredBatch = Optional.of(batch);",
           ""),
       new Change(
           "mailbox-actors/src/main/java/dev/staffetta/store/link/AppendEntriesGuard.java",
