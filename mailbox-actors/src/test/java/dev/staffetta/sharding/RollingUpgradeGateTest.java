@@ -7,6 +7,7 @@ import dev.staffetta.account.ShardedFolders;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -71,7 +72,11 @@ class RollingUpgradeGateTest {
           .filteredOn(upgrade::isOpen)
           .contains(Feature.UNDELETE, Feature.BACKUP, Feature.STORE_FORMAT_2)
           // What 0.2.0 was released with: none may be added to it, or moved out of it.
-          .hasSize(23);
+          .hasSize(22);
+      // Its 23rd feature is gated by the level of its data type.
+      assertThat(AccountDataTypes.SENDING_LIMITS.featureLevel()).isEqualTo(4);
+      assertThat(upgrade.hasLevel(4)).isTrue();
+      assertThat(upgrade.hasLevel(5)).isFalse();
     } finally {
       ActorClusterFixture.stop(previous);
       ActorClusterFixture.stop(upgraded);
