@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -56,11 +58,21 @@ public final class AdmissionControl {
 
   private static final int MAX_AUTOMATIC_READ_SHARE = STORE_READERS / 2;
 
+  private static final TurnEnd RELEASE =
+      (queue, account, cost, nanos) -> queue.release(account, cost);
+
+  /** Called when admitted work has ended; must release its cost, now or later. */
+  private interface TurnEnd {
+    void accept(FairQueue queue, AccountId account, long cost, long elapsedNanos);
+  }
+
   private record WriteQueueKey(int partition, boolean isLarge) {}
 
   private final ToIntFunction<AccountId> partitionOfAccount;
   private final Executor executor;
+  private final BiConsumer<Duration, Runnable> scheduler;
   private final LongSupplier nanoTime;
+  private final LargeWritePacer pacer;
   private final ActivityTracker activity;
   private final SessionCounter sessionCounter;
   private final Queues<Integer> readQueues;
@@ -74,16 +86,20 @@ public final class AdmissionControl {
    *
    * @param partitionOfAccount gives the partition of an account
    * @param executor continues work that had to wait
+   * @param scheduler runs a task after a delay
    */
   public AdmissionControl(
       AdmissionSettings settings,
       ToIntFunction<AccountId> partitionOfAccount,
       Executor executor,
+      BiConsumer<Duration, Runnable> scheduler,
       LongSupplier nanoTime,
       MeterRegistry meters) {
     this.partitionOfAccount = partitionOfAccount;
     this.executor = executor;
+    this.scheduler = scheduler;
     this.nanoTime = nanoTime;
+    this.pacer = new LargeWritePacer(nanoTime);
     this.activity = new ActivityTracker(nanoTime);
     this.sessionCounter = new SessionCounter(settings);
     long readShare = readShare(settings);
@@ -110,7 +126,7 @@ public final class AdmissionControl {
 
   /** Runs one bounded read of an account's contents in its turn. It must not start another. */
   public <T> CompletionStage<T> read(AccountId account, Supplier<CompletionStage<T>> work) {
-    return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work);
+    return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
   }
 
   /** Stores one message of an account in its turn. */
@@ -125,15 +141,12 @@ public final class AdmissionControl {
     long cost = Math.max(MIN_WRITE_BYTES, Math.min(sizeInBytes, MAX_WRITE_BYTES));
     WriteQueueKey key = new WriteQueueKey(partition, sizeInBytes > MAX_SMALL_WRITE_BYTES);
     return writeQueues.run(
-        key,
-        account,
-        cost,
-        key.isLarge() ? work : () -> timed(writeQueues.of(key), account, cost, work));
+        key, account, cost, work, key.isLarge() ? this::endLargeWrite : this::endSmallWrite);
   }
 
   /** Runs a search through an account's contents in its turn. */
   public <T> CompletionStage<T> search(AccountId account, Supplier<CompletionStage<T>> work) {
-    return searchQueues.run(account.domain(), account, 1, work);
+    return searchQueues.run(account.domain(), account, 1, work, RELEASE);
   }
 
   /** Refuses the work that has waited too long. To be called about once a second. */
@@ -187,12 +200,19 @@ public final class AdmissionControl {
     }
   }
 
-  private <T> CompletionStage<T> timed(
-      FairQueue queue, AccountId account, long cost, Supplier<CompletionStage<T>> work) {
-    long slowAtNanos = nanoTime.getAsLong() + SLOW_WRITE_THRESHOLD.toNanos();
-    return work.get()
-        .whenComplete(
-            (value, failure) -> queue.adapt(account, cost, nanoTime.getAsLong() - slowAtNanos > 0));
+  private void endSmallWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
+    pacer.recordSmallWrite(account, elapsedNanos);
+    queue.adapt(account, cost, elapsedNanos > SLOW_WRITE_THRESHOLD.toNanos());
+    queue.release(account, cost);
+  }
+
+  private void endLargeWrite(FairQueue queue, AccountId account, long cost, long elapsedNanos) {
+    Duration pause = pacer.pauseAfterLargeWrite(account, elapsedNanos);
+    if (pause.isZero() || !queue.hasWaited(account, LargeWritePacer.MIN_WAIT)) {
+      queue.release(account, cost);
+    } else {
+      scheduler.accept(pause, () -> queue.release(account, cost));
+    }
   }
 
   /** The size is not known yet, so only its own large messages count against an account. */
@@ -254,7 +274,7 @@ public final class AdmissionControl {
      * out, the step that ends the turn would be skipped.
      */
     <T> CompletionStage<T> run(
-        K key, AccountId account, long cost, Supplier<CompletionStage<T>> work) {
+        K key, AccountId account, long cost, Supplier<CompletionStage<T>> work, TurnEnd end) {
       FairQueue queue = of(key);
       ActivityTracker.Usage usage = activity.begin(account);
       CompletableFuture<T> result = new CompletableFuture<>();
@@ -266,7 +286,8 @@ public final class AdmissionControl {
                   isAdmitted -> {
                     waitingCount.decrementAndGet();
                     if (isAdmitted) {
-                      runTurn(work, usage, () -> queue.release(account, cost), result);
+                      runTurn(
+                          work, usage, nanos -> end.accept(queue, account, cost, nanos), result);
                     } else {
                       refusedCounter.increment();
                       usage.refuse();
@@ -281,9 +302,10 @@ public final class AdmissionControl {
     private <T> void runTurn(
         Supplier<CompletionStage<T>> work,
         ActivityTracker.Usage usage,
-        Runnable release,
+        LongConsumer end,
         CompletableFuture<T> result) {
       usage.start();
+      long startNanos = nanoTime.getAsLong();
       // Inside a stage, so that the turn ends whatever the work throws.
       var unused =
           CompletableFuture.completedFuture(work)
@@ -291,7 +313,7 @@ public final class AdmissionControl {
               .whenComplete(
                   (value, failure) -> {
                     usage.finish();
-                    release.run();
+                    end.accept(nanoTime.getAsLong() - startNanos);
                     if (failure == null) {
                       result.complete(value);
                     } else {

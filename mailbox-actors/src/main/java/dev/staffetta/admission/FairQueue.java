@@ -174,8 +174,13 @@ final class FairQueue {
 
   /** Whether work of the account itself has waited long. */
   synchronized boolean hasOwnBacklog(AccountId account) {
+    return hasWaited(account, Duration.ofNanos(backlogNanos()));
+  }
+
+  /** Whether work of the account has been waiting for longer than this. */
+  synchronized boolean hasWaited(AccountId account, Duration time) {
     Member member = members.get(account);
-    return member != null && hasWaitedLongerThan(member, backlogNanos());
+    return member != null && hasWaitedLongerThan(member, time.toNanos());
   }
 
   private long backlogNanos() {

@@ -37,12 +37,17 @@ class AdmissionControlTest {
   private final List<Running> running = new ArrayList<>();
   private final List<AccountId> started = new ArrayList<>();
   private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final List<Duration> pauses = new ArrayList<>();
   private long nowNanos;
   private final AdmissionControl admission =
       new AdmissionControl(
           new AdmissionSettings(2, 3, 2, 4, 10, 1 << 20, MAX_WAIT),
           account -> account.equals(OTHER_PARTITION) ? 1 : 0,
           executor::add,
+          (delay, task) -> {
+            pauses.add(delay);
+            executor.add(task);
+          },
           () -> nowNanos,
           meters);
 
@@ -94,6 +99,23 @@ class AdmissionControlTest {
     times(6, () -> finishRound(Duration.ofMillis(300)));
 
     assertThat(running).hasSize(96);
+  }
+
+  @Test
+  void queuedLargeMessagesPauseOnlyWhileAnotherAccountIsDelayed() {
+    admission.write(QUIET, 4_000, work(QUIET));
+    finishRound(Duration.ofMillis(150));
+    times(60, () -> admission.write(NOISY, LARGE, work(NOISY)));
+    finishRound(Duration.ofMillis(300));
+    assertThat(pauses).as("a short burst").isEmpty();
+
+    finishRound(Duration.ofMillis(300));
+    assertThat(pauses).containsExactly(Duration.ofMillis(600));
+
+    finishRound(ActivityTracker.ACTIVE_FOR);
+    admission.write(NOISY, 4_000, work(NOISY));
+    times(2, () -> finishRound(Duration.ofMillis(300)));
+    assertThat(pauses).hasSize(1);
   }
 
   @Test

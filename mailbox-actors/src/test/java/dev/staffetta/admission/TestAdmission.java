@@ -17,6 +17,7 @@ public final class TestAdmission {
         DEFAULTS,
         account -> store.partitionOf(account.key()),
         system.classicSystem().dispatcher(),
+        (delay, task) -> task.run(),
         System::nanoTime,
         new SimpleMeterRegistry());
   }

@@ -120,6 +120,8 @@ record NodeBackend(Store store, MailSystem mail) {
             settings.admission(),
             account -> store.partitionOf(account.key()),
             system.executionContext(),
+            (delay, task) ->
+                system.scheduler().scheduleOnce(delay, task, system.executionContext()),
             System::nanoTime,
             meters);
     Duration second = Duration.ofSeconds(1);

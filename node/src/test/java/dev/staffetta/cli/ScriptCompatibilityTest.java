@@ -52,6 +52,7 @@ class ScriptCompatibilityTest {
             SettingsLoader.defaults().admission(),
             account -> 0,
             Runnable::run,
+            (delay, task) -> task.run(),
             System::nanoTime,
             new SimpleMeterRegistry());
     admission.openSession(new AccountId("alice@example.com"));
