@@ -1,21 +1,19 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountAddressValidator;
-import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.BulkAccountCreator;
 import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.auth.AccountLocator;
-import dev.staffetta.account.auth.CredentialTags;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.password.ImportedHashes;
-import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.domain.account.AccountAddresses;
+import dev.staffetta.domain.account.AccountLifecycle;
 import dev.staffetta.domain.account.AccountRegistrar;
 import dev.staffetta.domain.account.AccountRenamer;
 import dev.staffetta.domain.account.ShardedSuspensions;
+import dev.staffetta.domain.alias.AliasChangeNotifier;
 import dev.staffetta.domain.alias.AliasGrants;
 import dev.staffetta.domain.alias.AliasIndex;
 import dev.staffetta.domain.alias.AliasIndexMigration;
@@ -24,101 +22,66 @@ import dev.staffetta.domain.alias.SendAsResolver;
 import dev.staffetta.domain.alias.ShardedAliasDomains;
 import dev.staffetta.domain.alias.ShardedAliases;
 import dev.staffetta.domain.dkim.ShardedDkimKeys;
-import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.BulkDomainCreator;
 import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.entity.TwoStepChange;
 import dev.staffetta.domain.listing.DirectoryKeysMigration;
 import dev.staffetta.domain.listing.LegacyDirectoryListing;
 import dev.staffetta.domain.listing.StoredDirectoryListing;
 import dev.staffetta.domain.recipient.AccountLookupCache;
 import dev.staffetta.domain.recipient.RecipientResolver;
-import dev.staffetta.domain.registry.DomainRegistry;
-import dev.staffetta.domain.registry.DomainRegistryCommand;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.ContentId;
 import dev.staffetta.model.ListPolicy;
-import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Suspensions;
-import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import java.time.Clock;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * {@link Directory} over the domain and account entities.
- *
- * <p>A change to two entities cannot be atomic. The invariant is: <i>whatever exists is listed</i>.
- * An addition is listed first and then created; a removal is deleted first and then unlisted. A
- * crash in between leaves a listed entry that does not exist, which an administrator can see and
- * complete by repeating the call: it runs both steps, and reports ALREADYEXISTS or NONEXISTENT only
- * if neither had anything to do. The step at the entity itself carries an id, so that a duplicate
- * is recognized; the list's reply may then be wrong, which does not matter.
+ * {@link Directory} over the domain and account entities. It only connects the classes that do the
+ * work.
  */
 public final class ShardedDirectory implements Directory {
-  private static final int MAX_PASSWORD_LENGTH = 1024;
-
   private final EntitySharding shards;
-  private final PasswordVerifier passwords;
-  private final SessionRevoker revocations;
-  private final BulkAccountCreator newAccounts;
-  private final BulkDomainCreator newDomains;
-  private final RecipientResolver recipients;
   private final Quotas quotas;
-  private final ChangeListener memories;
-  private final AliasIndex index;
-  private final DefaultPostmaster defaultPostmaster;
+  private final ChangeListener listener;
   private final SendAsResolver sendAs;
-  private final AliasIndexMigration migration;
   private final ShardedAliases aliases;
-  private final DirectoryKeysMigration keysMigration;
   private final DirectoryListing listing;
   private final Materializer materializer;
   private final ShardedDkimKeys dkimKeys;
   private final AccountAddresses addresses;
   private final DomainSettingsStore domainSettings;
   private final AccountRegistrar registrar;
-  private final AccountRenamer renamer;
-  private final ShardedAliasDomains aliasDomains;
-  private final Suspensions suspensions;
+  private final Identities identities;
+  private final DomainLifecycle domains;
+  private final AccountLifecycle accounts;
+  private final AliasChangeNotifier aliasNotifier;
 
-  /** What is known of a name's owner beside his accounts and mail, and is not the next one's. */
-  public interface ChangeListener {
-    /** Forgets what is known of a domain that is gone. May be repeated. */
+  /** Updates data outside the directory, so that the next owner of a name inherits none. */
+  public interface ChangeListener extends AccountLifecycle.Listener {
+    /** Deletes the data of a removed domain. Must be idempotent. */
     CompletionStage<Done> forgetDomain(String domain);
 
-    /** Forgets what is known of an account's password. May be repeated. */
-    CompletionStage<Void> beforePasswordChange(AccountId account);
-
-    /** Called before an account is removed; says whether it is to be kept for undelete. */
-    CompletionStage<Boolean> beforeRemoval(AccountId account);
-
-    /** Told of each account that has another quota, or other aliases that lead to it. */
+    /** Called when an account's quota or aliases have changed. */
     void changed(AccountId account);
   }
 
@@ -134,29 +97,24 @@ public final class ShardedDirectory implements Directory {
       DomainSettingsStore domainSettings,
       Quotas quotas,
       Optional<MailAddress> postmaster,
-      ChangeListener memories) {
+      ChangeListener listener) {
     this.shards = shards;
-    this.passwords = passwords;
-    this.revocations = revocations;
-    this.newAccounts = newAccounts;
-    this.newDomains = new BulkDomainCreator(system, newAccounts);
-    this.recipients = recipients;
+    BulkDomainCreator newDomains = new BulkDomainCreator(system, newAccounts);
     this.quotas = quotas;
-    this.memories = memories;
+    this.listener = listener;
     this.materializer = Materializer.matFromSystem(system);
+    RollingUpgradeGate gate = new RollingUpgradeGate(system);
     AliasGrants grants = new AliasGrants(store, recipients);
-    this.defaultPostmaster = new DefaultPostmaster(store, postmaster);
-    this.index = new AliasIndex(store, shards, recipients, grants, materializer);
+    DefaultPostmaster defaultPostmaster = new DefaultPostmaster(store, postmaster);
+    AliasIndex index = new AliasIndex(store, shards, recipients, grants, materializer);
 
-    this.aliases =
-        new ShardedAliases(shards, recipients, index, grants, new RollingUpgradeGate(system));
-    this.keysMigration = new DirectoryKeysMigration(system, store);
+    this.aliases = new ShardedAliases(shards, recipients, index, grants, gate);
+    DirectoryKeysMigration keysMigration = new DirectoryKeysMigration(system, store);
     this.listing =
         new StoredDirectoryListing(
             store, keysMigration, new LegacyDirectoryListing(shards, this, materializer));
-    this.migration =
-        new AliasIndexMigration(
-            store, listing, new RollingUpgradeGate(system), index, materializer);
+    AliasIndexMigration migration =
+        new AliasIndexMigration(store, listing, gate, index, materializer);
     this.sendAs =
         new SendAsResolver(
             recipients, domainSettings, listing, migration, grants, defaultPostmaster);
@@ -164,7 +122,6 @@ public final class ShardedDirectory implements Directory {
     this.dkimKeys = new ShardedDkimKeys(shards, Clock.systemUTC());
     this.addresses = addresses;
     this.domainSettings = domainSettings;
-    RollingUpgradeGate gate = new RollingUpgradeGate(system);
     DomainRequests requests = new DomainRequests(shards);
     this.registrar =
         new AccountRegistrar(
@@ -172,8 +129,8 @@ public final class ShardedDirectory implements Directory {
             shards,
             addresses,
             gate,
-            account -> withIndex(() -> index.beforeCreation(account)));
-    this.renamer =
+            account -> migration.ifComplete(() -> index.beforeCreation(account)));
+    AccountRenamer renamer =
         new AccountRenamer(
             requests,
             addresses,
@@ -183,14 +140,32 @@ public final class ShardedDirectory implements Directory {
             migration,
             revocations,
             Clock.systemUTC());
-    this.aliasDomains = new ShardedAliasDomains(requests, domainSettings, gate);
-    this.suspensions = new ShardedSuspensions(requests, domainSettings, renamer, revocations, gate);
+    ShardedAliasDomains aliasDomains = new ShardedAliasDomains(requests, domainSettings, gate);
+    Suspensions suspensions =
+        new ShardedSuspensions(requests, domainSettings, renamer, revocations, gate);
+    this.identities = new Identities(renamer, suspensions, aliasDomains);
+    this.domains =
+        new DomainLifecycle(
+            requests, newDomains, aliasDomains, migration, keysMigration, listener::forgetDomain);
+    this.accounts =
+        new AccountLifecycle(
+            requests,
+            passwords,
+            revocations,
+            newAccounts,
+            registrar,
+            renamer,
+            index,
+            migration,
+            defaultPostmaster,
+            listener);
+    this.aliasNotifier = new AliasChangeNotifier(recipients, listener::changed);
     renamer.start();
   }
 
   /** Renames, suspensions and alias domains. */
   public Identities identities() {
-    return new Identities(renamer, suspensions, aliasDomains);
+    return identities;
   }
 
   /** Lists accounts in their domains. */
@@ -200,17 +175,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> addDomain(String domain) {
-    ContentId operation = ContentId.random();
-    return checked(() -> AccountAddressValidator.domain(domain))
-        // A new cluster has nothing to migrate yet.
-        .thenCompose(name -> migration.complete().thenApply(isComplete -> name))
-        .thenCompose(
-            name ->
-                either(
-                    names(replyTo -> new DomainRegistryCommand.Add(name, replyTo)),
-                    () -> domain(name, replyTo -> new DomainCommand.Create(operation, replyTo)),
-                    new Refusal(
-                        Refusal.Code.ALREADYEXISTS, "the domain " + name + " exists already")));
+    return domains.add(domain);
   }
 
   @Override
@@ -226,118 +191,37 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> removeDomain(String domain) {
-    ContentId operation = ContentId.random();
-    return checked(() -> AccountAddressValidator.domain(domain))
-        .thenCompose(name -> aliasDomains.beforeRemoval(name).thenApply(done -> name))
-        .thenCompose(
-            name ->
-                either(
-                    domain(name, replyTo -> new DomainCommand.Remove(operation, replyTo))
-                        .thenCompose(did -> memories.forgetDomain(name).thenApply(done -> did)),
-                    () -> names(replyTo -> new DomainRegistryCommand.Remove(name, replyTo)),
-                    new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + name)));
+    return domains.remove(domain);
   }
 
   @Override
   public CompletionStage<Void> addAccount(AccountId account, String password) {
-    ContentId operation = ContentId.random();
-    return checked(
-            () -> {
-              AccountAddressValidator.requireValid(account);
-              return requirePassword(password);
-            })
-        .thenCompose(valid -> passwords.hash(account, valid))
-        .thenCompose(
-            hash ->
-                addAccount(
-                    account,
-                    listed ->
-                        account(
-                            listed,
-                            replyTo ->
-                                new AccountCommand.Create(operation, hash.toString(), replyTo))));
+    return accounts.add(account, password);
   }
 
   @Override
   public CompletionStage<Void> addAccountWithFastHash(AccountId account, String password) {
-    return checked(
-            () -> {
-              AccountAddressValidator.requireValid(account);
-              return PasswordHash.weak(requirePassword(password));
-            })
-        .thenCompose(hash -> addAccount(account, listed -> newAccounts.create(listed, hash)));
+    return accounts.addWithFastHash(account, password);
   }
 
   @Override
   public CompletionStage<Void> importAccount(AccountId account, String passwordHash) {
-    return addAccountWithHash(account, () -> ImportedHashes.require(passwordHash));
+    return accounts.addWithHash(account, () -> ImportedHashes.require(passwordHash));
   }
 
   @Override
   public CompletionStage<Void> restoreAccount(AccountId account, String passwordHash) {
-    return addAccountWithHash(account, () -> ImportedHashes.requireStored(passwordHash));
-  }
-
-  private CompletionStage<Void> addAccountWithHash(
-      AccountId account, Supplier<PasswordHash> parse) {
-    return checked(
-            () -> {
-              AccountAddressValidator.requireValid(account);
-              return parse.get();
-            })
-        .thenCompose(hash -> addAccount(account, listed -> newAccounts.create(listed, hash)));
+    return accounts.addWithHash(account, () -> ImportedHashes.requireStored(passwordHash));
   }
 
   @Override
-  public CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
-    Map<AccountId, PasswordHash> hashes = new LinkedHashMap<>();
-    for (NewAccount one : accounts) {
-      AccountAddressValidator.account(one.account().address())
-          .filter(valid -> valid.domain().equals(domain))
-          .ifPresent(valid -> importedHash(one).ifPresent(hash -> hashes.putIfAbsent(valid, hash)));
-    }
-    return migration
-        .complete()
-        .thenCombine(keysMigration.isComplete(), Boolean::logicalAnd)
-        .thenCompose(
-            isMigrated ->
-                isMigrated && !hashes.isEmpty()
-                    ? newDomains.create(domain, hashes)
-                    : CompletableFuture.completedStage(Set.of()));
-  }
-
-  private static Optional<PasswordHash> importedHash(NewAccount account) {
-    return account.isHashed()
-        ? ImportedHashes.parse(account.secret())
-        : Optional.of(account.secret())
-            .filter(ShardedDirectory::isValidPassword)
-            .map(PasswordHash::weak);
-  }
-
-  private CompletionStage<Void> addAccount(
-      AccountId account, Function<AccountId, CompletionStage<Boolean>> create) {
-    return withIndex(() -> index.beforeCreation(account))
-        .thenCompose(done -> registrar.listNew(account.address()))
-        .thenCompose(
-            listed ->
-                either(
-                    CompletableFuture.completedStage(listed.isNew()),
-                    () -> create.apply(listed.account()),
-                    new Refusal(
-                        Refusal.Code.ALREADYEXISTS, "the account " + account + " exists already")));
-  }
-
-  /** Skipped during an upgrade, when a domain's node may not know how to drop a target. */
-  private CompletionStage<Void> withIndex(Supplier<CompletionStage<Void>> step) {
-    return migration
-        .complete()
-        .thenCompose(
-            isComplete -> isComplete ? step.get() : CompletableFuture.completedStage(null));
+  public CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> newAccounts) {
+    return domains.importDomain(domain, newAccounts);
   }
 
   @Override
   public CompletionStage<List<AccountId>> accounts(String domain) {
-    return checked(() -> AccountAddressValidator.domain(domain))
+    return TwoStepChange.validate(() -> AccountAddressValidator.domain(domain))
         .thenCompose(
             name -> shards.ask(shards.entity(Domain.TYPE, name), DomainCommand.ListAccounts::new))
         .thenApply(
@@ -379,27 +263,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> setPassword(AccountId account, String password) {
-    return checked(
-            () -> {
-              AccountAddressValidator.requireValid(account);
-              return requirePassword(password);
-            })
-        .thenCompose(valid -> passwords.hash(account, valid))
-        .thenCompose(
-            hash ->
-                memories
-                    .beforePasswordChange(account)
-                    .thenCompose(done -> changePassword(account, hash)))
-        .thenAccept(
-            done ->
-                revocations.revoke(
-                    account, CredentialTags.ofOwnPassword(), LogoutReason.PASSWORD_CHANGED));
-  }
-
-  private CompletionStage<Done> changePassword(AccountId account, PasswordHash hash) {
-    return shards.ask(
-        shards.entity(Account.TYPE, account.key()),
-        replyTo -> new AccountCommand.ChangePassword(hash.toString(), Optional.empty(), replyTo));
+    return accounts.setPassword(account, password);
   }
 
   @Override
@@ -414,7 +278,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> setQuota(AccountId account, OptionalLong octets) {
-    return quotas.setQuota(account, octets).thenRun(() -> memories.changed(account));
+    return quotas.setQuota(account, octets).thenRun(() -> listener.changed(account));
   }
 
   @Override
@@ -424,95 +288,23 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> removeAccount(AccountId account) {
-    return checked(
-            () -> {
-              AccountAddressValidator.requireValid(account);
-              return account;
-            })
-        .thenCompose(renamer::settled)
-        .thenCompose(
-            valid ->
-                memories.beforeRemoval(valid).thenCompose(isKept -> removeAccount(valid, isKept)))
-        // Also when it takes longer than anybody waits: the removal goes on by itself.
-        .whenComplete(
-            (done, failure) ->
-                revocations.revoke(
-                    account, failure == null ? LogoutReason.REMOVED : LogoutReason.REVOKED))
-        .thenCompose(done -> AccountLookupCache.awaitLeaseExpiry());
-  }
-
-  private CompletionStage<Void> removeAccount(AccountId account, boolean isKept) {
-    ContentId operation = ContentId.random();
-    return defaultPostmaster
-        .beforeLeaving(account, true)
-        .thenCompose(noted -> withIndex(() -> index.beforeRemoval(account)))
-        .thenCompose(
-            done ->
-                either(
-                    account(
-                        account,
-                        replyTo ->
-                            isKept
-                                ? new AccountCommand.Retain(operation, replyTo)
-                                : new AccountCommand.Remove(operation, replyTo)),
-                    () ->
-                        domain(
-                            account.domain(),
-                            replyTo ->
-                                new DomainCommand.RemoveAccount(
-                                    account.localPart(), account.key(), replyTo)),
-                    new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + account)));
-  }
-
-  /** Changes an alias, and has all accounts told that it led to, or leads to now. */
-  private <T> CompletionStage<T> telling(MailAddress alias, Supplier<CompletionStage<T>> change) {
-    return targets(alias)
-        .thenCompose(
-            before ->
-                change
-                    .get()
-                    .thenCompose(
-                        answer ->
-                            targets(alias)
-                                .thenApply(
-                                    after -> {
-                                      Stream.concat(before.stream(), after.stream())
-                                          .distinct()
-                                          .forEach(this::notifyOwner);
-                                      return answer;
-                                    })));
-  }
-
-  private void notifyOwner(MailAddress target) {
-    recipients.resolve(target).thenAccept(found -> found.owner().ifPresent(memories::changed));
-  }
-
-  /** Where an alias leads; nowhere, if that cannot be told: then the change is, but to nobody. */
-  private CompletionStage<List<MailAddress>> targets(MailAddress alias) {
-    return CompletableFuture.completedStage(alias)
-        .thenCompose(recipients::resolve)
-        .thenApply(
-            found ->
-                found instanceof AddressResolution.Alias there
-                    ? there.targets()
-                    : List.<MailAddress>of())
-        .exceptionally(failure -> List.of());
+    return accounts.remove(account);
   }
 
   @Override
   public CompletionStage<Void> addAlias(MailAddress address, List<MailAddress> targets) {
-    return telling(address, () -> aliases.addAlias(address, targets));
+    return aliasNotifier.around(address, () -> aliases.addAlias(address, targets));
   }
 
   @Override
   public CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets) {
-    return telling(address, () -> aliases.extendAlias(address, targets));
+    return aliasNotifier.around(address, () -> aliases.extendAlias(address, targets));
   }
 
   @Override
   public CompletionStage<Void> setListPolicy(
       MailAddress address, List<MailAddress> targets, ListPolicy policy) {
-    return telling(address, () -> aliases.setListPolicy(address, targets, policy));
+    return aliasNotifier.around(address, () -> aliases.setListPolicy(address, targets, policy));
   }
 
   @Override
@@ -522,7 +314,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> removeAlias(MailAddress address) {
-    return telling(address, () -> aliases.removeAlias(address));
+    return aliasNotifier.around(address, () -> aliases.removeAlias(address));
   }
 
   @Override
@@ -581,64 +373,5 @@ public final class ShardedDirectory implements Directory {
   @Override
   public CompletionStage<Void> removeDkimKey(String domain, String selector) {
     return dkimKeys.remove(domain, selector);
-  }
-
-  /** Both steps, one after the other; refuses if neither had anything to do. */
-  private static CompletionStage<Void> either(
-      CompletionStage<Boolean> first,
-      Supplier<CompletionStage<Boolean>> second,
-      Refusal ifNeither) {
-    return first.thenCompose(
-        did ->
-            second
-                .get()
-                .thenAccept(
-                    didToo -> {
-                      if (!did && !didToo) {
-                        throw ifNeither;
-                      }
-                    }));
-  }
-
-  /** The registry is kept up to date only for as long as lists are read from it. */
-  private CompletionStage<Boolean> names(
-      Function<ActorRef<EntityReply<Boolean>>, DomainRegistryCommand> command) {
-    return keysMigration
-        .isComplete()
-        .thenCompose(
-            isComplete ->
-                isComplete
-                    ? CompletableFuture.completedStage(false)
-                    : shards.ask(shards.entity(DomainRegistry.TYPE, DomainRegistry.ID), command));
-  }
-
-  private CompletionStage<Boolean> domain(
-      String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
-    return shards.ask(shards.entity(Domain.TYPE, name), command);
-  }
-
-  private CompletionStage<Boolean> account(
-      AccountId account, Function<ActorRef<EntityReply<Boolean>>, AccountCommand> command) {
-    return shards.ask(shards.entity(Account.TYPE, account.key()), command);
-  }
-
-  private static boolean isValidPassword(String password) {
-    return !password.isEmpty() && password.length() <= MAX_PASSWORD_LENGTH;
-  }
-
-  private static String requirePassword(String password) {
-    if (!isValidPassword(password)) {
-      throw new Refusal(
-          Refusal.Code.CANNOT, "a password has 1 to " + MAX_PASSWORD_LENGTH + " characters");
-    }
-    return password;
-  }
-
-  private static <T> CompletionStage<T> checked(Supplier<T> check) {
-    try {
-      return CompletableFuture.completedStage(check.get());
-    } catch (Refusal refusal) {
-      return CompletableFuture.failedStage(refusal);
-    }
   }
 }

@@ -2,7 +2,6 @@ package dev.staffetta.domain.alias;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDecisions;
 import dev.staffetta.domain.entity.DomainRequests;
@@ -41,7 +40,7 @@ public final class AliasIndex {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Store store;
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final RecipientResolver recipients;
   private final AliasGrants grants;
   private final Materializer materializer;
@@ -53,7 +52,7 @@ public final class AliasIndex {
       AliasGrants grants,
       Materializer materializer) {
     this.store = store;
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
     this.recipients = recipients;
     this.grants = grants;
     this.materializer = materializer;
@@ -166,12 +165,11 @@ public final class AliasIndex {
                                   .thenCompose(granted -> addBound(key.domain(), replacement))
                                   .thenCompose(
                                       indexed ->
-                                          new DomainRequests(shards)
-                                              .<Boolean>ask(
-                                                  key.domain(),
-                                                  replyTo ->
-                                                      new DomainCommand.ReplaceTarget(
-                                                          key.target(), replacement, replyTo)))
+                                          domains.<Boolean>ask(
+                                              key.domain(),
+                                              replyTo ->
+                                                  new DomainCommand.ReplaceTarget(
+                                                      key.target(), replacement, replyTo)))
                                   .thenAccept(wasThere -> {}));
                     }));
   }
@@ -181,7 +179,7 @@ public final class AliasIndex {
     if (replacement.domain().equals(key.domain())) {
       return DONE;
     }
-    return new DomainRequests(shards)
+    return domains
         .aliasesWithTarget(key.domain(), key.target())
         .thenCompose(
             aliases -> grants.carryOver(key.domain(), aliases, account, key.target(), replacement));
@@ -263,10 +261,8 @@ public final class AliasIndex {
   }
 
   private CompletionStage<Void> dropTarget(AliasIndexKey key) {
-    return shards
-        .<DomainCommand, Boolean>ask(
-            shards.entity(Domain.TYPE, key.domain()),
-            replyTo -> new DomainCommand.DropTarget(key.target(), replyTo))
+    return domains
+        .<Boolean>ask(key.domain(), replyTo -> new DomainCommand.DropTarget(key.target(), replyTo))
         .thenAccept(
             wasThere -> {
               if (wasThere) {

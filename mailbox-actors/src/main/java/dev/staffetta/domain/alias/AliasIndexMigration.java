@@ -1,5 +1,6 @@
 package dev.staffetta.domain.alias;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.DirectoryListing;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
@@ -62,6 +64,11 @@ public final class AliasIndexMigration {
   public CompletionStage<Boolean> complete() {
     return completeTargets()
         .thenCompose(isComplete -> completeSenders().thenApply(any -> isComplete));
+  }
+
+  /** Runs a step that uses the index; skips it during an upgrade, when old nodes cannot. */
+  public CompletionStage<Void> ifComplete(Supplier<CompletionStage<Void>> step) {
+    return complete().thenCompose(isComplete -> isComplete ? step.get() : Stages.done());
   }
 
   /** As {@link #complete}, without the senders of lists. */

@@ -5,9 +5,9 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AccountForward;
 import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DistributionList;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -19,7 +19,6 @@ import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.Aliases.Forward;
 import dev.staffetta.ports.Aliases.Postmaster;
-import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
@@ -27,9 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The changes and lists of {@link Aliases}, over the domain entities. Each change is a single write
@@ -38,7 +35,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class ShardedAliases {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final RecipientResolver recipients;
   private final AliasIndex index;
   private final AliasGrants grants;
@@ -53,7 +50,7 @@ public final class ShardedAliases {
     this.upgrade = upgrade;
     this.index = index;
     this.grants = grants;
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
     this.recipients = recipients;
   }
 
@@ -100,7 +97,7 @@ public final class ShardedAliases {
         .thenCompose(indexed -> recorded(name, targets, true))
         .thenCompose(
             checked ->
-                domain(
+                domains.<Boolean>ask(
                     name.domain(),
                     replyTo ->
                         new DomainCommand.SetListPolicy(
@@ -116,7 +113,7 @@ public final class ShardedAliases {
                 recorded(name, targets, replaces)
                     .thenCompose(
                         checked ->
-                            domain(
+                            domains.<Boolean>ask(
                                 name.domain(),
                                 replyTo ->
                                     new DomainCommand.AddAlias(
@@ -216,9 +213,7 @@ public final class ShardedAliases {
   public CompletionStage<List<Alias>> aliases(String domain) {
     return DONE.thenCompose(
         start ->
-            shards.ask(
-                shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
-                DomainCommand.ListAliases::new));
+            domains.ask(AccountAddressValidator.domain(domain), DomainCommand.ListAliases::new));
   }
 
   public CompletionStage<Void> removeAlias(MailAddress address) {
@@ -226,7 +221,7 @@ public final class ShardedAliases {
     return DONE.thenApply(start -> ours(address))
         .thenCompose(
             name ->
-                domain(
+                domains.<Boolean>ask(
                     name.domain(),
                     replyTo -> new DomainCommand.RemoveAlias(operation, name.localPart(), replyTo)))
         .thenAccept(
@@ -258,7 +253,7 @@ public final class ShardedAliases {
                 checked(name, forward.targets())
                     .thenCompose(
                         checked ->
-                            domain(
+                            domains.<Boolean>ask(
                                 name.domain(),
                                 replyTo ->
                                     new DomainCommand.ForwardAccount(
@@ -272,9 +267,8 @@ public final class ShardedAliases {
   public CompletionStage<List<Forward>> forwards(String domain) {
     return DONE.thenCompose(
             start ->
-                shards.<DomainCommand, List<Alias>>ask(
-                    shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
-                    DomainCommand.ListForwards::new))
+                domains.<List<Alias>>ask(
+                    AccountAddressValidator.domain(domain), DomainCommand.ListForwards::new))
         .thenApply(all -> all.stream().map(ShardedAliases::forward).toList());
   }
 
@@ -291,7 +285,7 @@ public final class ShardedAliases {
     return DONE.thenApply(start -> ours(account.mailAddress()))
         .thenCompose(
             name ->
-                domain(
+                domains.<Boolean>ask(
                     name.domain(),
                     replyTo -> new DomainCommand.EndForward(operation, name.localPart(), replyTo)))
         .thenAccept(
@@ -324,10 +318,5 @@ public final class ShardedAliases {
     return resolution instanceof AddressResolution.Unknown
         ? new Postmaster(domain, List.of(), false)
         : new Postmaster(domain, List.of(own), true);
-  }
-
-  private CompletionStage<Boolean> domain(
-      String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
-    return shards.ask(shards.entity(Domain.TYPE, name), command);
   }
 }

@@ -2,10 +2,10 @@ package dev.staffetta.domain.dkim;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDkimKey;
 import dev.staffetta.domain.entity.DomainDkimKeys;
+import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntitySharding;
 import java.time.Clock;
@@ -39,12 +39,12 @@ final class InitialDkimKeys {
   /** Differs from the default of a key that is added by hand on the same day. */
   private static final String SELECTOR_PREFIX = "mail";
 
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final Clock clock;
   private final Map<String, CompletableFuture<Boolean>> generating = new ConcurrentHashMap<>();
 
   InitialDkimKeys(EntitySharding shards, Clock clock) {
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
     this.clock = clock;
   }
 
@@ -61,7 +61,7 @@ final class InitialDkimKeys {
 
   /** The keys that exist, without generating one. */
   CompletionStage<DomainDkimKeys> stored(String domain) {
-    return shards.ask(shards.entity(Domain.TYPE, domain), DomainCommand.ListDkimKeys::new);
+    return domains.ask(domain, DomainCommand.ListDkimKeys::new);
   }
 
   /** The keys, after the first one has been generated if the domain still needed it. */
@@ -81,8 +81,7 @@ final class InitialDkimKeys {
             () -> ShardedDkimKeys.key(ShardedDkimKeys.today(SELECTOR_PREFIX, clock), algorithm))
         .thenCompose(
             key ->
-                shards.<DomainCommand, Boolean>ask(
-                    shards.entity(Domain.TYPE, domain),
-                    replyTo -> new DomainCommand.AddInitialDkimKey(key, replyTo)));
+                domains.<Boolean>ask(
+                    domain, replyTo -> new DomainCommand.AddInitialDkimKey(key, replyTo)));
   }
 }

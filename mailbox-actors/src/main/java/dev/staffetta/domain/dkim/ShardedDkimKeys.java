@@ -2,9 +2,9 @@ package dev.staffetta.domain.dkim;
 
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDkimKey;
+import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DkimKeys;
@@ -25,12 +25,12 @@ import java.util.concurrent.CompletionStage;
 public final class ShardedDkimKeys {
   private static final int MAX_SELECTOR_LENGTH = 63;
 
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final Clock clock;
   private final InitialDkimKeys initial;
 
   public ShardedDkimKeys(EntitySharding shards, Clock clock) {
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
     this.clock = clock;
     this.initial = new InitialDkimKeys(shards, clock);
   }
@@ -43,13 +43,10 @@ public final class ShardedDkimKeys {
                 key(selector(wanted.orElseGet(() -> today(algorithm.keyType(), clock))), algorithm))
         .thenCompose(
             key ->
-                shards
-                    .ask(
-                        shards.entity(Domain.TYPE, AccountAddressValidator.domain(domain)),
-                        (org.apache.pekko.actor.typed.ActorRef<
-                                    dev.staffetta.sharding.EntityReply<Boolean>>
-                                replyTo) ->
-                            (DomainCommand) new DomainCommand.AddDkimKey(operation, key, replyTo))
+                domains
+                    .<Boolean>ask(
+                        AccountAddressValidator.domain(domain),
+                        replyTo -> new DomainCommand.AddDkimKey(operation, key, replyTo))
                     .thenCompose(added -> list(domain))
                     .thenApply(keys -> find(keys, key.selector())));
   }
@@ -121,8 +118,8 @@ public final class ShardedDkimKeys {
         .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
-                shards.<DomainCommand, Boolean>ask(
-                    shards.entity(Domain.TYPE, name),
+                domains.<Boolean>ask(
+                    name,
                     replyTo ->
                         new DomainCommand.ActivateDkimKey(
                             selector.toLowerCase(Locale.ROOT), replyTo)))
@@ -135,8 +132,8 @@ public final class ShardedDkimKeys {
         .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
-                shards.<DomainCommand, Boolean>ask(
-                    shards.entity(Domain.TYPE, name),
+                domains.<Boolean>ask(
+                    name,
                     replyTo ->
                         new DomainCommand.RemoveDkimKey(
                             operation, selector.toLowerCase(Locale.ROOT), replyTo)))

@@ -3,8 +3,8 @@ package dev.staffetta.domain.recipient;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.AddressResolution;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.entity.ResolveReply;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
@@ -37,14 +37,14 @@ public final class RecipientResolver {
   /** Addresses that one expansion looks up. Those beyond it are left out likewise. */
   private static final int MAX_ADDRESSES = 20_000;
 
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final ReplicaAddressResolver replica;
   private final AccountLookupCache known = new AccountLookupCache(System::nanoTime);
   private final DomainSettingsCache settings = new DomainSettingsCache(System::nanoTime);
 
   public RecipientResolver(ActorSystem<?> system, Store store, EntitySharding shards) {
     this.replica = new ReplicaAddressResolver(system, store);
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
   }
 
   /** The settings that came with the answers of domains. */
@@ -121,10 +121,9 @@ public final class RecipientResolver {
 
   private CompletionStage<AddressResolution> askDomain(AccountId account) {
     long asked = known.now();
-    return shards
-        .<DomainCommand, ResolveReply>ask(
-            shards.entity(Domain.TYPE, account.domain()),
-            replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
+    return domains
+        .<ResolveReply>ask(
+            account.domain(), replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
         .thenApply(
             resolved -> {
               remember(account, resolved, asked);

@@ -2,9 +2,9 @@ package dev.staffetta.domain.recipient;
 
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.domain.entity.AddressResolution;
-import dev.staffetta.domain.entity.Domain;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainDecisions;
+import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.domain.entity.ResolveReply;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
  * which a node of the previous release answers too, without any.
  */
 public final class ShardedDomainSettings implements DomainSettingsStore {
-  private final EntitySharding shards;
+  private final DomainRequests domains;
   private final DomainSettingsCache cache;
   private final RecipientResolver recipients;
   private final RollingUpgradeGate upgrade;
@@ -39,7 +39,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
       RecipientResolver recipients,
       RollingUpgradeGate upgrade,
       BiFunction<String, Set<String>, CompletionStage<Void>> afterChange) {
-    this.shards = shards;
+    this.domains = new DomainRequests(shards);
     this.cache = recipients.settingsCache();
     this.recipients = recipients;
     this.upgrade = upgrade;
@@ -89,10 +89,8 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   }
 
   private CompletionStage<Boolean> write(String name, Map<String, String> changes) {
-    return shards
-        .<DomainCommand, Boolean>ask(
-            shards.entity(Domain.TYPE, name),
-            replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
+    return domains
+        .<Boolean>ask(name, replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
         .thenCompose(changed -> afterChange.apply(name, changes.keySet()))
         .thenCompose(done -> lookUp(name))
         .thenApply(refreshed -> true);
@@ -100,10 +98,9 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
 
   private CompletionStage<ResolveReply> lookUp(String name) {
     long asked = System.nanoTime();
-    return shards
-        .<DomainCommand, ResolveReply>ask(
-            shards.entity(Domain.TYPE, name),
-            replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
+    return domains
+        .<ResolveReply>ask(
+            name, replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
         .thenApply(
             reply -> {
               cache.put(name, reply.domainSettings(), asked);

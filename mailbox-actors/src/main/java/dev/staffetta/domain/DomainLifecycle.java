@@ -1,0 +1,111 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.account.password.ImportedHashes;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.domain.account.AccountLifecycle;
+import dev.staffetta.domain.alias.AliasIndexMigration;
+import dev.staffetta.domain.alias.ShardedAliasDomains;
+import dev.staffetta.domain.entity.BulkDomainCreator;
+import dev.staffetta.domain.entity.DomainCommand;
+import dev.staffetta.domain.entity.DomainRequests;
+import dev.staffetta.domain.entity.TwoStepChange;
+import dev.staffetta.domain.listing.DirectoryKeysMigration;
+import dev.staffetta.domain.registry.DomainRegistry;
+import dev.staffetta.domain.registry.DomainRegistryCommand;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Directory.NewAccount;
+import dev.staffetta.sharding.EntityReply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Creates, imports and removes domains. */
+record DomainLifecycle(
+    DomainRequests requests,
+    BulkDomainCreator newDomains,
+    ShardedAliasDomains aliasDomains,
+    AliasIndexMigration migration,
+    DirectoryKeysMigration keysMigration,
+    Function<String, CompletionStage<Done>> afterRemoval) {
+  CompletionStage<Void> add(String domain) {
+    ContentId operation = ContentId.random();
+    return TwoStepChange.validate(() -> AccountAddressValidator.domain(domain))
+        // A new cluster has nothing to migrate yet.
+        .thenCompose(name -> migration.complete().thenApply(isComplete -> name))
+        .thenCompose(
+            name ->
+                TwoStepChange.run(
+                    askRegistry(replyTo -> new DomainRegistryCommand.Add(name, replyTo)),
+                    () ->
+                        requests.<Boolean>ask(
+                            name, replyTo -> new DomainCommand.Create(operation, replyTo)),
+                    new Refusal(
+                        Refusal.Code.ALREADYEXISTS, "the domain " + name + " exists already")));
+  }
+
+  CompletionStage<Void> remove(String domain) {
+    ContentId operation = ContentId.random();
+    return TwoStepChange.validate(() -> AccountAddressValidator.domain(domain))
+        .thenCompose(name -> aliasDomains.beforeRemoval(name).thenApply(done -> name))
+        .thenCompose(
+            name ->
+                TwoStepChange.run(
+                    requests
+                        .<Boolean>ask(name, replyTo -> new DomainCommand.Remove(operation, replyTo))
+                        .thenCompose(
+                            existed -> afterRemoval.apply(name).thenApply(done -> existed)),
+                    () -> askRegistry(replyTo -> new DomainRegistryCommand.Remove(name, replyTo)),
+                    new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + name)));
+  }
+
+  CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
+    Map<AccountId, PasswordHash> hashes = new LinkedHashMap<>();
+    for (NewAccount one : accounts) {
+      AccountAddressValidator.account(one.account().address())
+          .filter(valid -> valid.domain().equals(domain))
+          .ifPresent(valid -> importedHash(one).ifPresent(hash -> hashes.putIfAbsent(valid, hash)));
+    }
+    return migration
+        .complete()
+        .thenCombine(keysMigration.isComplete(), Boolean::logicalAnd)
+        .thenCompose(
+            isMigrated ->
+                isMigrated && !hashes.isEmpty()
+                    ? newDomains.create(domain, hashes)
+                    : CompletableFuture.completedStage(Set.of()));
+  }
+
+  private static Optional<PasswordHash> importedHash(NewAccount account) {
+    return account.isHashed()
+        ? ImportedHashes.parse(account.secret())
+        : Optional.of(account.secret())
+            .filter(AccountLifecycle::isValidPassword)
+            .map(PasswordHash::weak);
+  }
+
+  /** The registry is kept up to date only for as long as lists are read from it. */
+  private CompletionStage<Boolean> askRegistry(
+      Function<ActorRef<EntityReply<Boolean>>, DomainRegistryCommand> command) {
+    return keysMigration
+        .isComplete()
+        .thenCompose(
+            isComplete ->
+                isComplete
+                    ? CompletableFuture.completedStage(false)
+                    : requests
+                        .shards()
+                        .ask(
+                            requests.shards().entity(DomainRegistry.TYPE, DomainRegistry.ID),
+                            command));
+  }
+}
