@@ -1,5 +1,6 @@
 package dev.staffetta.domain.alias;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainDecisions;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.domain.registry.DomainRemovals;
@@ -131,19 +132,16 @@ public final class AliasGrants {
         .thenCompose(
             now -> {
               Map<String, String> records = new HashMap<>();
-              CompletionStage<?> decided = DONE;
-              for (MailAddress alias : aliases) {
-                decided =
-                    decided
-                        .thenCompose(
-                            previous ->
-                                from.domain().equals(domain)
-                                    ? CompletableFuture.completedStage(true)
-                                    : isGranted(alias, from, Optional.of(account)))
-                        .thenAccept(
-                            isGranted -> records.put(alias.localPart(), isGranted ? now : DENIED));
-              }
-              return decided.thenCompose(all -> write(domain, to, records));
+              return Stages.each(
+                      aliases,
+                      alias ->
+                          (from.domain().equals(domain)
+                                  ? CompletableFuture.completedStage(true)
+                                  : isGranted(alias, from, Optional.of(account)))
+                              .thenAccept(
+                                  isGranted ->
+                                      records.put(alias.localPart(), isGranted ? now : DENIED)))
+                  .thenCompose(all -> write(domain, to, records));
             });
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.domain.alias;
 
 import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainCommand;
 import dev.staffetta.domain.entity.DomainRequests;
 import dev.staffetta.model.DomainSettings;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * {@link AliasDomains} over the domain entities. The target lists an alias domain before that names
@@ -105,31 +105,20 @@ public final class ShardedAliasDomains implements AliasDomains {
   private CompletionStage<Void> dropStale(String target) {
     return settingsOrNone(target)
         .thenCompose(found -> select(found.aliasDomains(), target, false))
-        .thenCompose(
-            stale -> {
-              CompletionStage<Void> all = DONE;
-              for (String name : stale) {
-                all =
-                    all.thenCompose(before -> list(target, name, false).thenAccept(unlisted -> {}));
-              }
-              return all;
-            });
+        .thenCompose(stale -> Stages.each(stale, name -> list(target, name, false)));
   }
 
   /** Those of the names that are, or are not, aliases of the target. */
   private CompletionStage<List<String>> select(
       List<String> names, String target, boolean isLinked) {
-    CompletionStage<Stream<String>> all = CompletableFuture.completedStage(Stream.empty());
-    for (String name : names) {
-      all =
-          all.thenCombine(
-              settingsOrNone(name),
-              (before, found) ->
-                  found.get(DomainSettings.ALIAS_OF).equals(Optional.of(target)) == isLinked
-                      ? Stream.concat(before, Stream.of(name))
-                      : before);
-    }
-    return all.thenApply(Stream::toList);
+    return Stages.filter(
+        names,
+        name ->
+            settingsOrNone(name)
+                .thenApply(
+                    found ->
+                        found.get(DomainSettings.ALIAS_OF).equals(Optional.of(target))
+                            == isLinked));
   }
 
   private CompletionStage<DomainSettings> settingsOrNone(String domain) {

@@ -2,16 +2,16 @@ package dev.staffetta.domain.entity;
 
 import dev.staffetta.account.BulkAccountCreator;
 import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.async.Stages;
 import dev.staffetta.journal.InitialEventWriter;
 import dev.staffetta.model.AccountId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -61,21 +61,10 @@ public final class BulkDomainCreator {
   }
 
   private CompletionStage<Set<AccountId>> createAccounts(Map<AccountId, PasswordHash> hashes) {
-    List<CompletableFuture<Optional<AccountId>>> created =
-        hashes.entrySet().stream()
-            .map(
-                entry ->
-                    accounts
-                        .create(entry.getKey(), entry.getValue())
-                        .handle(
-                            (isNew, failure) ->
-                                Optional.of(entry.getKey())
-                                    .filter(account -> failure == null && isNew))
-                        .toCompletableFuture())
-            .toList();
-    return CompletableFuture.allOf(created.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                created.stream().flatMap(one -> one.join().stream()).collect(Collectors.toSet()));
+    return Stages.filter(
+            hashes.keySet(),
+            account ->
+                accounts.create(account, hashes.get(account)).exceptionally(failure -> false))
+        .thenApply(HashSet::new);
   }
 }

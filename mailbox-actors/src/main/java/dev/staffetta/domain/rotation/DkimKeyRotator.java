@@ -1,5 +1,6 @@
 package dev.staffetta.domain.rotation;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.DkimKeys;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -135,7 +135,7 @@ public final class DkimKeyRotator implements DkimRotation {
             .map(DkimKeys.Key::selector)
             .toList();
     LocalDate day = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
-    return inTurn(
+    return Stages.each(
             algorithms,
             algorithm ->
                 keys.addDkimKey(
@@ -169,7 +169,7 @@ public final class DkimKeyRotator implements DkimRotation {
         yes ->
             !yes
                 ? DONE
-                : inTurn(
+                : Stages.each(
                         pending,
                         key ->
                             keys.activateDkimKey(now.domain(), key.selector())
@@ -188,7 +188,7 @@ public final class DkimKeyRotator implements DkimRotation {
   }
 
   private CompletionStage<Void> retire(Snapshot now) {
-    return inTurn(
+    return Stages.each(
             now.retiring(),
             key ->
                 keys.removeDkimKey(now.domain(), key.selector())
@@ -247,14 +247,5 @@ public final class DkimKeyRotator implements DkimRotation {
 
   private CompletionStage<Void> store(Snapshot now, RotationState state) {
     return settings.change(now.domain(), state.asChange()).thenAccept(changed -> {});
-  }
-
-  private static <T> CompletionStage<Void> inTurn(
-      List<T> items, Function<T, CompletionStage<?>> action) {
-    CompletionStage<Void> all = DONE;
-    for (T item : items) {
-      all = all.thenCompose(before -> action.apply(item).thenAccept(done -> {}));
-    }
-    return all;
   }
 }
