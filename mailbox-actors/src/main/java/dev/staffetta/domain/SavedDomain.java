@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A domain as a backup has it. */
+/** The state of a domain in a backup. */
 public final class SavedDomain {
   private final DomainState state;
 
@@ -92,7 +92,7 @@ public final class SavedDomain {
     return state.name();
   }
 
-  /** With their keys, oldest first. */
+  /** Oldest first. */
   public List<AccountId> accounts() {
     return state.accounts().oldestFirst().stream()
         .map(localPart -> state.accounts().id(localPart, name()))
@@ -131,7 +131,7 @@ public final class SavedDomain {
     return state.settings();
   }
 
-  /** The private keys for {@link DkimKeyRestorer}, those that sign first. */
+  /** The private keys for {@link DkimKeyRestorer}, active ones first. */
   public List<String> dkimKeys() {
     return state.dkimKeys().values().stream()
         .sorted(Comparator.comparing(key -> !key.isActive()))

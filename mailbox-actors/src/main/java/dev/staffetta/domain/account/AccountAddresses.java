@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Maps addresses to account keys and back. The domain decides who has an address; an {@link
- * AddressNote} says which domain to ask for a key, and is read only if the last known address is
+ * AddressRecord} says which domain to ask for a key, and is read only if the last known address is
  * not the account's any more. Thread-safe.
  */
 public final class AccountAddresses implements AccountLocator {
@@ -52,16 +52,17 @@ public final class AccountAddresses implements AccountLocator {
   @Override
   public CompletionStage<Optional<LocatedAccount>> byKey(AccountId account) {
     return orElse(
-        at(account),
+        findAtAddress(account),
         () ->
-            note(account)
+            record(account)
                 .thenCompose(
-                    note ->
+                    record ->
                         orElse(
-                            at(account.withAddress(note.address())),
+                            findAtAddress(account.withAddress(record.address())),
                             () ->
-                                note.pending()
-                                    .map(rename -> at(account.withAddress(rename.to())))
+                                record
+                                    .pending()
+                                    .map(rename -> findAtAddress(account.withAddress(rename.to())))
                                     .orElseGet(
                                         () ->
                                             CompletableFuture.completedStage(Optional.empty())))));
@@ -74,26 +75,26 @@ public final class AccountAddresses implements AccountLocator {
             found ->
                 found.isPresent()
                     ? CompletableFuture.completedStage(found.get().account())
-                    : note(account).thenApply(note -> account.withAddress(note.address())));
+                    : record(account).thenApply(record -> account.withAddress(record.address())));
   }
 
-  CompletionStage<AddressNote> note(AccountId account) {
-    return accountData.read(account, AddressNote.codec(account));
+  CompletionStage<AddressRecord> record(AccountId account) {
+    return accountData.read(account, AddressRecord.codec(account));
   }
 
   /**
-   * Changes an account's note atomically.
+   * Changes an account's address record atomically.
    *
    * @param due when a rename that is still pending is to be continued
-   * @return the note afterwards
+   * @return the updated record
    */
-  CompletionStage<AddressNote> changeNote(
-      AccountId account, UnaryOperator<AddressNote> change, Optional<Instant> due) {
+  CompletionStage<AddressRecord> updateRecord(
+      AccountId account, UnaryOperator<AddressRecord> change, Optional<Instant> due) {
     return accountData.change(
         account,
-        AddressNote.codec(account),
+        AddressRecord.codec(account),
         before -> {
-          AddressNote after = change.apply(before);
+          AddressRecord after = change.apply(before);
           return after.equals(before)
               ? Change.none(after)
               : new Change<>(Optional.of(after), due, after);
@@ -104,7 +105,7 @@ public final class AccountAddresses implements AccountLocator {
     accountData.onDue(AccountDataTypes.ADDRESS, resume);
   }
 
-  private CompletionStage<Optional<LocatedAccount>> at(AccountId account) {
+  private CompletionStage<Optional<LocatedAccount>> findAtAddress(AccountId account) {
     return byAddress(account.mailAddress())
         .thenApply(found -> found.filter(located -> located.account().equals(account)));
   }

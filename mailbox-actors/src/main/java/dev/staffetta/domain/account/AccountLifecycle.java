@@ -91,7 +91,7 @@ public record AccountLifecycle(
 
   public CompletionStage<Void> remove(AccountId account) {
     return validate(account, () -> account)
-        .thenCompose(renamer::settled)
+        .thenCompose(renamer::afterPendingRename)
         .thenCompose(
             valid -> listener.beforeRemoval(valid).thenCompose(isKept -> remove(valid, isKept)))
         // Also after a timeout, since the removal continues in the background.
@@ -129,8 +129,8 @@ public record AccountLifecycle(
   private CompletionStage<Void> remove(AccountId account, boolean isKept) {
     ContentId operation = ContentId.random();
     return defaultPostmaster
-        .beforeLeaving(account, true)
-        .thenCompose(noted -> migration.ifComplete(() -> index.beforeRemoval(account)))
+        .beforeAddressRelease(account, true)
+        .thenCompose(recorded -> migration.ifComplete(() -> index.beforeRemoval(account)))
         .thenCompose(
             done ->
                 TwoStepChange.run(

@@ -83,8 +83,8 @@ public final class AccountRegistrar {
   }
 
   /**
-   * Lists a removed account again, at the address of this id, which need not be its last one. May
-   * be repeated. Refused with {@link Refusal.Code#ALREADYEXISTS} if the address is somebody else's.
+   * Lists a removed account again, at the address of this id, which need not be its last one.
+   * Idempotent. Refused with {@link Refusal.Code#ALREADYEXISTS} if the address is taken.
    */
   public CompletionStage<Void> list(AccountId account) {
     return upgrade
@@ -99,10 +99,10 @@ public final class AccountRegistrar {
                     Refusal.Code.ALREADYEXISTS,
                     "another account has the address " + account + " now");
               }
-              return addresses.changeNote(
-                  account, note -> AddressNote.settled(account.address()), Optional.empty());
+              return addresses.updateRecord(
+                  account, record -> AddressRecord.settled(account.address()), Optional.empty());
             })
-        .thenAccept(note -> {});
+        .thenAccept(record -> {});
   }
 
   private CompletionStage<Boolean> add(AccountId account) {

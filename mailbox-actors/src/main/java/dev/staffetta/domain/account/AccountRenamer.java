@@ -28,18 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link AccountRenames} over the account's {@link AddressNote} and the domain entities.
+ * {@link AccountRenames} over the account's {@link AddressRecord} and the domain entities.
  *
  * <ol>
- *   <li>The note records the intent, which excludes other renames of the account, and is due soon.
+ *   <li>The record stores the intent, which excludes other renames of the account, and is due soon.
  *   <li>The new domain lists the account. Only this step can be refused, which drops the intent.
  *   <li>The old domain replaces the account with an alias; within one domain, in the same write.
  *   <li>Aliases and forwards that led to the old address are pointed at the new one.
- *   <li>Sessions end, and the note records the new address.
+ *   <li>Sessions end, and the record stores the new address.
  * </ol>
  *
  * <p>At every point both addresses lead to the same key, or the new one to nobody yet. Every step
- * may be repeated, also concurrently: when the note falls due, the leader of the account's
+ * may be repeated, also concurrently: when the record falls due, the leader of the account's
  * partition runs them again, so a rename is completed whichever node dies. Thread-safe.
  */
 public final class AccountRenamer implements AccountRenames {
@@ -79,7 +79,7 @@ public final class AccountRenamer implements AccountRenames {
     this.clock = clock;
   }
 
-  /** Has this node complete the interrupted renames of the partitions that it leads. */
+  /** Starts resuming the interrupted renames of the partitions that this node leads. */
   public void start() {
     addresses.onRenameDue(this::completePending);
   }
@@ -107,58 +107,59 @@ public final class AccountRenamer implements AccountRenames {
                         })
                     .thenCompose(settled -> index.beforeCreation(renamed))
                     .thenCompose(cleared -> begin(renamed))
-                    .thenCompose(note -> run(account, note))
+                    .thenCompose(record -> run(account, record))
                     .thenApply(done -> renamed));
   }
 
   /** The account with its address, once no rename of it is in progress. */
-  public CompletionStage<AccountId> settled(AccountId account) {
+  public CompletionStage<AccountId> afterPendingRename(AccountId account) {
     return completePending(account)
-        .thenCompose(done -> addresses.note(account))
-        .thenApply(note -> account.withAddress(note.address()));
+        .thenCompose(done -> addresses.record(account))
+        .thenApply(record -> account.withAddress(record.address()));
   }
 
   /** Completes an account's interrupted rename, or drops it if it is refused. */
   private CompletionStage<Void> completePending(AccountId account) {
     return addresses
-        .note(account)
-        .thenCompose(note -> run(account, note))
+        .record(account)
+        .thenCompose(record -> run(account, record))
         .exceptionallyCompose(
             failure -> isTemporary(failure) ? CompletableFuture.failedStage(failure) : DONE);
   }
 
-  private CompletionStage<AddressNote> begin(AccountId renamed) {
-    Optional<AddressNote.PendingRename> rename =
-        Optional.of(new AddressNote.PendingRename(renamed.address(), ContentId.random()));
-    return addresses.changeNote(
+  private CompletionStage<AddressRecord> begin(AccountId renamed) {
+    Optional<AddressRecord.PendingRename> rename =
+        Optional.of(new AddressRecord.PendingRename(renamed.address(), ContentId.random()));
+    return addresses.updateRecord(
         renamed,
-        note -> {
-          if (note.pending().isPresent() && !note.pending().get().to().equals(renamed.address())) {
+        record -> {
+          if (record.pending().isPresent()
+              && !record.pending().get().to().equals(renamed.address())) {
             throw new Refusal(
                 Refusal.Code.UNAVAILABLE,
-                note.address() + " is being renamed, try again in a moment");
+                record.address() + " is being renamed, try again in a moment");
           }
-          return note.pending().isPresent() || note.address().equals(renamed.address())
-              ? note
-              : new AddressNote(note.address(), rename);
+          return record.pending().isPresent() || record.address().equals(renamed.address())
+              ? record
+              : new AddressRecord(record.address(), rename);
         },
         Optional.of(clock.instant().plus(RESUME_AFTER)));
   }
 
-  private CompletionStage<Void> run(AccountId account, AddressNote note) {
-    if (note.pending().isEmpty()) {
+  private CompletionStage<Void> run(AccountId account, AddressRecord record) {
+    if (record.pending().isEmpty()) {
       return DONE;
     }
     Move move =
         new Move(
-            account.withAddress(note.address()),
-            account.withAddress(note.pending().get().to()),
-            note);
+            account.withAddress(record.address()),
+            account.withAddress(record.pending().get().to()),
+            record);
     return index
         .addBound(move.from().domain(), move.to().mailAddress())
         .thenCompose(indexed -> grants.grant(move.from().mailAddress(), move.to().mailAddress()))
-        .thenCompose(granted -> postmaster.beforeLeaving(move.from(), false))
-        .thenCompose(noted -> relist(move))
+        .thenCompose(granted -> postmaster.beforeAddressRelease(move.from(), false))
+        .thenCompose(recorded -> relist(move))
         .exceptionallyCompose(
             failure ->
                 isTemporary(failure)
@@ -168,25 +169,25 @@ public final class AccountRenamer implements AccountRenames {
         .thenCompose(isPending -> isPending ? finish(move) : requireDone(move));
   }
 
-  /** One rename, and the note that records it. */
-  private record Move(AccountId from, AccountId to, AddressNote note) {
+  /** One rename, and the record of its intent. */
+  private record Move(AccountId from, AccountId to, AddressRecord record) {
     ContentId operation(String... step) {
-      return note.pending().orElseThrow().operation().derived(step);
+      return record.pending().orElseThrow().operation().derived(step);
     }
   }
 
-  /** Steps 2 and 3; false if somebody else has ended this rename meanwhile. */
+  /** Steps 2 and 3; false if a concurrent run has ended this rename meanwhile. */
   private CompletionStage<Boolean> relist(Move move) {
-    // The note is read second: while it is pending, the entry is not that of a later rename back.
+    // Read the record second: while it is pending, the entry cannot stem from a rename back.
     return domains
         .entryOf(move.from())
         .thenCompose(
             entry ->
                 addresses
-                    .note(move.from())
+                    .record(move.from())
                     .thenCompose(
-                        note -> {
-                          if (!note.equals(move.note())) {
+                        record -> {
+                          if (!record.equals(move.record())) {
                             return CompletableFuture.completedStage(false);
                           }
                           return entry.isPresent()
@@ -223,7 +224,7 @@ public final class AccountRenamer implements AccountRenames {
     if (from.domain().equals(to.domain())) {
       return received.thenApply(changed -> true);
     }
-    // No node may follow the new alias while it still has the old meaning of its target.
+    // No node may follow the new alias while it still caches the old resolution of its target.
     return received
         .thenCompose(changed -> AccountLookupCache.awaitLeaseExpiry())
         .thenCompose(
@@ -240,10 +241,10 @@ public final class AccountRenamer implements AccountRenames {
   /** Steps 4 and 5. Sessions end once no node lets them in under the old address again. */
   private CompletionStage<Void> finish(Move move) {
     return AccountLookupCache.awaitLeaseExpiry()
-        .thenCompose(expired -> addresses.note(move.from()))
+        .thenCompose(expired -> addresses.record(move.from()))
         .thenCompose(
-            note ->
-                !note.equals(move.note())
+            record ->
+                !record.equals(move.record())
                     ? DONE
                     : index
                         .retarget(move.from(), move.to())
@@ -255,10 +256,10 @@ public final class AccountRenamer implements AccountRenames {
 
   private CompletionStage<Void> requireDone(Move move) {
     return addresses
-        .note(move.from())
+        .record(move.from())
         .thenAccept(
-            note -> {
-              if (!note.address().equals(move.to().address())) {
+            record -> {
+              if (!record.address().equals(move.to().address())) {
                 throw new Refusal(
                     Refusal.Code.UNAVAILABLE,
                     move.from() + " was changed at the same time, try again");
@@ -266,10 +267,10 @@ public final class AccountRenamer implements AccountRenames {
             });
   }
 
-  private CompletionStage<AddressNote> settle(Move move, AccountId result) {
-    return addresses.changeNote(
+  private CompletionStage<AddressRecord> settle(Move move, AccountId result) {
+    return addresses.updateRecord(
         result,
-        note -> note.equals(move.note()) ? AddressNote.settled(result.address()) : note,
+        record -> record.equals(move.record()) ? AddressRecord.settled(result.address()) : record,
         Optional.empty());
   }
 

@@ -63,7 +63,7 @@ public final class ShardedSuspensions implements Suspensions {
   private CompletionStage<Boolean> set(
       AccountId account, Optional<Suspension> suspension, boolean isOperator) {
     return upgrade
-        .orRefuse(Feature.SUSPENSION, () -> renamer.settled(account))
+        .orRefuse(Feature.SUSPENSION, () -> renamer.afterPendingRename(account))
         .thenCompose(
             current ->
                 domains.ask(
@@ -93,7 +93,7 @@ public final class ShardedSuspensions implements Suspensions {
             .current(domain)
             .thenCompose(
                 found -> {
-                  AliasDomainDecisions.requireOrdinary(domain, found);
+                  AliasDomainDecisions.requireNotAliasDomain(domain, found);
                   return settings.change(
                       domain,
                       Map.of(
@@ -114,8 +114,8 @@ public final class ShardedSuspensions implements Suspensions {
   }
 
   /**
-   * Ends sessions at once, and again when no node admits one by what it knew before. Also if
-   * nothing changed: an earlier attempt may have died after its write.
+   * Ends sessions at once, and again when all cached lookups have expired. Does so even if nothing
+   * changed, since an earlier attempt may have crashed after its write.
    */
   private static CompletionStage<Boolean> enforce(
       CompletionStage<Boolean> change, Runnable endSessions) {

@@ -31,7 +31,7 @@ public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccou
   }
 
   @Override
-  public CompletionStage<Void> begin(AccountId account, long time) {
+  public CompletionStage<Void> begin(AccountId account, long period) {
     return addresses
         .withCurrentAddress(account)
         .thenCompose(
@@ -39,13 +39,13 @@ public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccou
                 domains.<Boolean>ask(
                     current.domain(),
                     replyTo ->
-                        new DomainCommand.EnableFiltering(current.localPart(), time, replyTo)))
-        .thenCompose(hadNone -> hadNone ? AccountLookupCache.awaitLeaseExpiry() : DONE);
+                        new DomainCommand.EnableFiltering(current.localPart(), period, replyTo)))
+        .thenCompose(isFirstScript -> isFirstScript ? AccountLookupCache.awaitLeaseExpiry() : DONE);
   }
 
-  /** Nothing is cleared for a removed account, whose address may be another's by now. */
+  /** Nothing is cleared for a removed account, whose address may be reused by now. */
   @Override
-  public CompletionStage<Void> end(AccountId account, long time) {
+  public CompletionStage<Void> end(AccountId account, long period) {
     return addresses
         .byKey(account)
         .thenCompose(
@@ -59,7 +59,7 @@ public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccou
                                     current.domain(),
                                     replyTo ->
                                         new DomainCommand.DisableFiltering(
-                                            current.localPart(), time, replyTo))
+                                            current.localPart(), period, replyTo))
                                 .thenAccept(ended -> {}))
                     .orElse(DONE));
   }

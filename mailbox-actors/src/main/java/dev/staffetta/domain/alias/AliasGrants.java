@@ -48,9 +48,10 @@ public final class AliasGrants {
   /**
    * Records targets that are about to be added to an alias.
    *
-   * @param keepsEarlier whether a target that has a record keeps it
+   * @param keepsExisting whether a target that has a record keeps it
    */
-  CompletionStage<Void> record(MailAddress alias, List<MailAddress> targets, boolean keepsEarlier) {
+  CompletionStage<Void> record(
+      MailAddress alias, List<MailAddress> targets, boolean keepsExisting) {
     List<MailAddress> foreign =
         targets.stream().filter(target -> !target.domain().equals(alias.domain())).toList();
     if (foreign.isEmpty()) {
@@ -63,10 +64,10 @@ public final class AliasGrants {
     return CompletableFuture.allOf(values.toArray(CompletableFuture<?>[]::new))
         .thenCompose(known -> store.getAtLeader(store.partitionOf(alias.domain()), keys))
         .thenCompose(
-            earlier -> {
+            existing -> {
               WriteBatch.Builder batch = WriteBatch.builder();
               for (int i = 0; i < keys.size(); i++) {
-                if (!keepsEarlier || earlier.get(i).isEmpty()) {
+                if (!keepsExisting || existing.get(i).isEmpty()) {
                   batch.put(keys.get(i), utf8(values.get(i).join()));
                 }
               }
@@ -79,7 +80,8 @@ public final class AliasGrants {
     return alias.domain().equals(target.domain())
         ? DONE
         : generation(target.domain())
-            .thenCompose(now -> write(alias.domain(), target, Map.of(alias.localPart(), now)));
+            .thenCompose(
+                generation -> write(alias.domain(), target, Map.of(alias.localPart(), generation)));
   }
 
   /**
@@ -105,11 +107,12 @@ public final class AliasGrants {
             value ->
                 generation(target.domain())
                     .thenCompose(
-                        now -> {
+                        generation -> {
                           if (value.isPresent()) {
-                            return CompletableFuture.completedStage(text(value.get()).equals(now));
+                            return CompletableFuture.completedStage(
+                                text(value.get()).equals(generation));
                           }
-                          return wasCreatedThere || now.equals(NEVER_REMOVED)
+                          return wasCreatedThere || generation.equals(NEVER_REMOVED)
                               ? wasAlwaysLocal(alias.domain(), target)
                               : CompletableFuture.completedStage(false);
                         }));
@@ -130,7 +133,7 @@ public final class AliasGrants {
       MailAddress to) {
     return generation(to.domain())
         .thenCompose(
-            now -> {
+            generation -> {
               Map<String, String> records = new HashMap<>();
               return Stages.each(
                       aliases,
@@ -140,7 +143,8 @@ public final class AliasGrants {
                                   : isGranted(alias, from, Optional.of(account)))
                               .thenAccept(
                                   isGranted ->
-                                      records.put(alias.localPart(), isGranted ? now : DENIED)))
+                                      records.put(
+                                          alias.localPart(), isGranted ? generation : DENIED)))
                   .thenCompose(all -> write(domain, to, records));
             });
   }
@@ -162,7 +166,7 @@ public final class AliasGrants {
             last -> last.map(Instant::toEpochMilli).map(String::valueOf).orElse(NEVER_REMOVED));
   }
 
-  /** Whether somebody here had the target each time that the domain referred to it. */
+  /** Whether the target was a local account or alias whenever the domain referred to it. */
   private CompletionStage<Boolean> wasAlwaysLocal(String domain, MailAddress target) {
     String name = name(target);
     return store

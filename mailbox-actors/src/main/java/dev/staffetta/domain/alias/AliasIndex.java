@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the aliases and forwards that lead to an address, and the lists that name it as a sender,
- * in any domain, without reading all domains. With it a removed account leaves them, so that the
- * next owner of its name gets none of their mail.
+ * in any domain, without reading all domains. It is used to take a removed account out of them, so
+ * that the next owner of its name gets none of their mail.
  *
- * <p>A key is written before the reference that it stands for and deleted after it. A crash may so
- * leave a key without a reference, which is harmless. Thread-safe.
+ * <p>A key is written before the reference that it stands for and deleted after it. A crash may
+ * therefore leave a key without a reference, which is harmless. Thread-safe.
  */
 public final class AliasIndex {
   private static final Logger log = LoggerFactory.getLogger(AliasIndex.class);
@@ -59,12 +59,12 @@ public final class AliasIndex {
   }
 
   /**
-   * Notes that a domain is about to refer to targets.
+   * Records that a domain is about to refer to targets.
    *
-   * @param isOld whether the references exist already, so that a local target which nobody has is
-   *     that of a removed account
+   * @param isBackfill whether the references exist already, so that an unknown local target
+   *     belonged to a removed account
    */
-  public CompletionStage<Void> add(String domain, List<MailAddress> targets, boolean isOld) {
+  public CompletionStage<Void> add(String domain, List<MailAddress> targets, boolean isBackfill) {
     return Source.from(targets)
         .mapAsync(
             16,
@@ -78,7 +78,7 @@ public final class AliasIndex {
                                 domain,
                                 target,
                                 real.domain(),
-                                isOld
+                                isBackfill
                                     ? !(found instanceof AddressResolution.NoSuchDomain)
                                     : isNamed(found))))
         .mapConcat(keys -> keys)
@@ -88,16 +88,18 @@ public final class AliasIndex {
         .thenAccept(done -> {});
   }
 
-  /** Notes that a list of a domain is about to name senders; {@code isOld} as for {@link #add}. */
-  CompletionStage<Void> addSenders(String domain, ListPolicy policy, boolean isOld) {
+  /**
+   * Records that a list of a domain is about to name senders; {@code isOld} as for {@link #add}.
+   */
+  CompletionStage<Void> addSenders(String domain, ListPolicy policy, boolean isBackfill) {
     return add(
         domain,
         policy.senders().stream().filter(one -> !one.localPart().equals("*")).toList(),
-        isOld);
+        isBackfill);
   }
 
   /**
-   * Under the target itself, and under its name without a {@code +detail}.
+   * The index keys of a target, with and without its {@code +detail}.
    *
    * @param targetDomain the target's, or the one that it is an alias domain of
    */
@@ -130,7 +132,7 @@ public final class AliasIndex {
         .thenAccept(written -> {});
   }
 
-  /** Notes that a domain is about to refer to an account's future address. */
+  /** Records that a domain is about to refer to an account's future address. */
   public CompletionStage<Void> addBound(String domain, MailAddress target) {
     return write(keys(domain, target, target.domain(), true));
   }
@@ -143,7 +145,7 @@ public final class AliasIndex {
     return recipients
         .resolve(from.mailAddress())
         .thenCompose(
-            ofOld ->
+            oldResolution ->
                 forEachKey(
                     from,
                     AliasIndexKey.prefix(from.address()),
@@ -159,7 +161,7 @@ public final class AliasIndex {
                           new MailAddress(to.localPart() + detail, to.domain());
                       return ifResolvesAs(
                           key,
-                          ofOld,
+                          oldResolution,
                           () ->
                               carryOverGrants(key, from, replacement)
                                   .thenCompose(granted -> addBound(key.domain(), replacement))
@@ -170,7 +172,7 @@ public final class AliasIndex {
                                               replyTo ->
                                                   new DomainCommand.ReplaceTarget(
                                                       key.target(), replacement, replyTo)))
-                                  .thenAccept(wasThere -> {}));
+                                  .thenAccept(existed -> {}));
                     }));
   }
 
@@ -214,8 +216,9 @@ public final class AliasIndex {
   }
 
   private CompletionStage<Void> dropAll(
-      AccountId account, byte[] prefix, AddressResolution ofAccount) {
-    return forEachKey(account, prefix, key -> ifResolvesAs(key, ofAccount, () -> dropTarget(key)));
+      AccountId account, byte[] prefix, AddressResolution accountResolution) {
+    return forEachKey(
+        account, prefix, key -> ifResolvesAs(key, accountResolution, () -> dropTarget(key)));
   }
 
   /** Handles each key, and then deletes it. */
@@ -248,10 +251,13 @@ public final class AliasIndex {
 
   /** A target with a {@code +detail} stays if it is an account or alias of its own. */
   private CompletionStage<Void> ifResolvesAs(
-      AliasIndexKey key, AddressResolution ofAccount, Supplier<CompletionStage<Void>> change) {
+      AliasIndexKey key,
+      AddressResolution accountResolution,
+      Supplier<CompletionStage<Void>> change) {
     return recipients
         .resolve(key.target())
-        .thenCompose(found -> found.equals(ofAccount) || !isNamed(found) ? change.get() : DONE);
+        .thenCompose(
+            found -> found.equals(accountResolution) || !isNamed(found) ? change.get() : DONE);
   }
 
   private CompletionStage<Void> delete(AliasIndexKey key) {
@@ -264,8 +270,8 @@ public final class AliasIndex {
     return domains
         .<Boolean>ask(key.domain(), replyTo -> new DomainCommand.DropTarget(key.target(), replyTo))
         .thenAccept(
-            wasThere -> {
-              if (wasThere) {
+            existed -> {
+              if (existed) {
                 log.info(
                     "Removed {} from the aliases, list senders and forwards of {}",
                     key.target(),

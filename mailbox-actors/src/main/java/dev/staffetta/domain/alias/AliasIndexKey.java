@@ -12,18 +12,16 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  *
  * @param name the address of the account that the target is or may become, in lower case
- * @param isBound whether somebody had that name when the reference was made
+ * @param isBound whether an account or alias had that name when the reference was made
  * @param domain has an alias or a forward with the target, or a list that names it as a sender
  * @param target as the domain stores it
  */
 public record AliasIndexKey(String name, boolean isBound, String domain, MailAddress target) {
 
-  /** What the keys of a name begin with. */
   public static byte[] prefix(String name) {
     return join(name, "");
   }
 
-  /** What its bound keys begin with. */
   static byte[] boundPrefix(String name) {
     return join(name, "bound", "");
   }

@@ -40,9 +40,9 @@ public final class AliasIndexMigration {
   private final Materializer materializer;
 
   /** The last attempt; guarded by this object. */
-  private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(false);
+  private CompletableFuture<Boolean> targetsAttempt = CompletableFuture.completedFuture(false);
 
-  /** The same for the senders of lists. */
+  /** The last attempt to index list senders; guarded by this object. */
   private CompletableFuture<Boolean> sendersAttempt = CompletableFuture.completedFuture(false);
 
   public AliasIndexMigration(
@@ -76,8 +76,8 @@ public final class AliasIndexMigration {
     if (!upgrade.isOpen(Feature.ALIAS_INDEX)) {
       return CompletableFuture.completedStage(false);
     }
-    if (attempt.isCompletedExceptionally() || !attempt.getNow(true)) {
-      attempt =
+    if (targetsAttempt.isCompletedExceptionally() || !targetsAttempt.getNow(true)) {
+      targetsAttempt =
           store
               .getAtLeader(0, List.of(PROGRESS))
               .thenApply(
@@ -90,7 +90,7 @@ public final class AliasIndexMigration {
                           : indexAfter(last))
               .toCompletableFuture();
     }
-    return attempt.copy();
+    return targetsAttempt.copy();
   }
 
   private synchronized CompletionStage<Boolean> completeSenders() {
@@ -119,16 +119,16 @@ public final class AliasIndexMigration {
                     .addSenders(list.address().domain(), list.policy(), true)
                     .thenApply(done -> list))
         .run(materializer)
-        .thenCompose(done -> note(SENDERS_INDEXED, COMPLETE));
+        .thenCompose(done -> saveProgress(SENDERS_INDEXED, COMPLETE));
   }
 
   private CompletionStage<Boolean> indexAfter(String last) {
     return DirectoryListing.all(DirectoryListing.Query.ALL.withAfter(last), listing::domains)
         .mapAsync(8, domain -> index(domain).thenApply(done -> domain))
         .grouped(DOMAINS_PER_STEP)
-        .mapAsync(1, domains -> note(PROGRESS, domains.get(domains.size() - 1)))
+        .mapAsync(1, domains -> saveProgress(PROGRESS, domains.get(domains.size() - 1)))
         .run(materializer)
-        .thenCompose(done -> note(PROGRESS, COMPLETE));
+        .thenCompose(done -> saveProgress(PROGRESS, COMPLETE));
   }
 
   private CompletionStage<Void> index(String domain) {
@@ -140,7 +140,7 @@ public final class AliasIndexMigration {
         .thenCompose(targets -> index.add(domain, targets.stream().distinct().toList(), true));
   }
 
-  private CompletionStage<Boolean> note(byte[] key, String progress) {
+  private CompletionStage<Boolean> saveProgress(byte[] key, String progress) {
     WriteBatch batch =
         WriteBatch.builder()
             .markFreesSpace()

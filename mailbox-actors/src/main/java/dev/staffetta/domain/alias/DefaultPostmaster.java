@@ -35,8 +35,7 @@ public final class DefaultPostmaster {
     this.address = address;
   }
 
-  /** Whether the setting names this target. */
-  boolean is(MailAddress target) {
+  boolean isConfiguredAs(MailAddress target) {
     return address.equals(Optional.of(target));
   }
 
@@ -45,8 +44,8 @@ public final class DefaultPostmaster {
     return holder().thenApply(key -> key.map(account.key()::equals).orElse(true));
   }
 
-  /** Called before an account loses its address. May be repeated. */
-  public CompletionStage<Void> beforeLeaving(AccountId account, boolean isRemoved) {
+  /** Called before an account loses its address. Idempotent. */
+  public CompletionStage<Void> beforeAddressRelease(AccountId account, boolean isRemoved) {
     if (address.isEmpty()) {
       return CompletableFuture.completedStage(null);
     }
@@ -74,8 +73,9 @@ public final class DefaultPostmaster {
   }
 
   private String accountAddress() {
-    MailAddress set = address.orElseThrow();
-    return new AccountId(DomainDecisions.withoutDetail(set.localPart()) + "@" + set.domain())
+    MailAddress configured = address.orElseThrow();
+    return new AccountId(
+            DomainDecisions.withoutDetail(configured.localPart()) + "@" + configured.domain())
         .address();
   }
 

@@ -33,7 +33,7 @@ public record SendAsResolver(
   private static final CompletionStage<Boolean> YES = CompletableFuture.completedStage(true);
   private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
 
-  /** One question, and the expansion of its address. */
+  /** One send-as check, with the alias expansion of its address. */
   private record Search(
       MailAddress origin, AccountId account, Map<MailAddress, AliasExpansion.Lookup> steps) {
     AddressResolution resolution(MailAddress address) {
@@ -61,14 +61,14 @@ public record SendAsResolver(
 
   /** Walks back from the account, so that only the steps towards it cost a lookup. */
   private CompletionStage<Boolean> reachesOrigin(
-      Search search, Set<MailAddress> usable, Set<MailAddress> latest) {
-    if (latest.isEmpty() || latest.contains(search.origin())) {
-      return latest.isEmpty() ? NO : YES;
+      Search search, Set<MailAddress> usable, Set<MailAddress> frontier) {
+    if (frontier.isEmpty() || frontier.contains(search.origin())) {
+      return frontier.isEmpty() ? NO : YES;
     }
     CompletionStage<Set<MailAddress>> next = CompletableFuture.completedStage(new HashSet<>());
     for (MailAddress address : search.steps().keySet()) {
       if (!usable.contains(address) && search.resolution(address) instanceof Alias alias) {
-        for (MailAddress target : alias.targets().stream().filter(latest::contains).toList()) {
+        for (MailAddress target : alias.targets().stream().filter(frontier::contains).toList()) {
           next =
               next.thenCombine(
                   passesRight(search, address, alias, target),
@@ -92,7 +92,7 @@ public record SendAsResolver(
   private CompletionStage<Boolean> passesRight(
       Search search, MailAddress address, Alias alias, MailAddress target) {
     if (alias.kind() == Alias.Kind.ANYBODY) {
-      // It does not inherit from a removed target, nor own the addresses of an old server.
+      // A catch-all grants neither a removed target's rights nor a split domain's addresses.
       return !address.equals(search.origin())
           ? NO
           : settings
@@ -101,7 +101,8 @@ public record SendAsResolver(
                   own ->
                       own.get(DomainSettings.SPLIT_DELIVERY_HOST).isPresent()
                           ? NO
-                          : isGranted(search, DomainDecisions.name(address, alias), target));
+                          : isGranted(
+                              search, DomainDecisions.canonicalAddress(address, alias), target));
     }
     return isDefaultPostmaster(address, target)
         .thenCompose(
@@ -134,7 +135,7 @@ public record SendAsResolver(
   /** Whether only {@code delivery.postmaster} leads from an address to a target. */
   private CompletionStage<Boolean> isDefaultPostmaster(MailAddress address, MailAddress target) {
     String localPart = DomainDecisions.withoutDetail(AccountId.fold(address.localPart()));
-    if (!postmaster.is(target) || !localPart.equals(DomainDecisions.POSTMASTER)) {
+    if (!postmaster.isConfiguredAs(target) || !localPart.equals(DomainDecisions.POSTMASTER)) {
       return NO;
     }
     DirectoryListing.Query named =
@@ -158,7 +159,8 @@ public record SendAsResolver(
                     ? YES
                     : settings
                         .current(real.domain())
-                        .thenApply(its -> its.get(DomainSettings.TENANCY).isEmpty()))
+                        .thenApply(
+                            targetSettings -> targetSettings.get(DomainSettings.TENANCY).isEmpty()))
         .thenCompose(isTrusted -> isTrusted ? postmaster.mayBeUsedBy(account) : NO);
   }
 }

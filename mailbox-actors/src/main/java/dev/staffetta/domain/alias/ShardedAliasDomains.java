@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@link AliasDomains} over the domain entities. The target lists an alias domain before that names
- * its target, and until after it has stopped. A crash may so leave a listed name that is no alias;
- * it is never shown, and dropped when it is in the way.
+ * {@link AliasDomains} over the domain entities. An alias domain is added to its target's list
+ * before it is linked, and taken off after it is unlinked. A crash can therefore leave a stale list
+ * entry, which is never shown and is dropped when it would block a change.
  */
 public final class ShardedAliasDomains implements AliasDomains {
 
@@ -52,7 +52,7 @@ public final class ShardedAliasDomains implements AliasDomains {
       throw new Refusal(Refusal.Code.CANNOT, domain + " cannot be an alias of itself");
     }
     return dropStale(domain)
-        .thenCompose(dropped -> list(target, domain, true))
+        .thenCompose(dropped -> setListed(target, domain, true))
         .thenCompose(
             listed ->
                 setTarget(domain, target)
@@ -60,7 +60,7 @@ public final class ShardedAliasDomains implements AliasDomains {
                         failure ->
                             Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
                                 ? CompletableFuture.failedStage(failure)
-                                : list(target, domain, false)
+                                : setListed(target, domain, false)
                                     .thenCompose(
                                         unlisted -> CompletableFuture.failedStage(failure))));
   }
@@ -74,7 +74,7 @@ public final class ShardedAliasDomains implements AliasDomains {
               return target.isEmpty()
                   ? CompletableFuture.completedStage(false)
                   : setTarget(name, "")
-                      .thenCompose(changed -> list(target.get(), name, false))
+                      .thenCompose(changed -> setListed(target.get(), name, false))
                       .thenApply(unlisted -> true);
             });
   }
@@ -105,7 +105,7 @@ public final class ShardedAliasDomains implements AliasDomains {
   private CompletionStage<Void> dropStale(String target) {
     return settingsOrNone(target)
         .thenCompose(found -> select(found.aliasDomains(), target, false))
-        .thenCompose(stale -> Stages.each(stale, name -> list(target, name, false)));
+        .thenCompose(stale -> Stages.each(stale, name -> setListed(target, name, false)));
   }
 
   /** Those of the names that are, or are not, aliases of the target. */
@@ -133,7 +133,7 @@ public final class ShardedAliasDomains implements AliasDomains {
             });
   }
 
-  private CompletionStage<Boolean> list(String target, String alias, boolean isListed) {
+  private CompletionStage<Boolean> setListed(String target, String alias, boolean isListed) {
     return domains.ask(
         target, replyTo -> new DomainCommand.ListAliasDomain(alias, isListed, replyTo));
   }

@@ -55,18 +55,18 @@ public final class ShardedAliases {
   }
 
   public CompletionStage<Void> addAlias(MailAddress address, List<MailAddress> targets) {
-    return lead(address, targets, true).thenAccept(name -> {});
+    return writeAlias(address, targets, true).thenAccept(name -> {});
   }
 
   public CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets) {
-    return lead(address, targets, false)
+    return writeAlias(address, targets, false)
         .thenCompose(
             name ->
                 recipients
                     .resolve(name)
                     .thenApply(
-                        now ->
-                            now instanceof AddressResolution.Alias alias
+                        resolution ->
+                            resolution instanceof AddressResolution.Alias alias
                                 ? new Alias(
                                     name,
                                     alias.targets(),
@@ -80,13 +80,13 @@ public final class ShardedAliases {
     return DONE.thenApply(
             start ->
                 targets.isEmpty()
-                    ? policy.requireValidFor(ours(address))
-                    : policy.requireRestorableFor(ours(address)))
+                    ? policy.requireValidFor(validAddress(address))
+                    : policy.requireRestorableFor(validAddress(address)))
         .thenCompose(
             valid ->
                 upgrade.orRefuse(
                     Feature.DISTRIBUTION_LISTS,
-                    () -> writeListPolicy(ours(address), targets, valid)))
+                    () -> writeListPolicy(validAddress(address), targets, valid)))
         .thenAccept(isChanged -> {});
   }
 
@@ -94,42 +94,39 @@ public final class ShardedAliases {
       MailAddress name, List<MailAddress> targets, ListPolicy policy) {
     return index
         .addSenders(name.domain(), policy, false)
-        .thenCompose(indexed -> recorded(name, targets, true))
+        .thenCompose(indexed -> recordGrants(name, targets, true))
         .thenCompose(
-            checked ->
+            validTargets ->
                 domains.<Boolean>ask(
                     name.domain(),
                     replyTo ->
                         new DomainCommand.SetListPolicy(
-                            name.localPart(), checked, policy, replyTo)));
+                            name.localPart(), validTargets, policy, replyTo)));
   }
 
-  /** The address as it is kept. */
-  private CompletionStage<MailAddress> lead(
+  /** Returns the normalized address. */
+  private CompletionStage<MailAddress> writeAlias(
       MailAddress address, List<MailAddress> targets, boolean replaces) {
-    return DONE.thenApply(start -> ours(address))
+    return DONE.thenApply(start -> validAddress(address))
         .thenCompose(
             name ->
-                recorded(name, targets, replaces)
+                recordGrants(name, targets, replaces)
                     .thenCompose(
-                        checked ->
+                        validTargets ->
                             domains.<Boolean>ask(
                                 name.domain(),
                                 replyTo ->
                                     new DomainCommand.AddAlias(
-                                        name.localPart(), checked, replaces, replyTo)))
+                                        name.localPart(), validTargets, replaces, replyTo)))
                     .thenApply(isNew -> name));
   }
 
-  /**
-   * The targets of an alias as they are kept, once it is recorded which may send as it. Replacing
-   * the targets gives those that stay no new right.
-   */
-  private CompletionStage<List<MailAddress>> recorded(
+  /** Records which new targets may send as the alias, and returns all targets, normalized. */
+  private CompletionStage<List<MailAddress>> recordGrants(
       MailAddress alias, List<MailAddress> targets, boolean replaces) {
-    return checked(alias, targets)
+    return validateAndIndex(alias, targets)
         .thenCompose(
-            kept ->
+            validTargets ->
                 recipients
                     .resolve(alias)
                     .thenApply(
@@ -141,8 +138,9 @@ public final class ShardedAliases {
                                 : List.<MailAddress>of())
                     .thenCompose(
                         before ->
-                            grants.record(alias, added(before, kept), replaces && before.isEmpty()))
-                    .thenApply(done -> kept));
+                            grants.record(
+                                alias, added(before, validTargets), replaces && before.isEmpty()))
+                    .thenApply(done -> validTargets));
   }
 
   /** An outside address was stored as it was typed, and is folded once its domain is hosted. */
@@ -156,29 +154,30 @@ public final class ShardedAliases {
     return new MailAddress(AccountId.fold(address.localPart()), address.domain());
   }
 
-  private static MailAddress ours(MailAddress address) {
+  private static MailAddress validAddress(MailAddress address) {
     return new MailAddress(
         AccountAddressValidator.localPart(address.localPart()),
         AccountAddressValidator.domain(address.domain()));
   }
 
-  /**
-   * The targets as they are kept, once they are in the index. Each is somebody here, or in another
-   * domain; none leads back at once.
-   */
-  private CompletionStage<List<MailAddress>> checked(
+  /** Returns the normalized targets. Refuses unknown local ones, and the address itself. */
+  private CompletionStage<List<MailAddress>> validateAndIndex(
       MailAddress address, List<MailAddress> targets) {
     return Stages.map(
             targets,
             target ->
-                recipients.withoutAliasDomain(target).thenCompose(meant -> checked(address, meant)))
-        .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
+                recipients
+                    .withoutAliasDomain(target)
+                    .thenCompose(canonical -> validTarget(address, canonical)))
+        .thenCompose(
+            validTargets ->
+                index
+                    .add(address.domain(), validTargets, false)
+                    .thenApply(indexed -> validTargets));
   }
 
-  /**
-   * Whether unknown addresses go to an old server. The lookup of one has just cached the answer.
-   */
-  private boolean isSplit(String domain) {
+  /** Reads the settings that the preceding address lookup has cached. */
+  private boolean hasSplitDelivery(String domain) {
     return recipients
         .settingsCache()
         .find(domain)
@@ -186,7 +185,7 @@ public final class ShardedAliases {
         .isPresent();
   }
 
-  private CompletionStage<MailAddress> checked(MailAddress address, MailAddress target) {
+  private CompletionStage<MailAddress> validTarget(MailAddress address, MailAddress target) {
     if (target.toString().equalsIgnoreCase(address.toString())) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.CANNOT, "the address " + address + " would lead to itself"));
@@ -196,13 +195,12 @@ public final class ShardedAliases {
         .thenApply(
             resolution -> {
               if (resolution instanceof AddressResolution.NoSuchDomain) {
-                // An address elsewhere; one that can be none is refused. What its local part means
-                // is for that domain to say (RFC 5321 2.3.11).
+                // Only the remote domain may interpret the local part (RFC 5321 2.3.11).
                 return new MailAddress(
                     target.localPart(), AccountAddressValidator.domain(target.domain()));
               }
               if (resolution instanceof AddressResolution.Unknown
-                  && (!isSplit(target.domain()) || target.hasSourceRoute())) {
+                  && (!hasSplitDelivery(target.domain()) || target.hasSourceRoute())) {
                 throw new Refusal(
                     Refusal.Code.NONEXISTENT, "there is no account or alias " + target + " here");
               }
@@ -218,15 +216,15 @@ public final class ShardedAliases {
 
   public CompletionStage<Void> removeAlias(MailAddress address) {
     ContentId operation = ContentId.random();
-    return DONE.thenApply(start -> ours(address))
+    return DONE.thenApply(start -> validAddress(address))
         .thenCompose(
             name ->
                 domains.<Boolean>ask(
                     name.domain(),
                     replyTo -> new DomainCommand.RemoveAlias(operation, name.localPart(), replyTo)))
         .thenAccept(
-            wasThere -> {
-              if (!wasThere) {
+            existed -> {
+              if (!existed) {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "there is no alias " + address);
               }
             });
@@ -240,25 +238,25 @@ public final class ShardedAliases {
     return forward(forward, false)
         .thenCompose(done -> recipients.resolve(forward.account().mailAddress()))
         .thenApply(
-            now ->
-                now instanceof AddressResolution.Forwarded there
-                    ? new Forward(there.account(), there.targets(), there.keepsCopy())
+            resolution ->
+                resolution instanceof AddressResolution.Forwarded forwarded
+                    ? new Forward(forwarded.account(), forwarded.targets(), forwarded.keepsCopy())
                     : forward);
   }
 
   private CompletionStage<Void> forward(Forward forward, boolean replaces) {
-    return DONE.thenApply(start -> ours(forward.account().mailAddress()))
+    return DONE.thenApply(start -> validAddress(forward.account().mailAddress()))
         .thenCompose(
             name ->
-                checked(name, forward.targets())
+                validateAndIndex(name, forward.targets())
                     .thenCompose(
-                        checked ->
+                        validTargets ->
                             domains.<Boolean>ask(
                                 name.domain(),
                                 replyTo ->
                                     new DomainCommand.ForwardAccount(
                                         name.localPart(),
-                                        new AccountForward(checked, forward.keepsCopy()),
+                                        new AccountForward(validTargets, forward.keepsCopy()),
                                         replaces,
                                         replyTo))))
         .thenAccept(isNew -> {});
@@ -272,7 +270,7 @@ public final class ShardedAliases {
         .thenApply(all -> all.stream().map(ShardedAliases::forward).toList());
   }
 
-  /** One that leads back to itself, too, keeps a copy. */
+  /** A forward that has its own account as a target keeps a copy. */
   private static Forward forward(Alias alias) {
     return new Forward(
         new AccountId(alias.address().toString()),
@@ -282,15 +280,15 @@ public final class ShardedAliases {
 
   public CompletionStage<Void> removeForward(AccountId account) {
     ContentId operation = ContentId.random();
-    return DONE.thenApply(start -> ours(account.mailAddress()))
+    return DONE.thenApply(start -> validAddress(account.mailAddress()))
         .thenCompose(
             name ->
                 domains.<Boolean>ask(
                     name.domain(),
                     replyTo -> new DomainCommand.EndForward(operation, name.localPart(), replyTo)))
         .thenAccept(
-            wasThere -> {
-              if (!wasThere) {
+            existed -> {
+              if (!existed) {
                 throw new Refusal(
                     Refusal.Code.NONEXISTENT, "the mail of " + account + " is not forwarded");
               }

@@ -27,7 +27,8 @@ public final class DkimKeyRestorer {
    * Adds {@link SavedDomain#dkimKeys} to a domain that has no keys, and returns the selectors of
    * those that it then still lacks.
    *
-   * @param isBeingRestored then they are added beside others, which completes an interrupted call
+   * @param isBeingRestored whether to add them even if the domain has keys, to complete an
+   *     interrupted restore
    */
   public CompletionStage<List<String>> restore(
       String domain, List<String> saved, boolean isBeingRestored) {
@@ -38,17 +39,17 @@ public final class DkimKeyRestorer {
             current -> {
               Map<String, String> records = new HashMap<>();
               current.keys().forEach(key -> records.put(key.selector(), key.record()));
-              List<String> lacking = new ArrayList<>();
+              List<String> missing = new ArrayList<>();
               CompletionStage<Void> added = CompletableFuture.completedStage(null);
               for (DomainDkimKey key : keys) {
                 if (records.isEmpty()
                     || (isBeingRestored && !records.containsKey(key.selector()))) {
                   added = added.thenCompose(done -> add(domain, key));
                 } else if (!key.record().equals(records.get(key.selector()))) {
-                  lacking.add(key.selector());
+                  missing.add(key.selector());
                 }
               }
-              return added.thenApply(done -> lacking);
+              return added.thenApply(done -> missing);
             });
   }
 
@@ -66,7 +67,7 @@ public final class DkimKeyRestorer {
         fields[0], DkimAlgorithm.valueOf(fields[1]), false, fields[2], fields[3]);
   }
 
-  /** The first key of an algorithm signs. */
+  /** The first key of each algorithm becomes active. */
   private CompletionStage<Void> add(String domain, DomainDkimKey key) {
     ContentId operation = ContentId.random();
     return domains

@@ -78,7 +78,9 @@ final class InitialDkimKeys {
   private CompletableFuture<Boolean> add(String domain) {
     DkimAlgorithm algorithm = DkimAlgorithm.RSA_SHA256;
     return generate(
-            () -> ShardedDkimKeys.key(ShardedDkimKeys.today(SELECTOR_PREFIX, clock), algorithm))
+            () ->
+                ShardedDkimKeys.generateKey(
+                    ShardedDkimKeys.datedSelector(SELECTOR_PREFIX, clock), algorithm))
         .thenCompose(
             key ->
                 domains.<Boolean>ask(

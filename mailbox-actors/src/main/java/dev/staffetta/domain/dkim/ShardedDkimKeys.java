@@ -27,20 +27,24 @@ public final class ShardedDkimKeys {
 
   private final DomainRequests domains;
   private final Clock clock;
-  private final InitialDkimKeys initial;
+  private final InitialDkimKeys initialKeys;
 
   public ShardedDkimKeys(EntitySharding shards, Clock clock) {
     this.domains = new DomainRequests(shards);
     this.clock = clock;
-    this.initial = new InitialDkimKeys(shards, clock);
+    this.initialKeys = new InitialDkimKeys(shards, clock);
   }
 
   public CompletionStage<DkimKeys.Key> add(
-      String domain, Optional<String> wanted, DkimAlgorithm algorithm) {
+      String domain, Optional<String> requestedSelector, DkimAlgorithm algorithm) {
     ContentId operation = ContentId.random();
     return InitialDkimKeys.generate(
             () ->
-                key(selector(wanted.orElseGet(() -> today(algorithm.keyType(), clock))), algorithm))
+                generateKey(
+                    selector(
+                        requestedSelector.orElseGet(
+                            () -> datedSelector(algorithm.keyType(), clock))),
+                    algorithm))
         .thenCompose(
             key ->
                 domains
@@ -58,12 +62,12 @@ public final class ShardedDkimKeys {
         .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "the key was removed meanwhile"));
   }
 
-  static String today(String prefix, Clock clock) {
+  static String datedSelector(String prefix, Clock clock) {
     LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
     return prefix + DateTimeFormatter.BASIC_ISO_DATE.format(today);
   }
 
-  static DomainDkimKey key(String selector, DkimAlgorithm algorithm) {
+  static DomainDkimKey generateKey(String selector, DkimAlgorithm algorithm) {
     KeyPair pair = algorithm.generate();
     return new DomainDkimKey(
         selector,
@@ -99,17 +103,19 @@ public final class ShardedDkimKeys {
         .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
-                initial
+                initialKeys
                     .stored(name)
                     .thenCompose(
                         stored ->
                             generates
-                                ? initial.complete(name, stored)
+                                ? initialKeys.complete(name, stored)
                                 : CompletableFuture.completedStage(stored))
-                    .thenApply(all -> all.keys().stream().map(key -> shown(name, key)).toList()));
+                    .thenApply(
+                        all ->
+                            all.keys().stream().map(key -> withoutPrivateKey(name, key)).toList()));
   }
 
-  private static DkimKeys.Key shown(String domain, DomainDkimKey key) {
+  private static DkimKeys.Key withoutPrivateKey(String domain, DomainDkimKey key) {
     return new DkimKeys.Key(domain, key.selector(), key.algorithm(), key.isActive(), key.record());
   }
 
@@ -138,8 +144,8 @@ public final class ShardedDkimKeys {
                         new DomainCommand.RemoveDkimKey(
                             operation, selector.toLowerCase(Locale.ROOT), replyTo)))
         .thenAccept(
-            wasThere -> {
-              if (!wasThere) {
+            existed -> {
+              if (!existed) {
                 throw new Refusal(
                     Refusal.Code.NONEXISTENT,
                     "%s has no key with the selector %s".formatted(domain, selector));

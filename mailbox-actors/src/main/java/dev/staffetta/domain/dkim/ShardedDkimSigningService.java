@@ -43,15 +43,15 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   /** Senders choose the domains, so there may be many. */
   private static final int MAX_CACHED = 10_000;
 
-  private final InitialDkimKeys initial;
+  private final InitialDkimKeys initialKeys;
   private final Clock clock;
   private final Materializer materializer;
-  private final Map<String, CachedKeys> known = new ConcurrentHashMap<>();
+  private final Map<String, CachedKeys> cache = new ConcurrentHashMap<>();
 
   private record CachedKeys(List<DkimSigningKey> keys, long untilNanos) {}
 
   public ShardedDkimSigningService(EntitySharding shards, Clock clock, Materializer materializer) {
-    this.initial = new InitialDkimKeys(shards, clock);
+    this.initialKeys = new InitialDkimKeys(shards, clock);
     this.clock = clock;
     this.materializer = materializer;
   }
@@ -71,21 +71,21 @@ public final class ShardedDkimSigningService implements DkimSigningService {
     if (!AccountAddressValidator.isDomain(domain)) {
       return CompletableFuture.completedStage(List.of());
     }
-    CachedKeys remembered = known.get(domain);
-    if (remembered != null && System.nanoTime() - remembered.untilNanos() < 0) {
-      return CompletableFuture.completedStage(remembered.keys());
+    CachedKeys cached = cache.get(domain);
+    if (cached != null && System.nanoTime() - cached.untilNanos() < 0) {
+      return CompletableFuture.completedStage(cached.keys());
     }
-    return initial
+    return initialKeys
         .stored(domain)
         .thenCompose(stored -> withInitialKey(domain, stored))
-        .thenApply(all -> signing(domain, all))
+        .thenApply(all -> activeKeys(domain, all))
         .exceptionally(ShardedDkimSigningService::noneIfNoDomain)
-        .thenApply(keys -> remember(domain, keys));
+        .thenApply(keys -> addToCache(domain, keys));
   }
 
-  /** Mail does not fail, or wait long, for a key that it did not have before: it goes unsigned. */
+  /** If the first key is not ready in time, mail is sent unsigned rather than delayed. */
   private CompletionStage<DomainDkimKeys> withInitialKey(String domain, DomainDkimKeys stored) {
-    return initial
+    return initialKeys
         .complete(domain, stored)
         .toCompletableFuture()
         .orTimeout(MAX_KEY_WAIT.toSeconds(), TimeUnit.SECONDS)
@@ -96,11 +96,11 @@ public final class ShardedDkimSigningService implements DkimSigningService {
             });
   }
 
-  private List<DkimSigningKey> remember(String domain, List<DkimSigningKey> keys) {
-    if (known.size() >= MAX_CACHED) {
-      known.clear();
+  private List<DkimSigningKey> addToCache(String domain, List<DkimSigningKey> keys) {
+    if (cache.size() >= MAX_CACHED) {
+      cache.clear();
     }
-    known.put(domain, new CachedKeys(keys, System.nanoTime() + CACHE_TTL.toNanos()));
+    cache.put(domain, new CachedKeys(keys, System.nanoTime() + CACHE_TTL.toNanos()));
     return keys;
   }
 
@@ -112,7 +112,7 @@ public final class ShardedDkimSigningService implements DkimSigningService {
     throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
   }
 
-  private static List<DkimSigningKey> signing(String domain, DomainDkimKeys all) {
+  private static List<DkimSigningKey> activeKeys(String domain, DomainDkimKeys all) {
     List<DkimSigningKey> keys = new ArrayList<>();
     for (DomainDkimKey key : all.keys()) {
       if (key.isActive()) {

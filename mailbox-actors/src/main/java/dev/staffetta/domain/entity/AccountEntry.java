@@ -9,7 +9,7 @@ import java.util.Optional;
  * All that a domain holds for one account, which moves with it in a rename.
  *
  * @param rulesPeriod see {@link SieveFlagUpdater}; 0: it has no scripts
- * @param suspension its own
+ * @param suspension of the account itself, not of its domain
  */
 public record AccountEntry(
     String key, Optional<AccountForward> forward, long rulesPeriod, Optional<Suspension> suspension)

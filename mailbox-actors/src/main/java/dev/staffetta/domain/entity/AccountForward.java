@@ -9,25 +9,24 @@ import java.util.Set;
 /**
  * The forwarding setting of an account.
  *
- * @param targets accounts and aliases here, and addresses elsewhere
- * @param keepsCopy whether it is in the account's mailbox too
+ * @param targets local or remote addresses
+ * @param keepsCopy whether the message is also delivered to the account
  */
 public record AccountForward(List<MailAddress> targets, boolean keepsCopy) {
   public AccountForward {
     targets = List.copyOf(targets);
   }
 
-  /** To whom either leads; a copy stays if either leaves one. */
-  AccountForward and(AccountForward other) {
+  AccountForward merge(AccountForward other) {
     return new AccountForward(union(targets, other.targets), keepsCopy || other.keepsCopy);
   }
 
-  /** The same as an alias: a copy that stays is one that leads back to the account. */
+  /** Represents a kept copy by making the account itself a target. */
   Aliases.Alias asAliasOf(MailAddress account) {
     return new Aliases.Alias(account, keepsCopy ? union(List.of(account), targets) : targets);
   }
 
-  /** Each once, in their order. */
+  /** Keeps the order and drops duplicates. */
   static List<MailAddress> union(List<MailAddress> first, List<MailAddress> second) {
     Set<MailAddress> all = new LinkedHashSet<>(first);
     all.addAll(second);

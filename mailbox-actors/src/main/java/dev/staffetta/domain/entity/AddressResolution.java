@@ -30,27 +30,25 @@ public sealed interface AddressResolution {
   /**
    * An account.
    *
-   * @param hasRules whether its mail is sorted by rules of its own
-   * @param suspension its own and its domain's together
+   * @param hasRules whether it has Sieve scripts or other filter settings
+   * @param suspension the stricter of the account's and the domain's
    */
   record Account(AccountId account, boolean hasRules, Optional<Suspension> suspension)
       implements AddressResolution {
-    /** One that is not suspended. */
     public Account(AccountId account, boolean hasRules) {
       this(account, hasRules, Optional.empty());
     }
 
-    /** One whose mail goes into its INBOX. */
     public Account(AccountId account) {
       this(account, false);
     }
   }
 
   /**
-   * An account whose mail goes elsewhere.
+   * An account that forwards its mail.
    *
-   * @param keepsCopy whether it is in the account's mailbox too
-   * @param hasRules whether that copy is sorted by rules
+   * @param keepsCopy whether the message is also delivered to the account
+   * @param hasRules whether the account's filters apply to that copy
    */
   record Forwarded(
       AccountId account, List<MailAddress> targets, boolean keepsCopy, boolean hasRules)
@@ -59,14 +57,13 @@ public sealed interface AddressResolution {
       targets = List.copyOf(targets);
     }
 
-    /** One without rules. */
     public Forwarded(AccountId account, List<MailAddress> targets, boolean keepsCopy) {
       this(account, targets, keepsCopy, false);
     }
   }
 
   /**
-   * Leads elsewhere.
+   * An alias or distribution list.
    *
    * @param isDeferred whether its domain is suspended and defers mail
    * @param list empty: it is a plain alias
@@ -78,12 +75,10 @@ public sealed interface AddressResolution {
       targets = List.copyOf(targets);
     }
 
-    /** One whose domain takes mail. */
     public Alias(List<MailAddress> targets, Kind kind) {
       this(targets, kind, false, Optional.empty());
     }
 
-    /** One that was made for this address. */
     public Alias(List<MailAddress> targets) {
       this(targets, Kind.NAMED);
     }
@@ -93,23 +88,23 @@ public sealed interface AddressResolution {
       return new Alias(List.of(), kind, isDeferred, list);
     }
 
-    /** By what an address leads elsewhere. */
+    /** Why the address resolves as an alias. */
     public enum Kind {
-      /** Somebody said that it does. */
+      /** An explicitly configured alias. */
       NAMED,
-      /** It is nobody's, and the domain has an alias for such. */
+      /** The domain's catch-all. */
       ANYBODY,
-      /** It is postmaster's, and nobody was named. */
+      /** No postmaster is configured, so the oldest account gets that mail. */
       FIRST_ACCOUNT
     }
   }
 
-  /** The same local part in the target decides. {@link RecipientResolver} follows it. */
+  /** An alias domain; {@link RecipientResolver} repeats the lookup in its target. */
   record AliasDomain(String target) implements AddressResolution {}
 
-  /** Nobody's. */
+  /** The domain is hosted here, but has no such address. */
   record Unknown() implements AddressResolution {}
 
-  /** The domain is not one of ours. */
+  /** The domain is not hosted here. */
   record NoSuchDomain() implements AddressResolution {}
 }

@@ -26,7 +26,7 @@ public final class AliasDomainDecisions {
     SortedSet<String> names = new TreeSet<>(state.settings().aliasDomains());
     if (isListed) {
       DomainDecisions.requireExists(state);
-      requireOrdinary(state);
+      requireNotAliasDomain(state);
     }
     if (!(isListed ? names.add(alias) : names.remove(alias))) {
       return CommandDecision.answer(false);
@@ -43,7 +43,7 @@ public final class AliasDomainDecisions {
   static CommandDecision<DomainChange, Boolean> link(DomainState state, String target) {
     if (!target.isEmpty()
         && !state.settings().get(DomainSettings.ALIAS_OF).equals(Optional.of(target))) {
-      requireOrdinary(state);
+      requireNotAliasDomain(state);
       requireNoAliasDomains(state);
       if (!state.accounts().isEmpty() || !state.aliases().isEmpty()) {
         throw new Refusal(
@@ -57,12 +57,11 @@ public final class AliasDomainDecisions {
     return SettingsDecisions.change(state, Map.of(DomainSettings.ALIAS_OF.name(), target));
   }
 
-  /** Refuses an alias domain. */
-  static void requireOrdinary(DomainState state) {
-    requireOrdinary(state.name(), state.settings());
+  static void requireNotAliasDomain(DomainState state) {
+    requireNotAliasDomain(state.name(), state.settings());
   }
 
-  public static void requireOrdinary(String domain, DomainSettings settings) {
+  public static void requireNotAliasDomain(String domain, DomainSettings settings) {
     Optional<String> target = settings.get(DomainSettings.ALIAS_OF);
     if (target.isPresent()) {
       throw new Refusal(

@@ -14,21 +14,21 @@ final class AliasesChunkedReply implements ChunkedReply<List<Aliases.Alias>> {
 
   private final List<Aliases.Alias> value;
 
-  /** The index of each part's first alias, and behind the last. */
-  private final List<Integer> starts = new ArrayList<>();
+  /** The index of each chunk's first alias, followed by the number of aliases. */
+  private final List<Integer> chunkStarts = new ArrayList<>();
 
   AliasesChunkedReply(List<Aliases.Alias> value) {
     this.value = List.copyOf(value);
     int targets = TARGETS_PER_CHUNK;
     for (int i = 0; i < value.size(); i++) {
-      int more = 1 + value.get(i).targets().size() + value.get(i).policy().senders().size();
-      if (targets + more > TARGETS_PER_CHUNK) {
-        starts.add(i);
+      int weight = 1 + value.get(i).targets().size() + value.get(i).policy().senders().size();
+      if (targets + weight > TARGETS_PER_CHUNK) {
+        chunkStarts.add(i);
         targets = 0;
       }
-      targets += more;
+      targets += weight;
     }
-    starts.add(value.size());
+    chunkStarts.add(value.size());
   }
 
   @Override
@@ -43,15 +43,14 @@ final class AliasesChunkedReply implements ChunkedReply<List<Aliases.Alias>> {
 
   @Override
   public int parts() {
-    return starts.size() - 1;
+    return chunkStarts.size() - 1;
   }
 
   @Override
   public EntityMessage chunk(int number) {
-    return new AliasesChunk(value.subList(starts.get(number), starts.get(number + 1)));
+    return new AliasesChunk(value.subList(chunkStarts.get(number), chunkStarts.get(number + 1)));
   }
 
-  /** The whole list comes of its parts. */
   @JsonTypeName("AliasesParcel.AliasesLabel")
   record AliasesHeader() implements Header<List<Aliases.Alias>> {
     @Override
@@ -62,7 +61,6 @@ final class AliasesChunkedReply implements ChunkedReply<List<Aliases.Alias>> {
     }
   }
 
-  /** Some aliases. */
   @JsonTypeName("AliasesParcel.AliasesPart")
   record AliasesChunk(List<Aliases.Alias> aliases) implements EntityMessage {
     AliasesChunk {

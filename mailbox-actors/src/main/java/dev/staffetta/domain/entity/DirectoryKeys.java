@@ -133,7 +133,7 @@ public final class DirectoryKeys {
     return List.of();
   }
 
-  /** Has ACME, now or once it is enabled, look whether a new domain needs a certificate. */
+  /** Queues a check of whether a new domain needs an ACME certificate. */
   public static CertificateCheck firstCertificateCheck(String domain) {
     return CertificateCheck.now(CertificateCheck.Queue.DISCOVERY, domain);
   }

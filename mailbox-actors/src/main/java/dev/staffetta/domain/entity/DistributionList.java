@@ -6,7 +6,7 @@ import dev.staffetta.model.MailAddress;
 /**
  * An alias with a list policy.
  *
- * @param address its own, whichever subaddress or alias domain led to it
+ * @param address the list's canonical address, without subaddress or alias domain
  */
 public record DistributionList(MailAddress address, ListPolicy policy) {
   /** The name that members see. */

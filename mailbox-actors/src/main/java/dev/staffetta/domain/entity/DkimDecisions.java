@@ -6,12 +6,12 @@ import java.util.List;
 
 /** The handlers of a domain's DKIM key commands, as pure functions of its state. */
 final class DkimDecisions {
-  /** Some to change from one to the next, and for a service that signs for the domain. */
+  /** Leaves room for rotation and for third-party signing services. */
   private static final int MAX_KEYS = 16;
 
   private DkimDecisions() {}
 
-  /** The first of its algorithm signs at once: unsigned mail is no better. */
+  /** The first key of an algorithm is active at once: unsigned mail would fare no better. */
   static CommandDecision<DomainChange, Boolean> add(DomainState state, DomainDkimKey key) {
     DomainDecisions.requireExists(state);
     if (state.dkimKeys().containsKey(key.selector())) {
@@ -22,12 +22,13 @@ final class DkimDecisions {
     if (state.dkimKeys().size() >= MAX_KEYS) {
       throw new Refusal(Refusal.Code.LIMIT, "a domain has " + MAX_KEYS + " keys at most");
     }
-    boolean isFirst = state.dkimKeys().values().stream().noneMatch(other -> signsAlike(other, key));
+    boolean isFirst =
+        state.dkimKeys().values().stream().noneMatch(other -> isActiveForSameAlgorithm(other, key));
     return CommandDecision.answer(
         true, List.of(new DomainChange.DkimKeyAdded(key.withActive(isFirst))));
   }
 
-  private static boolean signsAlike(DomainDkimKey other, DomainDkimKey key) {
+  private static boolean isActiveForSameAlgorithm(DomainDkimKey other, DomainDkimKey key) {
     return other.isActive() && other.algorithm() == key.algorithm();
   }
 

@@ -25,10 +25,7 @@ public final class Domain
   public static final EntityTypeKey<DomainCommand> TYPE =
       EntityTypeKey.create(DomainCommand.class, "Domain");
 
-  /**
-   * How long one that does not exist stays to say so: who sends mail elsewhere asks for each
-   * recipient twice, and recovering to answer is dear.
-   */
+  /** Outbound mail looks up each remote domain twice, and recovery is expensive. */
   private static final Duration ABSENT_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int MAX_ALIAS_TARGETS = 1000;
@@ -41,18 +38,16 @@ public final class Domain
   private final ActorContext<DomainCommand> context;
 
   /**
-   * A domain.
+   * Creates the entity's behavior.
    *
    * @param postmaster gets mail for postmaster where the domain has no such account or alias
-   * @param place where it is
    */
   public static Behavior<DomainCommand> create(
       String name,
       AccountSettings settings,
       Optional<MailAddress> postmaster,
-      EntityHost<DomainCommand> place) {
-    return start(
-        DomainCommand.class, start -> new Domain(name, settings, postmaster, start, place));
+      EntityHost<DomainCommand> host) {
+    return start(DomainCommand.class, start -> new Domain(name, settings, postmaster, start, host));
   }
 
   private Domain(
@@ -60,11 +55,11 @@ public final class Domain
       AccountSettings settings,
       Optional<MailAddress> postmaster,
       StartContext<DomainCommand> start,
-      EntityHost<DomainCommand> place) {
+      EntityHost<DomainCommand> host) {
     super(
         "Domain|" + name,
         start,
-        place,
+        host,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.name = name;
@@ -92,7 +87,7 @@ public final class Domain
     return new DomainContext(MAX_ALIAS_TARGETS, postmaster, lastChange);
   }
 
-  /** Nobody has said anything for long. */
+  /** Passivates after the idle timeout. */
   @Override
   protected Effect<DomainChange, DomainState> onOther(DomainState state, DomainCommand idle) {
     requestPassivation();
@@ -101,15 +96,15 @@ public final class Domain
 
   @Override
   protected void written(DomainState state) {
-    stayAsLongAs(state);
+    updateIdleTimeout(state);
   }
 
   @Override
   protected void confirmed(DomainState state) {
-    stayAsLongAs(state);
+    updateIdleTimeout(state);
   }
 
-  private void stayAsLongAs(DomainState state) {
+  private void updateIdleTimeout(DomainState state) {
     context.setReceiveTimeout(
         state.exists() ? settings.idleTimeout() : ABSENT_IDLE_TIMEOUT, Signal.IDLE);
   }

@@ -11,18 +11,18 @@ import org.pcollections.TreePMap;
  * The accounts of a domain, by lower-case local part. Immutable; a modified copy shares the
  * unchanged parts.
  *
- * @param byName each with its number
- * @param byAge the same by number: who was made later has a higher one
- * @param forwards where the mail of some goes
- * @param ruled those with rules for their mail, and which time it is that they have some
- * @param keys of those whose key is not their address
- * @param suspensions of those that are suspended themselves
+ * @param byName the creation sequence number of each account
+ * @param byAge the inverse of {@code byName}
+ * @param forwards of the accounts that forward their mail
+ * @param filterPeriods of the accounts that have filters; see {@code SieveFlagUpdater}
+ * @param keys of the accounts whose key is not their address
+ * @param suspensions of the accounts that are suspended themselves
  */
 public record DomainAccounts(
     TreePMap<String, Long> byName,
     TreePMap<Long, String> byAge,
     TreePMap<String, AccountForward> forwards,
-    TreePMap<String, Long> ruled,
+    TreePMap<String, Long> filterPeriods,
     TreePMap<String, String> keys,
     TreePMap<String, Suspension> suspensions) {
   static final DomainAccounts NONE =
@@ -46,18 +46,16 @@ public record DomainAccounts(
     return byName.size();
   }
 
-  /** All of them, ascending. */
+  /** In ascending order. */
   Set<String> names() {
     return byName.keySet();
   }
 
-  /** All of them, those first that were made first. */
   public Collection<String> oldestFirst() {
     return byAge.values();
   }
 
-  /** The one that was made before all others that are left. */
-  Optional<String> first() {
+  Optional<String> oldest() {
     return byAge.isEmpty() ? Optional.empty() : Optional.of(byAge.firstEntry().getValue());
   }
 
@@ -74,19 +72,18 @@ public record DomainAccounts(
         byName.plus(localPart, number),
         byAge.plus(number, localPart),
         forwards,
-        ruled,
+        filterPeriods,
         keys,
         suspensions);
   }
 
-  /** Its forwarding and its rules go with it. */
   DomainAccounts without(String localPart) {
     return has(localPart)
         ? new DomainAccounts(
             byName.minus(localPart),
             byAge.minus(byName.get(localPart)),
             forwards.minus(localPart),
-            ruled.minus(localPart),
+            filterPeriods.minus(localPart),
             keys.minus(localPart),
             suspensions.minus(localPart))
         : this;
@@ -94,20 +91,22 @@ public record DomainAccounts(
 
   DomainAccounts withForward(String localPart, AccountForward forward) {
     return new DomainAccounts(
-        byName, byAge, forwards.plus(localPart, forward), ruled, keys, suspensions);
+        byName, byAge, forwards.plus(localPart, forward), filterPeriods, keys, suspensions);
   }
 
   DomainAccounts withoutForward(String localPart) {
-    return new DomainAccounts(byName, byAge, forwards.minus(localPart), ruled, keys, suspensions);
-  }
-
-  DomainAccounts withRules(String localPart, long time) {
     return new DomainAccounts(
-        byName, byAge, forwards, ruled.plus(localPart, time), keys, suspensions);
+        byName, byAge, forwards.minus(localPart), filterPeriods, keys, suspensions);
   }
 
-  DomainAccounts withoutRules(String localPart) {
-    return new DomainAccounts(byName, byAge, forwards, ruled.minus(localPart), keys, suspensions);
+  DomainAccounts withFiltering(String localPart, long period) {
+    return new DomainAccounts(
+        byName, byAge, forwards, filterPeriods.plus(localPart, period), keys, suspensions);
+  }
+
+  DomainAccounts withoutFiltering(String localPart) {
+    return new DomainAccounts(
+        byName, byAge, forwards, filterPeriods.minus(localPart), keys, suspensions);
   }
 
   /** The account that has a local part in this domain. */
@@ -119,12 +118,12 @@ public record DomainAccounts(
     return Optional.ofNullable(suspensions.get(localPart));
   }
 
-  /** Empty text: its key is its address. */
+  /** An empty key means that the account's key is its address. */
   DomainAccounts withKey(String localPart, String key) {
     return key.isEmpty()
         ? this
         : new DomainAccounts(
-            byName, byAge, forwards, ruled, keys.plus(localPart, key), suspensions);
+            byName, byAge, forwards, filterPeriods, keys.plus(localPart, key), suspensions);
   }
 
   DomainAccounts withSuspension(String localPart, Optional<Suspension> suspension) {
@@ -132,7 +131,7 @@ public record DomainAccounts(
         byName,
         byAge,
         forwards,
-        ruled,
+        filterPeriods,
         keys,
         suspension
             .map(set -> suspensions.plus(localPart, set))
@@ -150,7 +149,7 @@ public record DomainAccounts(
         byName.plus(one, second).plus(other, first),
         byAge.plus(second, one).plus(first, other),
         forwards,
-        ruled,
+        filterPeriods,
         keys,
         suspensions);
   }

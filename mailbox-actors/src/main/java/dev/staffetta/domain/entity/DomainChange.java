@@ -27,7 +27,7 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
   }
 
   /**
-   * The domain is there, without accounts.
+   * The domain was created.
    *
    * @param needsDkimKey whether it gets a DKIM key when one is first needed
    */
@@ -38,7 +38,6 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** The domain is no more. */
   record Removed() implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
@@ -61,9 +60,9 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
   }
 
   /**
-   * An account has a local part.
+   * An account was added, or renamed to this local part.
    *
-   * @param key empty: its address
+   * @param key empty if the key is the address
    * @param replaces its former local part in this domain, whose age it takes; empty: none
    */
   record AccountAdded(String localPart, String key, String replaces) implements DomainChange {
@@ -95,7 +94,7 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** Mail for an account goes elsewhere, too or instead; replaces what it was. */
+  /** An account's forwarding was set or replaced. */
   record AccountForwarded(String localPart, AccountForward forward) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
@@ -103,7 +102,6 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** Mail for an account is in its mailbox and nowhere else. */
   record ForwardEnded(String localPart) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
@@ -117,22 +115,21 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
   }
 
   /**
-   * Mail for an account is sorted by rules of its own.
+   * An account now has filters to run at delivery.
    *
-   * @param time which it is that it has some: rises
+   * @param period increases each time that filtering is enabled
    */
-  record FilteringEnabled(String localPart, long time) implements DomainChange {
+  record FilteringEnabled(String localPart, long period) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.withRules(localPart, time);
+      return state.withFiltering(localPart, period);
     }
   }
 
-  /** It has no rules any more. */
   record FilteringDisabled(String localPart) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.withoutRules(localPart);
+      return state.withoutFiltering(localPart);
     }
 
     @Override
@@ -141,7 +138,7 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** Mail for a local part goes elsewhere; replaces what it was. */
+  /** An alias was added or replaced. */
   record AliasAdded(String localPart, List<MailAddress> targets, Optional<ListPolicy> list)
       implements DomainChange {
     public AliasAdded {
@@ -208,7 +205,6 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** A key to sign with. */
   record DkimKeyAdded(DomainDkimKey key) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
@@ -216,7 +212,7 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** This key signs, no other of its algorithm does. */
+  /** Also deactivates the other keys of the same algorithm. */
   record DkimKeyActivated(String selector) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
@@ -236,14 +232,14 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  /** The changes written with this one are all of a command that must not be carried out twice. */
+  /** Records a command's id with its events, so that a retry is recognized. */
   record OperationDone(ContentId operation) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
       return state.withOperation(operation);
     }
 
-    /** What is written with it says whether there is room. */
+    /** The other events of the batch decide whether a full disk refuses it. */
     @Override
     public boolean freesSpace() {
       return true;

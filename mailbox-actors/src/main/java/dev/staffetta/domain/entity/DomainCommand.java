@@ -30,14 +30,11 @@ public sealed interface DomainCommand extends EntityMessage {
   sealed interface Change
       extends DomainCommand, EntityCommand<DomainState, DomainChange, DomainContext, Boolean> {}
 
-  /**
-   * A change that must not be made twice: it has an id, and one that was made is answered so
-   * however often it is sent again.
-   */
+  /** A change with an operation id; a retry succeeds without being applied again. */
   sealed interface Deduplicated extends Change {
     ContentId operation();
 
-    /** The first time. */
+    /** Decides a command that is not a retry. */
     CommandDecision<DomainChange, Boolean> decideFirst(DomainState state);
 
     @Override
@@ -56,7 +53,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Makes the domain. */
   record Create(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
     @Override
@@ -75,9 +71,9 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * Lists an account.
+   * Adds an account to the domain's list.
    *
-   * @param key empty: its address
+   * @param key empty if the key is the address
    */
   record AddAccount(String localPart, String key, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
@@ -88,9 +84,9 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * Lists an account no more.
+   * Removes an account from the domain's list.
    *
-   * @param key only if it has this one; empty: whichever
+   * @param key the key that the account must have; empty for any
    */
   record RemoveAccount(String localPart, String key, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
@@ -101,9 +97,9 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * Sends mail for a local part elsewhere.
+   * Creates or changes an alias.
    *
-   * @param replaces whether it goes nowhere else
+   * @param replaces whether the targets replace the existing ones, or are added to them
    */
   record AddAlias(
       String localPart,
@@ -130,7 +126,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Sends it elsewhere no more. */
   record RemoveAlias(ContentId operation, String localPart, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
     @Override
@@ -139,7 +134,7 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Takes an address out of all aliases and forwards; those that lead nowhere else end. */
+  /** Takes an address out of all aliases and forwards; removes those left without a target. */
   record DropTarget(MailAddress target, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
@@ -148,9 +143,9 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * Sends mail for an account elsewhere, too or instead.
+   * Sets an account's forwarding.
    *
-   * @param replaces whether it goes nowhere else
+   * @param replaces whether the targets replace the existing ones, or are added to them
    */
   record ForwardAccount(
       String localPart,
@@ -164,7 +159,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Leaves it in the account's mailbox, and sends it nowhere. */
   record EndForward(ContentId operation, String localPart, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
     @Override
@@ -174,9 +168,9 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * Says that an account gets rules for its mail; answered with whether it had none.
+   * Flags an account as having filters; replies whether the flag was clear.
    *
-   * @param time which it is that it has some: higher than all before
+   * @param time the number of the filtering period, higher than all before
    */
   @JsonTypeName("DomainCommand.BeginRules")
   record EnableFiltering(String localPart, long time, ActorRef<EntityReply<Boolean>> replyTo)
@@ -187,7 +181,7 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Says that it has none any more, unless it got some after this time. */
+  /** Clears the flag, unless it was set for a period later than {@code time}. */
   @JsonTypeName("DomainCommand.EndRules")
   record DisableFiltering(String localPart, long time, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
@@ -290,7 +284,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Takes a key to sign with. */
   record AddDkimKey(ContentId operation, DomainDkimKey key, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
     @Override
@@ -299,7 +292,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Signs with a key from now on. */
   record ActivateDkimKey(String selector, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
@@ -308,7 +300,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Forgets a key. */
   record RemoveDkimKey(ContentId operation, String selector, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
     @Override
@@ -318,13 +309,13 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * A question whose answer must not be older than what was answered to anybody before it.
+   * A linearizable query: its reply reflects every change acknowledged before it.
    *
-   * @param <R> what is answered
+   * @param <R> the type of the reply
    */
   sealed interface Read<R> extends DomainCommand, StateQuery<DomainState, DomainContext, R> {}
 
-  /** Who has a local part: as written, without its {@code +detail}, or as postmaster. */
+  /** Looks up a local part: as written, without its {@code +detail}, or as postmaster. */
   record Resolve(String localPart, ActorRef<EntityReply<ResolveReply>> replyTo)
       implements Read<ResolveReply> {
     @Override
@@ -379,7 +370,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** All of them. */
   record ListAliases(ActorRef<EntityReply<List<Aliases.Alias>>> replyTo) implements AliasQuery {
     @Override
     public List<Aliases.Alias> answer(DomainState state, DomainContext context) {
@@ -395,7 +385,7 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** All accounts whose mail goes elsewhere; one that keeps a copy leads to itself, too. */
+  /** All forwards, as aliases; one that keeps a copy has its own account as a target. */
   record ListForwards(ActorRef<EntityReply<List<Aliases.Alias>>> replyTo) implements AliasQuery {
     @Override
     public List<Aliases.Alias> answer(DomainState state, DomainContext context) {
@@ -408,7 +398,6 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** All keys to sign with. */
   record ListDkimKeys(ActorRef<EntityReply<DomainDkimKeys>> replyTo)
       implements Read<DomainDkimKeys> {
     @Override
@@ -419,20 +408,19 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /**
-   * What the store has of this domain.
+   * The result of checking this entity's journal in the store.
    *
-   * @param sequenceNumber of the last change; empty: nobody can say
+   * @param sequenceNumber of the last change; empty if the check failed
    */
   record StoreChecked(OptionalLong sequenceNumber)
       implements DomainCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself: time to do what the signal is named for. */
+  /** Internal messages of the entity. */
   enum Signal implements DomainCommand, LocalOnly {
-    /** Write what has gathered. */
+    /** Persist the batched events. */
     FLUSH,
-    /** Nobody has said anything for long. */
+    /** The idle timeout has passed. */
     IDLE,
-    /** Leave. */
     STOP
   }
 }

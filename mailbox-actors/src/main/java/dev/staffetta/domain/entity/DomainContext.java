@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The inputs to a domain's decisions and replies other than its state.
  *
- * @param maxAliasTargets addresses that one alias may lead to
+ * @param maxAliasTargets the maximum number of targets of an alias or forward
  * @param postmaster gets mail for postmaster where the domain has no such account or alias
  * @param lastChange sequence number of its last change; 0: it has none
  */

@@ -15,10 +15,9 @@ public final class DomainDecisions {
   /** RFC 5321 4.5.1. */
   public static final String POSTMASTER = "postmaster";
 
-  /** Divides a local part from a detail that its owner gave to somebody (RFC 5233 1). */
-  private static final char DETAIL = '+';
+  /** Starts the detail of a subaddress (RFC 5233 1). */
+  private static final char DETAIL_SEPARATOR = '+';
 
-  /** The alias of all local parts that are nobody else's. */
   private static final String CATCH_ALL = "*";
 
   private DomainDecisions() {}
@@ -49,7 +48,7 @@ public final class DomainDecisions {
   static CommandDecision<DomainChange, Boolean> addAccount(
       DomainState state, DomainCommand.AddAccount command) {
     requireExists(state);
-    AliasDomainDecisions.requireOrdinary(state);
+    AliasDomainDecisions.requireNotAliasDomain(state);
     String localPart = command.localPart();
     if (state.aliases().containsKey(localPart)) {
       throw new Refusal(
@@ -77,9 +76,9 @@ public final class DomainDecisions {
   }
 
   /**
-   * Who has a local part.
+   * Looks up a local part.
    *
-   * @param postmaster for a domain that has none of its own
+   * @param postmaster the fallback for a domain without its own postmaster
    */
   static AddressResolution resolve(
       DomainState state, String localPart, Optional<MailAddress> postmaster) {
@@ -90,7 +89,7 @@ public final class DomainDecisions {
     if (target.isPresent()) {
       return new AddressResolution.AliasDomain(target.get());
     }
-    AddressResolution found = resolveHere(state, localPart, postmaster);
+    AddressResolution found = resolveLocalPart(state, localPart, postmaster);
     return found instanceof AddressResolution.Alias alias
             && state
                 .settings()
@@ -101,7 +100,7 @@ public final class DomainDecisions {
         : found;
   }
 
-  private static AddressResolution resolveHere(
+  private static AddressResolution resolveLocalPart(
       DomainState state, String localPart, Optional<MailAddress> postmaster) {
     Optional<AddressResolution> exact = lookUp(state, localPart);
     if (exact.isPresent()) {
@@ -114,10 +113,8 @@ public final class DomainDecisions {
         .orElseGet(AddressResolution.Unknown::new);
   }
 
-  /**
-   * What a domain calls an address of which it said this: only its own words, none of a sender's.
-   */
-  public static MailAddress name(MailAddress address, AddressResolution resolution) {
+  /** The address as configured, without sender-chosen text such as a {@code +detail}. */
+  public static MailAddress canonicalAddress(MailAddress address, AddressResolution resolution) {
     if (resolution instanceof AddressResolution.Account found) {
       return found.account().mailAddress();
     }
@@ -125,15 +122,15 @@ public final class DomainDecisions {
       return forwarded.account().mailAddress();
     }
     if (resolution instanceof AddressResolution.Alias alias) {
-      boolean isAnybody = alias.kind() == AddressResolution.Alias.Kind.ANYBODY;
+      boolean isCatchAll = alias.kind() == AddressResolution.Alias.Kind.ANYBODY;
       String name = AccountId.fold(withoutDetail(address.localPart()));
-      return new MailAddress(isAnybody ? CATCH_ALL : name, address.domain());
+      return new MailAddress(isCatchAll ? CATCH_ALL : name, address.domain());
     }
     return address;
   }
 
   public static String withoutDetail(String localPart) {
-    int detail = localPart.indexOf(DETAIL);
+    int detail = localPart.indexOf(DETAIL_SEPARATOR);
     return detail > 0 ? localPart.substring(0, detail) : localPart;
   }
 
@@ -141,7 +138,7 @@ public final class DomainDecisions {
     if (state.accounts().has(localPart)) {
       return Optional.of(account(state, localPart));
     }
-    return localPart.equals(POSTMASTER) && isOrphaned(state)
+    return localPart.equals(POSTMASTER) && isPostmasterAliasOrphaned(state)
         ? Optional.empty()
         : alias(state, localPart, AddressResolution.Alias.Kind.NAMED);
   }
@@ -163,22 +160,19 @@ public final class DomainDecisions {
                                     new MailAddress(localPart, state.name()), policy))));
   }
 
-  /** Whether all whom postmaster's alias leads to were accounts here, and are no more. */
-  private static boolean isOrphaned(DomainState state) {
+  /** Whether all targets of the postmaster alias were in this domain and have been removed. */
+  private static boolean isPostmasterAliasOrphaned(DomainState state) {
     return state.aliases().getOrDefault(POSTMASTER, List.of()).stream()
-        .noneMatch(target -> !target.domain().equals(state.name()) || isThere(state, target));
+        .noneMatch(target -> !target.domain().equals(state.name()) || exists(state, target));
   }
 
-  private static boolean isThere(DomainState state, MailAddress target) {
+  private static boolean exists(DomainState state, MailAddress target) {
     return Stream.of(target.localPart(), withoutDetail(target.localPart()))
         .map(AccountId::fold)
         .anyMatch(name -> state.accounts().has(name) || state.aliases().containsKey(name));
   }
 
-  /**
-   * RFC 5321 4.5.1: every domain takes mail for its postmaster. Where nobody is named its first
-   * account gets it: whoever made the domain, as a rule.
-   */
+  /** Every domain accepts postmaster mail (RFC 5321 4.5.1); by default its oldest account. */
   private static Optional<AddressResolution> postmaster(
       DomainState state, Optional<MailAddress> configured) {
     MailAddress own = new MailAddress(POSTMASTER, state.name());
@@ -187,23 +181,23 @@ public final class DomainDecisions {
     }
     return state
         .accounts()
-        .first()
+        .oldest()
         .map(
-            first ->
+            oldest ->
                 new AddressResolution.Alias(
-                    List.of(new MailAddress(first, state.name())),
+                    List.of(new MailAddress(oldest, state.name())),
                     AddressResolution.Alias.Kind.FIRST_ACCOUNT));
   }
 
   private static AddressResolution account(DomainState state, String localPart) {
     AccountId account = state.accounts().id(localPart, state.name());
-    boolean hasRules = state.accounts().ruled().containsKey(localPart);
+    boolean hasRules = state.accounts().filterPeriods().containsKey(localPart);
     Optional<Suspension> suspension =
         Suspension.stricter(
             state.accounts().suspension(localPart),
             state.settings().get(DomainSettings.SUSPENSION));
     if (suspension.isPresent()) {
-      // It forwards nothing, and keeps the mail instead.
+      // A suspended account keeps its mail instead of forwarding it.
       return new AddressResolution.Account(account, hasRules, suspension);
     }
     return state

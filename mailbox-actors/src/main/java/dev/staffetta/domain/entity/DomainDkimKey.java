@@ -6,7 +6,7 @@ import dev.staffetta.dkim.DkimAlgorithm;
 /**
  * A DKIM key of a domain, active or not.
  *
- * @param isActive signs
+ * @param isActive whether mail is signed with it
  * @param privateKey PKCS#8 in base64; never shown
  * @param record text of its DNS record
  */

@@ -38,7 +38,7 @@ public record DomainRequests(EntitySharding shards) {
                     .toList());
   }
 
-  /** What its domain holds now for an address; empty: no account has it. */
+  /** The current entry of the account at an address, if there is one. */
   public CompletionStage<Optional<AccountEntry>> entryAt(MailAddress address) {
     return this.<AccountEntry>ask(
             address.domain(),
@@ -52,7 +52,7 @@ public record DomainRequests(EntitySharding shards) {
             });
   }
 
-  /** The same; empty too if another account has the address. */
+  /** As {@link #entryAt}, but empty if another account has the address. */
   public CompletionStage<Optional<AccountEntry>> entryOf(AccountId account) {
     return entryAt(account.mailAddress())
         .thenApply(found -> found.filter(entry -> entry.key().equals(account.key())));

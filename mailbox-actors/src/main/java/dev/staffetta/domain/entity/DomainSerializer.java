@@ -22,7 +22,7 @@ import org.pcollections.TreePMap;
 public final class DomainSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7303;
 
-  /** Made by Pekko. */
+  /** Called by Pekko through reflection. */
   public DomainSerializer() {
     super(IDENTIFIER);
     registerCodec(
@@ -77,7 +77,7 @@ public final class DomainSerializer extends VersionedSerializer {
     registerCodec(
         "rules-begun.1",
         DomainChange.FilteringEnabled.class,
-        change -> rules(change.localPart(), change.time()),
+        change -> filtering(change.localPart(), change.period()),
         DomainProto.RulesBegun.parser(),
         change -> new DomainChange.FilteringEnabled(change.getLocalPart(), change.getTime()));
     registerCodec(
@@ -224,8 +224,8 @@ public final class DomainSerializer extends VersionedSerializer {
         : Optional.empty();
   }
 
-  private static DomainProto.RulesBegun rules(String localPart, long time) {
-    return DomainProto.RulesBegun.newBuilder().setLocalPart(localPart).setTime(time).build();
+  private static DomainProto.RulesBegun filtering(String localPart, long period) {
+    return DomainProto.RulesBegun.newBuilder().setLocalPart(localPart).setTime(period).build();
   }
 
   private static List<DomainProto.Address> addresses(List<MailAddress> addresses) {
@@ -257,7 +257,10 @@ public final class DomainSerializer extends VersionedSerializer {
         .accounts()
         .forwards()
         .forEach((account, forward) -> snapshot.addForwards(forward(account, forward)));
-    state.accounts().ruled().forEach((account, time) -> snapshot.addRuled(rules(account, time)));
+    state
+        .accounts()
+        .filterPeriods()
+        .forEach((account, period) -> snapshot.addRuled(filtering(account, period)));
     snapshot.putAllAccountKeys(state.accounts().keys());
     state
         .accounts()
@@ -286,8 +289,8 @@ public final class DomainSerializer extends VersionedSerializer {
     for (DomainProto.AccountForwarded forward : snapshot.getForwardsList()) {
       accounts = accounts.withForward(forward.getLocalPart(), forward(forward));
     }
-    for (DomainProto.RulesBegun rules : snapshot.getRuledList()) {
-      accounts = accounts.withRules(rules.getLocalPart(), rules.getTime());
+    for (DomainProto.RulesBegun filtering : snapshot.getRuledList()) {
+      accounts = accounts.withFiltering(filtering.getLocalPart(), filtering.getTime());
     }
     TreePMap<String, List<MailAddress>> aliases = TreePMap.empty();
     TreePMap<String, ListPolicy> lists = TreePMap.empty();

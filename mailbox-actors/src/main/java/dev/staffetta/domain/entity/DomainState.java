@@ -15,11 +15,11 @@ import org.pcollections.TreePMap;
  * and shares the unchanged parts, since a domain may have a hundred thousand accounts.
  *
  * @param name lower-case
- * @param aliases local parts, lower-case, and where they lead
+ * @param aliases the targets of each alias, by lower-case local part
  * @param lists the policies of those aliases that are distribution lists
  * @param dkimKeys by selector
  * @param needsDkimKey whether its first DKIM key is yet to be generated
- * @param operations changes of late that must not be made twice
+ * @param operations the ids of recent commands, to recognize retries
  */
 public record DomainState(
     String name,
@@ -31,7 +31,7 @@ public record DomainState(
     boolean needsDkimKey,
     DomainSettings settings,
     IdempotencyLog<Boolean> operations) {
-  /** Before the first change. */
+  /** The state before the first event. */
   public static DomainState absent(String name) {
     return new DomainState(
         name,
@@ -53,7 +53,6 @@ public record DomainState(
     return withAccounts(accounts.without(localPart));
   }
 
-  /** Mail for the account goes elsewhere, too or instead. */
   DomainState withForward(String localPart, AccountForward forward) {
     return withAccounts(accounts.withForward(localPart, forward));
   }
@@ -62,13 +61,12 @@ public record DomainState(
     return withAccounts(accounts.withoutForward(localPart));
   }
 
-  /** Mail for the account is sorted by rules of its own. */
-  DomainState withRules(String localPart, long time) {
-    return withAccounts(accounts.withRules(localPart, time));
+  DomainState withFiltering(String localPart, long period) {
+    return withAccounts(accounts.withFiltering(localPart, period));
   }
 
-  DomainState withoutRules(String localPart) {
-    return withAccounts(accounts.withoutRules(localPart));
+  DomainState withoutFiltering(String localPart) {
+    return withAccounts(accounts.withoutFiltering(localPart));
   }
 
   DomainState withAccounts(DomainAccounts newAccounts) {
@@ -97,7 +95,7 @@ public record DomainState(
                     .orElseGet(() -> lists.minus(localPart)));
   }
 
-  /** The domain, empty, whether it exists or not. */
+  /** Clears everything but the name and the operation ids. */
   DomainState emptied(boolean newExists) {
     return copy(
         copy -> {
@@ -131,7 +129,7 @@ public record DomainState(
     return withDkimKeys(dkimKeys.minus(selector));
   }
 
-  /** This key signs, no other of its algorithm does. */
+  /** Also deactivates the other keys of the same algorithm. */
   DomainState withActiveDkimKey(String selector) {
     DomainDkimKey active = dkimKeys.get(selector);
     if (active == null) {
@@ -150,17 +148,13 @@ public record DomainState(
     return copy(copy -> copy.dkimKeys = newKeys);
   }
 
-  /** This state with something else in it. */
   private DomainState copy(Consumer<Builder> change) {
     Builder copy = new Builder(this);
     change.accept(copy);
     return copy.build();
   }
 
-  /**
-   * A state in the making, the one place where all of it is copied. Changed only by the method that
-   * makes it, before anybody else sees it.
-   */
+  /** A mutable copy, confined to one call of {@code copy}. */
   private static final class Builder {
     private final String name;
     private boolean exists;

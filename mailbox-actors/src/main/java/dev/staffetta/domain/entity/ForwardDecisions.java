@@ -45,7 +45,7 @@ final class ForwardDecisions {
   private static CommandDecision<DomainChange, Boolean> putAlias(
       DomainState state, DomainChange.AliasAdded alias, DomainContext context) {
     DomainDecisions.requireExists(state);
-    AliasDomainDecisions.requireOrdinary(state);
+    AliasDomainDecisions.requireNotAliasDomain(state);
     String localPart = alias.localPart();
     if (state.accounts().has(localPart)) {
       throw new Refusal(
@@ -79,8 +79,8 @@ final class ForwardDecisions {
     Optional<AccountForward> before = state.accounts().forward(localPart);
     AccountForward wanted =
         before
-            .filter(there -> !command.replaces())
-            .map(there -> there.and(command.forward()))
+            .filter(existing -> !command.replaces())
+            .map(existing -> existing.merge(command.forward()))
             .orElse(command.forward());
     requireCount("an account's mail goes", wanted.targets(), context);
     return before.equals(Optional.of(wanted))

@@ -21,7 +21,7 @@ public final class IdentityDecisions {
     return new AccountEntry(
         accounts.id(localPart, state.name()).key(),
         accounts.forward(localPart),
-        accounts.ruled().getOrDefault(localPart, 0L),
+        accounts.filterPeriods().getOrDefault(localPart, 0L),
         accounts.suspension(localPart));
   }
 
@@ -29,7 +29,7 @@ public final class IdentityDecisions {
   static CommandDecision<DomainChange, Boolean> receive(
       DomainState state, DomainCommand.ReceiveAccount command) {
     DomainDecisions.requireExists(state);
-    AliasDomainDecisions.requireOrdinary(state);
+    AliasDomainDecisions.requireNotAliasDomain(state);
     String key = command.entry().key();
     MailAddress from = command.from();
     MailAddress to = new MailAddress(command.localPart(), state.name());
@@ -83,7 +83,7 @@ public final class IdentityDecisions {
               .<DomainChange>map(forward -> new DomainChange.AccountForwarded(localPart, forward))
               .orElseGet(() -> new DomainChange.ForwardEnded(localPart)));
     }
-    if (entry.rulesPeriod() > state.accounts().ruled().getOrDefault(localPart, 0L)) {
+    if (entry.rulesPeriod() > state.accounts().filterPeriods().getOrDefault(localPart, 0L)) {
       changes.add(new DomainChange.FilteringEnabled(localPart, entry.rulesPeriod()));
     }
     if (!entry.suspension().equals(state.accounts().suspension(localPart))) {

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * The answer to {@link DomainCommand.Resolve}.
  *
- * @param version of the domain: the same as long as nothing in it changes, and higher after
+ * @param version increases with each change to the domain
  * @param settings of the domain, so that reading them costs a delivery no request of its own
  */
 @JsonTypeName("Resolved")

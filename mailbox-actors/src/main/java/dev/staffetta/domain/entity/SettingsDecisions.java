@@ -20,12 +20,10 @@ final class SettingsDecisions {
         : CommandDecision.answer(true, List.of(new DomainChange.SettingsChanged(changed)));
   }
 
-  /** Refuses one more account than the limit allows. */
   static void requireRoomForAccount(DomainState state) {
     requireRoom(state, DomainSettings.MAX_ACCOUNTS, state.accounts().size(), "accounts");
   }
 
-  /** Refuses one more alias than the limit allows. */
   static void requireRoomForAlias(DomainState state) {
     requireRoom(state, DomainSettings.MAX_ALIASES, state.aliases().size(), "aliases");
   }

@@ -11,27 +11,27 @@ import java.util.List;
 final class SieveFlagDecisions {
   private SieveFlagDecisions() {}
 
-  /** Answered with whether the account had none. */
+  /** Sets the flag; replies whether it was clear. */
   static CommandDecision<DomainChange, Boolean> begin(
-      DomainState state, String localPart, long time) {
+      DomainState state, String localPart, long period) {
     DomainDecisions.requireExists(state);
     if (!state.accounts().has(localPart)) {
       throw new Refusal(
           Refusal.Code.NONEXISTENT, "there is no account " + localPart + "@" + state.name());
     }
-    long before = state.accounts().ruled().getOrDefault(localPart, 0L);
-    return before >= time
-        // Said a second time, perhaps, because the first answer was lost: then it had none.
-        ? CommandDecision.answer(before == time)
+    long before = state.accounts().filterPeriods().getOrDefault(localPart, 0L);
+    return before >= period
+        // The same period may be a retry after a lost reply, so assume that the flag was clear.
+        ? CommandDecision.answer(before == period)
         : CommandDecision.answer(
-            before == 0, List.of(new DomainChange.FilteringEnabled(localPart, time)));
+            before == 0, List.of(new DomainChange.FilteringEnabled(localPart, period)));
   }
 
-  /** Answered with whether it has none now. */
+  /** Clears the flag unless a later period has begun; replies whether it is clear now. */
   static CommandDecision<DomainChange, Boolean> end(
-      DomainState state, String localPart, long time) {
-    long last = state.accounts().ruled().getOrDefault(localPart, 0L);
-    return last == 0 || last > time
+      DomainState state, String localPart, long period) {
+    long last = state.accounts().filterPeriods().getOrDefault(localPart, 0L);
+    return last == 0 || last > period
         ? CommandDecision.answer(last == 0)
         : CommandDecision.answer(true, List.of(new DomainChange.FilteringDisabled(localPart)));
   }

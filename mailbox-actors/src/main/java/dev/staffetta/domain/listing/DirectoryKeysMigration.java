@@ -60,7 +60,7 @@ public final class DirectoryKeysMigration {
   private final Store store;
   private final RollingUpgradeGate upgrade;
   private final DomainStateReader states;
-  private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> migratedPartitions = ConcurrentHashMap.newKeySet();
 
   public DirectoryKeysMigration(ActorSystem<?> system, Store store) {
     this.system = system;
@@ -77,7 +77,7 @@ public final class DirectoryKeysMigration {
             Level.INFO,
             store,
             partition ->
-                complete.contains(partition) || !upgrade.isOpenAndUp(Feature.DOMAIN_INDEX)
+                migratedPartitions.contains(partition) || !upgrade.isOpenAndUp(Feature.DOMAIN_INDEX)
                     ? Stages.done()
                     : migrate(partition));
     job.runInParallel();
@@ -90,7 +90,7 @@ public final class DirectoryKeysMigration {
   public CompletionStage<Boolean> isComplete() {
     CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
     for (int partition = 0; partition < store.partitions(); partition++) {
-      if (!complete.contains(partition)) {
+      if (!migratedPartitions.contains(partition)) {
 
         all =
             all.thenCombine(
@@ -111,7 +111,7 @@ public final class DirectoryKeysMigration {
         .thenApply(
             values -> {
               if (isComplete(values.get(0))) {
-                complete.add(partition);
+                migratedPartitions.add(partition);
               }
               return values.get(0);
             });
@@ -124,7 +124,7 @@ public final class DirectoryKeysMigration {
         .thenCompose(
             step -> {
               if (step.isEmpty()) {
-                complete.add(partition);
+                migratedPartitions.add(partition);
                 return CompletableFuture.completedStage(null);
               }
               return Stages.map(step.get().corrections(), batch -> store.write(partition, batch))

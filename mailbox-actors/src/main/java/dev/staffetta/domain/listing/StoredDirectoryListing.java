@@ -120,7 +120,7 @@ public final class StoredDirectoryListing implements DirectoryListing {
     if (range.isEmpty() || !query.domain().stream().allMatch(AccountAddressValidator::isDomain)) {
       return CompletableFuture.completedStage(Page.last(List.of()));
     }
-    // One more tells whether there is another page.
+    // One extra entry shows whether there is another page.
     int limit = query.limit();
     return migration
         .isComplete()

@@ -22,31 +22,31 @@ import java.util.function.LongSupplier;
  * never cached, so a new account receives mail at once. Thread-safe.
  */
 public final class AccountLookupCache {
-  /** How long a domain's word holds; as long does the removal of an account take. */
+  /** How long a domain's reported version is trusted. Removing an account waits this long. */
   public static final Duration LEASE = RecentRead.MAX_AGE;
 
   private static final int MAX_ENTRIES = 50_000;
 
-  /** The last word of a domain. */
-  private record DomainLease(long version, long askedNanos) {
+  private record DomainLease(long version, long requestNanos) {
     private DomainLease newer(DomainLease other) {
       boolean isNewer =
-          other.version == version ? other.askedNanos - askedNanos > 0 : other.version > version;
+          other.version == version
+              ? other.requestNanos - requestNanos > 0
+              : other.version > version;
       return isNewer ? other : this;
     }
   }
 
-  private final Cache<String, DomainLease> words =
+  private final Cache<String, DomainLease> leases =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
-  /** What a domain said of an account, and in which version. */
   private record CachedAccount(AddressResolution.Account account, long version) {}
 
   private final Cache<String, CachedAccount> accounts =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
-  /** Domains that were none of ours, in which version. */
-  private final Cache<String, Long> elsewhere =
+  /** Domains that are not hosted here, with the entity version that reported it. */
+  private final Cache<String, Long> remoteDomains =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
   private final LongSupplier nanoTime;
@@ -55,58 +55,55 @@ public final class AccountLookupCache {
     this.nanoTime = nanoTime;
   }
 
-  /** By when no node knows any more what an account was before. */
+  /** Completes when no node can still use a lookup that was cached before this call. */
   public static CompletionStage<Void> awaitLeaseExpiry() {
     return CompletableFuture.runAsync(
         () -> {},
         CompletableFuture.delayedExecutor(LEASE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
   }
 
-  /** Now, for {@link #renewLease}. */
+  /** The current time in nanoseconds, for {@link #renewLease}. */
   long now() {
     return nanoTime.getAsLong();
   }
 
-  /** What is sure to be so still of an account; empty: its domain has to be asked. */
+  /** Empty if the account is not cached or the lease has expired. */
   Optional<AddressResolution.Account> find(AccountId account) {
     return Optional.ofNullable(accounts.getIfPresent(account.address()))
-        .filter(said -> isLast(account.domain(), said.version()))
+        .filter(cached -> hasValidLease(account.domain(), cached.version()))
         .map(CachedAccount::account);
   }
 
   /**
-   * Whether a domain said a moment ago that it is none of ours. It may be by now: good enough for
-   * the rest of a message whose client heard so, and for nothing new.
+   * Whether a domain was recently found not to be hosted here. This may be stale, so use it only
+   * for recipients that have already been accepted.
    */
   boolean isRemoteDomain(String domain) {
-    return Optional.ofNullable(elsewhere.getIfPresent(domain))
-        .filter(version -> isLast(domain, version))
+    return Optional.ofNullable(remoteDomains.getIfPresent(domain))
+        .filter(version -> hasValidLease(domain, version))
         .isPresent();
   }
 
-  /** Whether this is the version of the domain's last word, and that still holds. */
-  private boolean isLast(String domain, long version) {
-    return Optional.ofNullable(words.getIfPresent(domain))
-        .filter(word -> word.version() == version)
-        .filter(word -> now() - word.askedNanos() < LEASE.toNanos())
+  private boolean hasValidLease(String domain, long version) {
+    return Optional.ofNullable(leases.getIfPresent(domain))
+        .filter(lease -> lease.version() == version)
+        .filter(lease -> now() - lease.requestNanos() < LEASE.toNanos())
         .isPresent();
   }
 
   /**
-   * The domain said that it has this version.
+   * Records the version that a domain has reported.
    *
-   * @param askedNanos before the question was sent
+   * @param requestNanos taken before the request was sent
    */
-  void renewLease(String domain, long version, long askedNanos) {
-    words.asMap().merge(domain, new DomainLease(version, askedNanos), DomainLease::newer);
+  void renewLease(String domain, long version, long requestNanos) {
+    leases.asMap().merge(domain, new DomainLease(version, requestNanos), DomainLease::newer);
   }
 
-  /** In this version a domain is none of ours. */
   void addRemoteDomain(String domain, long version) {
-    elsewhere.put(domain, version);
+    remoteDomains.put(domain, version);
   }
 
-  /** So it is in this version of its domain. */
   void add(AddressResolution.Account account, long version) {
     accounts.put(account.account().address(), new CachedAccount(account, version));
   }

@@ -30,9 +30,9 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
   }
 
   /**
-   * How an address was come by.
+   * How the expansion reached an address.
    *
-   * @param origin the address of the envelope that led to it, or is it
+   * @param origin the envelope recipient at which the expansion started
    * @param forwarder the last account on the way that forwards its mail
    * @param list the first list on the way that changes messages
    * @param namedBy the address that has it as a target; empty: it is the origin
@@ -47,10 +47,9 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     }
   }
 
-  /** An address, by what it was come by, and what its domain said of it. */
-  public record Lookup(Provenance lead, AddressResolution resolution) {
-    /** Whether a message stays with it. */
-    private boolean isPlace() {
+  /** The result of looking up one address. */
+  public record Lookup(Provenance provenance, AddressResolution resolution) {
+    private boolean isDestination() {
       return resolution instanceof AddressResolution.Account
           || resolution instanceof AddressResolution.NoSuchDomain
           || (resolution instanceof AddressResolution.Forwarded forwarded && forwarded.keepsCopy());
@@ -68,11 +67,14 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     private Provenance next(MailAddress address) {
       return resolution instanceof AddressResolution.Forwarded forwarded
           ? new Provenance(
-              lead.origin(), Optional.of(forwarded.account()), lead.list(), Optional.of(address))
+              provenance.origin(),
+              Optional.of(forwarded.account()),
+              provenance.list(),
+              Optional.of(address))
           : new Provenance(
-              lead.origin(),
-              lead.forwarder(),
-              lead.list().or(() -> list().filter(list -> list.policy().changesMessages())),
+              provenance.origin(),
+              provenance.forwarder(),
+              provenance.list().or(() -> list().filter(list -> list.policy().changesMessages())),
               Optional.of(address));
     }
 
@@ -81,57 +83,56 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     }
   }
 
-  /** This, and what was said of further addresses. */
   AliasExpansion with(Map<MailAddress, Lookup> more) {
     Map<MailAddress, Lookup> all = new LinkedHashMap<>(steps);
     all.putAll(more);
     return new AliasExpansion(all);
   }
 
-  /** Addresses that these lead to and that nobody has looked up yet, up to a limit. */
+  /** The targets of these addresses that have not been looked up yet, up to a limit. */
   Map<MailAddress, Provenance> unresolved(Set<MailAddress> from, int limit) {
-    Map<MailAddress, Provenance> open = new LinkedHashMap<>();
+    Map<MailAddress, Provenance> pending = new LinkedHashMap<>();
     for (MailAddress address : from) {
       Lookup step = steps.get(address);
       for (MailAddress target : step.targets()) {
-        if (open.size() < limit && !steps.containsKey(target)) {
-          open.putIfAbsent(target, step.next(address));
+        if (pending.size() < limit && !steps.containsKey(target)) {
+          pending.putIfAbsent(target, step.next(address));
         }
       }
     }
-    return open;
+    return pending;
   }
 
   /**
-   * Where a message goes.
+   * The final destinations of a message.
    *
-   * <p>An account that forwards its mail to where nobody is (an account that was removed, a circle)
-   * keeps it.
+   * <p>An account keeps the message if its forwarding loops or has no existing target.
    *
-   * @param origins the addresses of its envelope
+   * @param origins the envelope recipients
    */
   ResolvedRecipients destinations(Set<MailAddress> origins) {
-    Set<MailAddress> leading = new HashSet<>();
+    Set<MailAddress> reaching = new HashSet<>();
     steps.forEach(
         (address, step) -> {
-          if (step.isPlace()) {
-            leading.add(address);
+          if (step.isDestination()) {
+            reaching.add(address);
           }
         });
-    spread(leading);
+    addAncestors(reaching);
     Map<AccountId, MailAddress> accounts = new LinkedHashMap<>();
     Map<MailAddress, MailAddress> remote = new LinkedHashMap<>();
     Map<MailAddress, AccountId> forwarders = new LinkedHashMap<>();
     Map<MailAddress, MailAddress> namedBy = new HashMap<>();
-    Set<AccountId> ruled = new HashSet<>();
+    Set<AccountId> filtered = new HashSet<>();
     Map<MailAddress, DistributionList> lists = new HashMap<>();
     Map<AccountId, Suspension> suspended = new LinkedHashMap<>();
     steps.forEach(
         (address, step) -> {
-          MailAddress origin = step.lead().origin();
+          MailAddress origin = step.provenance().origin();
           // The shortest way to a destination decides, so a direct recipient gets the original.
-          if (step.isPlace() && step.resolution().owner().filter(accounts::containsKey).isEmpty()) {
-            step.lead()
+          if (step.isDestination()
+              && step.resolution().owner().filter(accounts::containsKey).isEmpty()) {
+            step.provenance()
                 .list()
                 .ifPresent(
                     list ->
@@ -143,36 +144,36 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
             accounts.putIfAbsent(found.account(), origin);
             found.suspension().ifPresent(set -> suspended.put(found.account(), set));
             if (found.hasRules()) {
-              ruled.add(found.account());
+              filtered.add(found.account());
             }
           } else if (step.resolution() instanceof AddressResolution.Forwarded forwarded) {
-            boolean isStranded = leading.add(address);
+            boolean isStranded = reaching.add(address);
             if (isStranded) {
-              spread(leading);
+              addAncestors(reaching);
             }
             if (isStranded || forwarded.keepsCopy()) {
               accounts.putIfAbsent(forwarded.account(), origin);
             }
             if (forwarded.hasRules()) {
-              ruled.add(forwarded.account());
+              filtered.add(forwarded.account());
             }
           } else if (step.resolution() instanceof AddressResolution.NoSuchDomain) {
             remote.put(address, origin);
-            step.lead().namedBy().ifPresent(alias -> namedBy.put(address, alias));
-            step.lead().forwarder().ifPresent(account -> forwarders.put(address, account));
+            step.provenance().namedBy().ifPresent(alias -> namedBy.put(address, alias));
+            step.provenance().forwarder().ifPresent(account -> forwarders.put(address, account));
           }
         });
-    Set<MailAddress> nowhere = new LinkedHashSet<>(origins);
-    nowhere.removeAll(leading);
+    Set<MailAddress> undeliverable = new LinkedHashSet<>(origins);
+    undeliverable.removeAll(reaching);
     ListRoutes routes = listRoutes(origins, lists);
-    nowhere.removeAll(routes.refused());
+    undeliverable.removeAll(routes.refused());
     return new ResolvedRecipients(
         accounts,
         remote,
-        nowhere,
+        undeliverable,
         forwarders,
         names(origins),
-        ruled,
+        filtered,
         suspended,
         routes,
         new ExpansionPaths(namedBy, incomplete(origins)));
@@ -188,13 +189,13 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
           }
         });
     if (!incomplete.isEmpty()) {
-      spread(incomplete);
+      addAncestors(incomplete);
       incomplete.retainAll(origins);
     }
     return incomplete;
   }
 
-  /** What a closed list refuses stays with the account that forwarded it, if there is one. */
+  /** A message that a list refuses is kept by the account that forwarded it, if any. */
   private ListRoutes listRoutes(
       Set<MailAddress> origins, Map<MailAddress, DistributionList> byDestination) {
     Set<MailAddress> expanded = new HashSet<>();
@@ -206,36 +207,36 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
                     list -> {
                       if (!step.targets().isEmpty()) {
                         expanded.add(list.address());
-                      } else if (step.lead().forwarder().isEmpty()) {
+                      } else if (step.provenance().forwarder().isEmpty()) {
                         refused.add(address);
                       }
                     }));
     if (!refused.isEmpty()) {
-      spread(refused);
+      addAncestors(refused);
       refused.retainAll(origins);
     }
     return new ListRoutes(byDestination, expanded, refused);
   }
 
   /** Adds the addresses that lead to one of these. */
-  private void spread(Set<MailAddress> leading) {
+  private void addAncestors(Set<MailAddress> reaching) {
     boolean isGrowing = true;
     while (isGrowing) {
       isGrowing = false;
       for (Map.Entry<MailAddress, Lookup> step : steps.entrySet()) {
         isGrowing |=
-            step.getValue().targets().stream().anyMatch(leading::contains)
-                && leading.add(step.getKey());
+            step.getValue().targets().stream().anyMatch(reaching::contains)
+                && reaching.add(step.getKey());
       }
     }
   }
 
-  /** What the domains call the addresses, where a sender may have put more into them. */
+  /** The canonical address of each envelope recipient. */
   private Map<MailAddress, MailAddress> names(Set<MailAddress> origins) {
     Map<MailAddress, MailAddress> names = new LinkedHashMap<>();
     for (MailAddress origin : origins) {
       if (steps.containsKey(origin)) {
-        names.put(origin, DomainDecisions.name(origin, steps.get(origin).resolution()));
+        names.put(origin, DomainDecisions.canonicalAddress(origin, steps.get(origin).resolution()));
       }
     }
     return names;

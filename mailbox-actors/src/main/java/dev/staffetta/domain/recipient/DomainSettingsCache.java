@@ -16,7 +16,7 @@ public final class DomainSettingsCache {
   private static final Duration MAX_AGE = Duration.ofSeconds(5);
   private static final int MAX_ENTRIES = 20_000;
 
-  private record Entry(DomainSettings settings, long askedNanos) {}
+  private record Entry(DomainSettings settings, long requestNanos) {}
 
   private final Cache<String, Entry> entries =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).expireAfterWrite(MAX_AGE).build();
@@ -28,21 +28,21 @@ public final class DomainSettingsCache {
 
   public Optional<DomainSettings> find(String domain) {
     return Optional.ofNullable(entries.getIfPresent(domain))
-        .filter(entry -> nanoTime.getAsLong() - entry.askedNanos() < MAX_AGE.toNanos())
+        .filter(entry -> nanoTime.getAsLong() - entry.requestNanos() < MAX_AGE.toNanos())
         .map(Entry::settings);
   }
 
   /**
-   * Keeps an answer, unless a later question has been answered already.
+   * Caches settings, unless those of a later request are cached already.
    *
-   * @param askedNanos before the question was sent
+   * @param requestNanos taken before the request was sent
    */
-  void put(String domain, DomainSettings settings, long askedNanos) {
+  void put(String domain, DomainSettings settings, long requestNanos) {
     entries
         .asMap()
         .merge(
             domain,
-            new Entry(settings, askedNanos),
-            (old, entry) -> entry.askedNanos() - old.askedNanos() >= 0 ? entry : old);
+            new Entry(settings, requestNanos),
+            (old, entry) -> entry.requestNanos() - old.requestNanos() >= 0 ? entry : old);
   }
 }

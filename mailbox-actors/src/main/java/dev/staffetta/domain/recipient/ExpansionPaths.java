@@ -24,7 +24,7 @@ public record ExpansionPaths(Map<MailAddress, MailAddress> namedBy, Set<MailAddr
     return new ExpansionPaths(namedBy, incomplete.isEmpty() ? incomplete : Set.of(origin));
   }
 
-  /** The same, for addresses that an account's script has named. */
+  /** Attributes the remote addresses to the account whose Sieve script redirected to them. */
   ExpansionPaths redirectedBy(AccountId account, Set<MailAddress> remote) {
     Map<MailAddress, MailAddress> all = new HashMap<>(namedBy);
     remote.forEach(address -> all.putIfAbsent(address, account.mailAddress()));

@@ -39,7 +39,7 @@ public final class RecipientResolver {
 
   private final DomainRequests domains;
   private final ReplicaAddressResolver replica;
-  private final AccountLookupCache known = new AccountLookupCache(System::nanoTime);
+  private final AccountLookupCache lookupCache = new AccountLookupCache(System::nanoTime);
   private final DomainSettingsCache settings = new DomainSettingsCache(System::nanoTime);
 
   public RecipientResolver(ActorSystem<?> system, Store store, EntitySharding shards) {
@@ -47,7 +47,6 @@ public final class RecipientResolver {
     this.domains = new DomainRequests(shards);
   }
 
-  /** The settings that came with the answers of domains. */
   public DomainSettingsCache settingsCache() {
     return settings;
   }
@@ -67,7 +66,7 @@ public final class RecipientResolver {
             });
   }
 
-  /** What the address's domain says of it; for an alias domain, what its target says. */
+  /** Looks up an address in its domain or, for an alias domain, in the target domain. */
   public CompletionStage<AddressResolution> resolve(MailAddress address) {
     return resolveInDomain(address)
         .thenCompose(
@@ -86,7 +85,7 @@ public final class RecipientResolver {
         : found;
   }
 
-  /** The address that one in an alias domain stands for; any other is itself. */
+  /** Replaces an alias domain with its target; other addresses are unchanged. */
   public CompletionStage<MailAddress> withoutAliasDomain(MailAddress address) {
     return resolveInDomain(address)
         .thenApply(
@@ -102,17 +101,17 @@ public final class RecipientResolver {
       return CompletableFuture.completedStage(new AddressResolution.NoSuchDomain());
     }
     AccountId account = new AccountId(address.localPart() + "@" + domain);
-    Optional<AddressResolution.Account> heard = known.find(account);
-    if (heard.isPresent()) {
-      return CompletableFuture.completedStage(heard.get());
+    Optional<AddressResolution.Account> cached = lookupCache.find(account);
+    if (cached.isPresent()) {
+      return CompletableFuture.completedStage(cached.get());
     }
     return replica
         .resolveAccount(account)
         .thenCompose(
             read -> {
               // The cache decides, by its lease, whether what the replica had may be used.
-              read.ifPresent(recent -> remember(account, recent.value(), recent.asOfNanos()));
-              return known
+              read.ifPresent(recent -> cacheReply(account, recent.value(), recent.asOfNanos()));
+              return lookupCache
                   .find(account)
                   .<CompletionStage<AddressResolution>>map(CompletableFuture::completedStage)
                   .orElseGet(() -> askDomain(account));
@@ -120,76 +119,74 @@ public final class RecipientResolver {
   }
 
   private CompletionStage<AddressResolution> askDomain(AccountId account) {
-    long asked = known.now();
+    long requestNanos = lookupCache.now();
     return domains
         .<ResolveReply>ask(
             account.domain(), replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
         .thenApply(
             resolved -> {
-              remember(account, resolved, asked);
+              cacheReply(account, resolved, requestNanos);
               return resolved.resolution();
             });
   }
 
-  private void remember(AccountId account, ResolveReply resolved, long asked) {
+  private void cacheReply(AccountId account, ResolveReply resolved, long requestNanos) {
     String domain = account.domain();
-    settings.put(domain, resolved.domainSettings(), asked);
-    known.renewLease(domain, resolved.version(), asked);
-    // Only what is said of the address itself: of a plus-address or postmaster it changes
-    // with additions too.
+    settings.put(domain, resolved.domainSettings(), requestNanos);
+    lookupCache.renewLease(domain, resolved.version(), requestNanos);
+    // Cache only exact matches: a new account can take over a subaddress or postmaster.
     if (resolved.resolution() instanceof AddressResolution.Account found
         && found.account().address().equals(account.address())) {
-      known.add(found, resolved.version());
+      lookupCache.add(found, resolved.version());
     } else if (resolved.resolution() instanceof AddressResolution.NoSuchDomain) {
-      known.addRemoteDomain(domain, resolved.version());
+      lookupCache.addRemoteDomain(domain, resolved.version());
     }
   }
 
-  /**
-   * The same for an address that a client named a moment ago: that its domain is another server's
-   * need not be asked at the end of each message once more.
-   */
-  private CompletionStage<AddressResolution> resolveAgain(MailAddress address) {
-    return known.isRemoteDomain(address.domain().toLowerCase(Locale.ROOT))
+  /** As {@link #resolve}, but trusts the cache that an accepted recipient's domain is remote. */
+  private CompletionStage<AddressResolution> resolveAccepted(MailAddress address) {
+    return lookupCache.isRemoteDomain(address.domain().toLowerCase(Locale.ROOT))
         ? CompletableFuture.completedStage(new AddressResolution.NoSuchDomain())
         : resolve(address);
   }
 
-  /** All that is behind these addresses, each once. */
+  /** Expands addresses to their final destinations, without duplicates. */
   public CompletionStage<ResolvedRecipients> destinations(Collection<MailAddress> addresses) {
     return destinations(addresses, (address, found) -> CompletableFuture.completedStage(found));
   }
 
-  /** The same, with a function that may replace what a domain says of an address. */
+  /** Expands addresses, with a function that may override the result of each lookup. */
   public CompletionStage<ResolvedRecipients> destinations(
       Collection<MailAddress> addresses,
       BiFunction<MailAddress, AddressResolution, CompletionStage<AddressResolution>> replacement) {
     Set<MailAddress> origins = new LinkedHashSet<>(addresses);
     Function<MailAddress, CompletionStage<AddressResolution>> resolver =
-        address -> resolveAgain(address).thenCompose(found -> replacement.apply(address, found));
+        address -> resolveAccepted(address).thenCompose(found -> replacement.apply(address, found));
     return follow(origins, resolver)
         .thenCompose(
-            trail -> {
-              ResolvedRecipients found = trail.destinations(origins);
+            expansion -> {
+              ResolvedRecipients found = expansion.destinations(origins);
               // Read across a rename back, the two addresses look like aliases of each other.
-              return found.nowhere().isEmpty() || trail.steps().size() == origins.size()
+              return found.nowhere().isEmpty() || expansion.steps().size() == origins.size()
                   ? CompletableFuture.completedStage(found)
                   : follow(origins, resolver).thenApply(again -> again.destinations(origins));
             });
   }
 
-  /** Follows the aliases that somebody has set, and no forwarding. */
+  /** Follows configured aliases, but not forwarding. */
   public CompletionStage<AliasExpansion> expandAliases(MailAddress address) {
-    return follow(Set.of(address), any -> resolve(any).thenApply(RecipientResolver::given));
+    return follow(
+        Set.of(address), any -> resolve(any).thenApply(RecipientResolver::explicitAliasesOnly));
   }
 
   /** These addresses, and all that they are named aliases of; forwarding is not followed. */
   public CompletionStage<Set<MailAddress>> members(Set<MailAddress> addresses) {
-    return follow(addresses, any -> resolveAgain(any).thenApply(RecipientResolver::named))
+    return follow(
+            addresses, any -> resolveAccepted(any).thenApply(RecipientResolver::withoutCatchAll))
         .thenApply(
-            trail -> {
-              Set<MailAddress> all = new HashSet<>(trail.steps().keySet());
-              trail
+            expansion -> {
+              Set<MailAddress> all = new HashSet<>(expansion.steps().keySet());
+              expansion
                   .steps()
                   .values()
                   .forEach(
@@ -201,15 +198,15 @@ public final class RecipientResolver {
             });
   }
 
-  private static AddressResolution named(AddressResolution resolution) {
+  private static AddressResolution withoutCatchAll(AddressResolution resolution) {
     return resolution instanceof AddressResolution.Alias alias
             && alias.kind() == AddressResolution.Alias.Kind.ANYBODY
         ? new AddressResolution.Unknown()
-        : given(resolution);
+        : explicitAliasesOnly(resolution);
   }
 
-  /** What gives the right to write under an address, of what leads mail for it. */
-  private static AddressResolution given(AddressResolution resolution) {
+  /** Ignores forwarding and the postmaster fallback, which grant no right to send. */
+  private static AddressResolution explicitAliasesOnly(AddressResolution resolution) {
     if (resolution instanceof AddressResolution.Forwarded forwarded) {
       return new AddressResolution.Account(forwarded.account());
     }
@@ -222,25 +219,21 @@ public final class RecipientResolver {
   private CompletionStage<AliasExpansion> follow(
       Set<MailAddress> origins,
       Function<MailAddress, CompletionStage<AddressResolution>> resolver) {
-    Map<MailAddress, AliasExpansion.Provenance> open = new LinkedHashMap<>();
-    origins.forEach(address -> open.put(address, AliasExpansion.Provenance.from(address)));
-    return follow(AliasExpansion.EMPTY, open, resolver, 0);
+    Map<MailAddress, AliasExpansion.Provenance> pending = new LinkedHashMap<>();
+    origins.forEach(address -> pending.put(address, AliasExpansion.Provenance.from(address)));
+    return follow(AliasExpansion.EMPTY, pending, resolver, 0);
   }
 
-  /**
-   * @param before what is found so far
-   * @param open addresses to look up
-   * @param resolver tells what of a domain's word is followed
-   */
+  /** Expands one level of aliases per call, breadth first. */
   private CompletionStage<AliasExpansion> follow(
       AliasExpansion before,
-      Map<MailAddress, AliasExpansion.Provenance> open,
+      Map<MailAddress, AliasExpansion.Provenance> pending,
       Function<MailAddress, CompletionStage<AddressResolution>> resolver,
       int depth) {
-    if (open.isEmpty() || depth > MAX_DEPTH) {
+    if (pending.isEmpty() || depth > MAX_DEPTH) {
       return CompletableFuture.completedStage(before);
     }
-    List<MailAddress> addresses = List.copyOf(open.keySet());
+    List<MailAddress> addresses = List.copyOf(pending.keySet());
     return Stages.map(addresses, resolver)
         .thenCompose(
             resolutions -> {
@@ -248,11 +241,12 @@ public final class RecipientResolver {
               for (int i = 0; i < addresses.size(); i++) {
                 MailAddress address = addresses.get(i);
                 steps.put(
-                    address, new AliasExpansion.Lookup(open.get(address), resolutions.get(i)));
+                    address, new AliasExpansion.Lookup(pending.get(address), resolutions.get(i)));
               }
-              AliasExpansion trail = before.with(steps);
-              int room = MAX_ADDRESSES - trail.steps().size();
-              return follow(trail, trail.unresolved(steps.keySet(), room), resolver, depth + 1);
+              AliasExpansion expansion = before.with(steps);
+              int remaining = MAX_ADDRESSES - expansion.steps().size();
+              return follow(
+                  expansion, expansion.unresolved(steps.keySet(), remaining), resolver, depth + 1);
             });
   }
 }

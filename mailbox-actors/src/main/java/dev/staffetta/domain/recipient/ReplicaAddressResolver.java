@@ -36,10 +36,7 @@ final class ReplicaAddressResolver {
     this.states = new DomainStateReader(system);
   }
 
-  /**
-   * What the domain would have answered a moment ago, if that is an account; empty: it must be
-   * asked.
-   */
+  /** A recent lookup result, if it is an account; otherwise the entity must be asked. */
   CompletionStage<Optional<RecentRead<ResolveReply>>> resolveAccount(AccountId address) {
     return store
         .readRecent(store.partitionOf(address.domain()), replica -> resolve(replica, address))
@@ -54,7 +51,7 @@ final class ReplicaAddressResolver {
                             .map(reply -> new RecentRead<>(reply, recent.asOfNanos()))));
   }
 
-  /** The settings that the domain had a moment ago; empty: it must be asked. */
+  /** The domain's recent settings; if empty, the entity must be asked. */
   CompletionStage<Optional<RecentRead<DomainSettings>>> settings(String domain) {
     AccountId any = new AccountId(DomainDecisions.POSTMASTER + "@" + domain);
     return store

@@ -16,14 +16,12 @@ import java.util.stream.Stream;
 /**
  * The destinations that a set of addresses resolves to, without duplicates.
  *
- * @param accounts those here, and the address that led to it
- * @param remote addresses of other domains, and the address that led to it: itself, if no alias did
- * @param nowhere addresses that nobody is behind
- * @param forwarders of those of other domains, the account whose own mail goes there; none: it was
- *     led there by aliases, or named
- * @param names what their domains call the addresses that were asked for: without what a sender put
- *     into them, such as the detail of a plus-address
- * @param ruled accounts that sort by rules of their own what stays with them
+ * @param accounts local accounts, each with the envelope recipient that led to it
+ * @param remote remote addresses, each with the envelope recipient that led to it
+ * @param nowhere envelope recipients without any destination
+ * @param forwarders for a remote address, the account that forwards to it, if any
+ * @param names the canonical address of each envelope recipient, without a {@code +detail}
+ * @param ruled accounts that have filters to run at delivery
  * @param suspended those of the accounts that are suspended
  */
 public record ResolvedRecipients(
@@ -46,7 +44,7 @@ public record ResolvedRecipients(
     remote = Collections.unmodifiableMap(new LinkedHashMap<>(remote));
   }
 
-  /** Addresses that more than one place is behind: aliases all. */
+  /** The envelope recipients that have more than one destination. */
   public Set<MailAddress> expanded() {
     Set<MailAddress> once = new HashSet<>();
     return Stream.concat(accounts.values().stream(), remote.values().stream())
@@ -54,15 +52,15 @@ public record ResolvedRecipients(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The same places, and one address that leads to them all. */
+  /** Attributes all destinations to one envelope recipient. */
   public ResolvedRecipients withOrigin(MailAddress address) {
-    Map<AccountId, MailAddress> here = new LinkedHashMap<>(accounts);
-    here.replaceAll((account, origin) -> address);
-    Map<MailAddress, MailAddress> elsewhere = new LinkedHashMap<>(remote);
-    elsewhere.replaceAll((target, origin) -> address);
+    Map<AccountId, MailAddress> newAccounts = new LinkedHashMap<>(accounts);
+    newAccounts.replaceAll((account, origin) -> address);
+    Map<MailAddress, MailAddress> newRemote = new LinkedHashMap<>(remote);
+    newRemote.replaceAll((target, origin) -> address);
     return new ResolvedRecipients(
-        here,
-        elsewhere,
+        newAccounts,
+        newRemote,
         nowhere.isEmpty() ? Set.of() : Set.of(address),
         forwarders,
         Map.of(address, address),
@@ -73,10 +71,10 @@ public record ResolvedRecipients(
   }
 
   /**
-   * The same places for mail that an account sends on to them.
+   * Attributes all destinations to an account that redirects the message to them.
    *
    * @param origin the address that led to the account
-   * @param name what its domain calls that
+   * @param name the canonical form of {@code origin}
    */
   public ResolvedRecipients forwardedBy(AccountId account, MailAddress origin, MailAddress name) {
     Map<MailAddress, AccountId> senders = new LinkedHashMap<>();
@@ -96,25 +94,26 @@ public record ResolvedRecipients(
   }
 
   /**
-   * The same, but for mail that comes back from where an account forwarded it to: that stays there.
+   * Delivers a message that has looped back to the forwarding account, instead of forwarding it
+   * again.
    *
-   * @param hasReturnedTo whether that holds for what a recipient of the envelope leads to
+   * @param hasReturnedTo whether the message has looped back to an envelope recipient
    */
   public ResolvedRecipients withoutLoops(Predicate<MailAddress> hasReturnedTo) {
-    Map<AccountId, MailAddress> here = new LinkedHashMap<>(accounts);
-    Map<MailAddress, MailAddress> elsewhere = new LinkedHashMap<>(remote);
+    Map<AccountId, MailAddress> newAccounts = new LinkedHashMap<>(accounts);
+    Map<MailAddress, MailAddress> newRemote = new LinkedHashMap<>(remote);
     forwarders.forEach(
         (target, account) -> {
           if (remote.containsKey(target) && hasReturnedTo.test(remote.get(target))) {
-            MailAddress origin = elsewhere.remove(target);
-            here.putIfAbsent(account, origin);
+            MailAddress origin = newRemote.remove(target);
+            newAccounts.putIfAbsent(account, origin);
           }
         });
     return new ResolvedRecipients(
-        here, elsewhere, nowhere, forwarders, names, ruled, suspended, lists, paths);
+        newAccounts, newRemote, nowhere, forwarders, names, ruled, suspended, lists, paths);
   }
 
-  /** The same, with only some of the remote addresses. */
+  /** Keeps only the matching remote addresses. */
   public ResolvedRecipients withRemote(Predicate<MailAddress> isKept) {
     Map<MailAddress, MailAddress> kept = new LinkedHashMap<>(remote);
     kept.keySet().removeIf(isKept.negate());
@@ -122,7 +121,7 @@ public record ResolvedRecipients(
         accounts, kept, nowhere, forwarders, names, ruled, suspended, lists, paths);
   }
 
-  /** The same, where the remote addresses that no list leads to get the copy of this one. */
+  /** Routes through this list the remote addresses that no other list leads to. */
   public ResolvedRecipients withRemoteVia(DistributionList list) {
     Map<MailAddress, DistributionList> byDestination = new LinkedHashMap<>(lists.byDestination());
     remote.keySet().forEach(address -> byDestination.putIfAbsent(address, list));
@@ -131,7 +130,7 @@ public record ResolvedRecipients(
         accounts, remote, nowhere, forwarders, names, ruled, suspended, routes, paths);
   }
 
-  /** What its domain calls an address. */
+  /** The canonical form of an envelope recipient. */
   public MailAddress name(MailAddress address) {
     return names.getOrDefault(address, address);
   }
@@ -145,7 +144,6 @@ public record ResolvedRecipients(
                 account -> suspended.containsKey(account) && suspended.get(account).defersMail());
   }
 
-  /** Whether nobody is there. */
   public boolean isEmpty() {
     return accounts.isEmpty() && remote.isEmpty();
   }

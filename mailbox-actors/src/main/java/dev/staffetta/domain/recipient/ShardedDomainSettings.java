@@ -21,7 +21,7 @@ import java.util.function.BiFunction;
 
 /**
  * {@link DomainSettingsStore} over the domain entities. Settings are read by an address lookup,
- * which a node of the previous release answers too, without any.
+ * which a node of the previous release answers with no settings.
  */
 public final class ShardedDomainSettings implements DomainSettingsStore {
   private final DomainRequests domains;
@@ -97,13 +97,13 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   }
 
   private CompletionStage<ResolveReply> lookUp(String name) {
-    long asked = System.nanoTime();
+    long requestNanos = System.nanoTime();
     return domains
         .<ResolveReply>ask(
             name, replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
         .thenApply(
             reply -> {
-              cache.put(name, reply.domainSettings(), asked);
+              cache.put(name, reply.domainSettings(), requestNanos);
               return reply;
             });
   }

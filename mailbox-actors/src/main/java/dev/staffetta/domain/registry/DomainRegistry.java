@@ -21,22 +21,20 @@ public final class DomainRegistry
   public static final EntityTypeKey<DomainRegistryCommand> TYPE =
       EntityTypeKey.create(DomainRegistryCommand.class, "DomainNames");
 
-  /** The entity's id. */
   public static final String ID = "all";
 
   private static final int SNAPSHOT_EVERY = 200;
 
-  /** The list. */
-  public static Behavior<DomainRegistryCommand> create(EntityHost<DomainRegistryCommand> place) {
-    return start(DomainRegistryCommand.class, start -> new DomainRegistry(start, place));
+  public static Behavior<DomainRegistryCommand> create(EntityHost<DomainRegistryCommand> host) {
+    return start(DomainRegistryCommand.class, start -> new DomainRegistry(start, host));
   }
 
   private DomainRegistry(
-      StartContext<DomainRegistryCommand> start, EntityHost<DomainRegistryCommand> place) {
+      StartContext<DomainRegistryCommand> start, EntityHost<DomainRegistryCommand> host) {
     super(
         "DomainNames|" + ID,
         start,
-        place,
+        host,
         new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
   }
@@ -51,7 +49,6 @@ public final class DomainRegistry
     return Done.getInstance();
   }
 
-  /** It has none. */
   @Override
   protected Effect<DomainRegistryChange, Names> onOther(
       Names names, DomainRegistryCommand message) {

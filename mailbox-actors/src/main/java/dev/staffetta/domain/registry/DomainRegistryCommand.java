@@ -25,20 +25,18 @@ public sealed interface DomainRegistryCommand extends EntityMessage {
   sealed interface Change
       extends DomainRegistryCommand, EntityCommand<Names, DomainRegistryChange, Done, Boolean> {}
 
-  /** Lists a domain. */
   record Add(String name, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
-    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done nothingElse) {
+    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done noContext) {
       return names.byName().containsKey(name)
           ? CommandDecision.answer(false)
           : CommandDecision.answer(true, List.of(new Added(name)));
     }
   }
 
-  /** Lists a domain no more. */
   record Remove(String name, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
-    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done nothingElse) {
+    public CommandDecision<DomainRegistryChange, Boolean> decide(Names names, Done noContext) {
       return names.byName().containsKey(name)
           ? CommandDecision.answer(true, List.of(new Removed(name)))
           : CommandDecision.answer(false);
@@ -49,7 +47,7 @@ public sealed interface DomainRegistryCommand extends EntityMessage {
   record ListAll(ActorRef<EntityReply<List<String>>> replyTo)
       implements DomainRegistryCommand, StateQuery<Names, Done, List<String>> {
     @Override
-    public List<String> answer(Names names, Done nothingElse) {
+    public List<String> answer(Names names, Done noContext) {
       return List.copyOf(names.byName().keySet());
     }
 
@@ -60,18 +58,17 @@ public sealed interface DomainRegistryCommand extends EntityMessage {
   }
 
   /**
-   * What the store has of the list.
+   * The result of checking this entity's journal in the store.
    *
-   * @param sequenceNumber of the last change; empty: nobody can say
+   * @param sequenceNumber of the last change; empty if the check failed
    */
   record StoreChecked(OptionalLong sequenceNumber)
       implements DomainRegistryCommand, StoredEntity.StoreCheckResult {}
 
-  /** To itself. */
+  /** Internal messages of the entity. */
   enum Signal implements DomainRegistryCommand, LocalOnly {
-    /** Write what has been gathered. */
+    /** Persist the batched events. */
     FLUSH,
-    /** Leave. */
     STOP
   }
 }

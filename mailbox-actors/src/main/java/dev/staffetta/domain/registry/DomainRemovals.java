@@ -21,7 +21,7 @@ public final class DomainRemovals {
     this.store = store;
   }
 
-  /** May be repeated. */
+  /** Safe to retry. */
   public CompletionStage<Void> record(String domain, Instant time) {
     return store.writeAtLeader(
         store.partitionOf(domain),

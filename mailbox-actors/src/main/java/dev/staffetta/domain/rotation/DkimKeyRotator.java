@@ -41,16 +41,16 @@ public final class DkimKeyRotator implements DkimRotation {
   private final Clock clock;
 
   /** Starts the retirement of a key, which a wrong clock must not shorten. */
-  private final Clock periodStart;
+  private final Clock retirementClock;
 
   private record Snapshot(
       String domain, DomainSettings settings, RotationState state, List<DkimKeys.Key> keys) {
-    List<DkimKeys.Key> named(List<String> selectors) {
+    List<DkimKeys.Key> keysFor(List<String> selectors) {
       return keys.stream().filter(key -> selectors.contains(key.selector())).toList();
     }
 
     List<DkimKeys.Key> retiring() {
-      return named(state.retiring()).stream().filter(key -> !key.isActive()).toList();
+      return keysFor(state.retiring()).stream().filter(key -> !key.isActive()).toList();
     }
   }
 
@@ -60,8 +60,8 @@ public final class DkimKeyRotator implements DkimRotation {
       DnsResolver dns,
       RollingUpgradeGate upgrade,
       Clock clock,
-      Clock periodStart) {
-    this.periodStart = periodStart;
+      Clock retirementClock) {
+    this.retirementClock = retirementClock;
     this.keys = keys;
     this.settings = settings;
     this.dns = dns;
@@ -74,8 +74,10 @@ public final class DkimKeyRotator implements DkimRotation {
     return upgrade
         .orRefuse(Feature.DKIM_ROTATION, () -> read(domain))
         .thenCompose(
-            now ->
-                now.named(now.state().pending()).isEmpty() ? start(now) : activateIfPublished(now))
+            snapshot ->
+                snapshot.keysFor(snapshot.state().pending()).isEmpty()
+                    ? start(snapshot)
+                    : activateIfPublished(snapshot))
         .thenCompose(done -> status(domain));
   }
 
@@ -83,12 +85,12 @@ public final class DkimKeyRotator implements DkimRotation {
   public CompletionStage<DkimRotation.Status> status(String domain) {
     return read(domain)
         .thenApply(
-            now ->
+            snapshot ->
                 new DkimRotation.Status(
-                    now.named(now.state().pending()),
-                    now.retiring(),
-                    now.state().retireAt(),
-                    now.state().nextRotation(now.settings())));
+                    snapshot.keysFor(snapshot.state().pending()),
+                    snapshot.retiring(),
+                    snapshot.state().retireAt(),
+                    snapshot.state().nextRotation(snapshot.settings())));
   }
 
   /**
@@ -105,33 +107,33 @@ public final class DkimKeyRotator implements DkimRotation {
                 RotationState.of(after).flatMap(state -> state.nextStep(after, clock.instant())));
   }
 
-  private CompletionStage<Void> advance(Snapshot now) {
-    RotationState state = now.state();
-    if (RotationState.of(now.settings()).isEmpty()) {
+  private CompletionStage<Void> advance(Snapshot snapshot) {
+    RotationState state = snapshot.state();
+    if (RotationState.of(snapshot.settings()).isEmpty()) {
       // The age of the keys is not known: a new schedule counts from now.
-      return state.nextRotation(now.settings()).isPresent() ? store(now, state) : DONE;
+      return state.nextRotation(snapshot.settings()).isPresent() ? store(snapshot, state) : DONE;
     }
     if (!state.pending().isEmpty()) {
-      return activateIfPublished(now);
+      return activateIfPublished(snapshot);
     }
     if (isDue(state.retireAt())) {
-      return retire(now);
+      return retire(snapshot);
     }
-    return isDue(state.nextRotation(now.settings())) ? start(now) : DONE;
+    return isDue(state.nextRotation(snapshot.settings())) ? start(snapshot) : DONE;
   }
 
   private boolean isDue(Optional<Instant> time) {
     return time.filter(due -> !due.isAfter(clock.instant())).isPresent();
   }
 
-  private CompletionStage<Void> start(Snapshot now) {
-    List<DkimKeys.Key> active = now.keys().stream().filter(DkimKeys.Key::isActive).toList();
+  private CompletionStage<Void> start(Snapshot snapshot) {
+    List<DkimKeys.Key> active = snapshot.keys().stream().filter(DkimKeys.Key::isActive).toList();
     List<DkimAlgorithm> algorithms =
         active.isEmpty()
             ? List.of(DkimAlgorithm.RSA_SHA256)
             : active.stream().map(DkimKeys.Key::algorithm).toList();
     List<String> retiring =
-        Stream.concat(now.retiring().stream(), active.stream())
+        Stream.concat(snapshot.retiring().stream(), active.stream())
             .map(DkimKeys.Key::selector)
             .toList();
     LocalDate day = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
@@ -139,25 +141,29 @@ public final class DkimKeyRotator implements DkimRotation {
             algorithms,
             algorithm ->
                 keys.addDkimKey(
-                    now.domain(), Optional.of(freeSelector(now, algorithm, day)), algorithm))
+                    snapshot.domain(),
+                    Optional.of(freeSelector(snapshot, algorithm, day)),
+                    algorithm))
         .thenCompose(
             added -> {
               List<String> pending =
-                  algorithms.stream().map(algorithm -> freeSelector(now, algorithm, day)).toList();
+                  algorithms.stream()
+                      .map(algorithm -> freeSelector(snapshot, algorithm, day))
+                      .toList();
               log.info(
                   "{}: DKIM key rotation started; publish the DNS records of {}, which 'staffetta domain records {}' shows",
-                  now.domain(),
+                  snapshot.domain(),
                   pending,
-                  now.domain());
-              return store(now, new RotationState(pending, retiring, clock.instant()));
+                  snapshot.domain());
+              return store(snapshot, new RotationState(pending, retiring, clock.instant()));
             });
   }
 
   /**
    * A pending key that was removed cancels its rotation: the old key is still active, and stays.
    */
-  private CompletionStage<Void> activateIfPublished(Snapshot now) {
-    List<DkimKeys.Key> pending = now.named(now.state().pending());
+  private CompletionStage<Void> activateIfPublished(Snapshot snapshot) {
+    List<DkimKeys.Key> pending = snapshot.keysFor(snapshot.state().pending());
     CompletionStage<Boolean> arePublished = CompletableFuture.completedStage(true);
     for (DkimKeys.Key key : pending) {
       arePublished =
@@ -166,40 +172,43 @@ public final class DkimKeyRotator implements DkimRotation {
               Boolean::logicalAnd);
     }
     return arePublished.thenCompose(
-        yes ->
-            !yes
+        allPublished ->
+            !allPublished
                 ? DONE
                 : Stages.each(
                         pending,
                         key ->
-                            keys.activateDkimKey(now.domain(), key.selector())
+                            keys.activateDkimKey(snapshot.domain(), key.selector())
                                 .thenRun(
                                     () ->
                                         log.info(
                                             "{}: the new DKIM key {} signs from now on",
-                                            now.domain(),
+                                            snapshot.domain(),
                                             key.selector())))
                     .thenCompose(
                         done ->
                             store(
-                                now,
+                                snapshot,
                                 new RotationState(
-                                    List.of(), now.state().retiring(), periodStart.instant()))));
+                                    List.of(),
+                                    snapshot.state().retiring(),
+                                    retirementClock.instant()))));
   }
 
-  private CompletionStage<Void> retire(Snapshot now) {
+  private CompletionStage<Void> retire(Snapshot snapshot) {
     return Stages.each(
-            now.retiring(),
+            snapshot.retiring(),
             key ->
-                keys.removeDkimKey(now.domain(), key.selector())
+                keys.removeDkimKey(snapshot.domain(), key.selector())
                     .thenRun(
                         () ->
                             log.info(
                                 "{}: the old DKIM key {} is removed; its DNS record can be deleted",
-                                now.domain(),
+                                snapshot.domain(),
                                 key.selector())))
         .thenCompose(
-            done -> store(now, new RotationState(List.of(), List.of(), now.state().since())));
+            done ->
+                store(snapshot, new RotationState(List.of(), List.of(), snapshot.state().since())));
   }
 
   private CompletionStage<Boolean> isPublished(DkimKeys.Key key) {
@@ -217,10 +226,10 @@ public final class DkimKeyRotator implements DkimRotation {
   }
 
   /** The algorithm and the date, with a number if the domain has that selector already. */
-  private static String freeSelector(Snapshot now, DkimAlgorithm algorithm, LocalDate day) {
+  private static String freeSelector(Snapshot snapshot, DkimAlgorithm algorithm, LocalDate day) {
     String base = algorithm.keyType() + DateTimeFormatter.BASIC_ISO_DATE.format(day);
     String selector = base;
-    for (int number = 2; !now.named(List.of(selector)).isEmpty(); number++) {
+    for (int number = 2; !snapshot.keysFor(List.of(selector)).isEmpty(); number++) {
       selector = base + "-" + number;
     }
     return selector;
@@ -245,7 +254,7 @@ public final class DkimKeyRotator implements DkimRotation {
                                 all)));
   }
 
-  private CompletionStage<Void> store(Snapshot now, RotationState state) {
-    return settings.change(now.domain(), state.asChange()).thenAccept(changed -> {});
+  private CompletionStage<Void> store(Snapshot snapshot, RotationState state) {
+    return settings.change(snapshot.domain(), state.asChange()).thenAccept(changed -> {});
   }
 }

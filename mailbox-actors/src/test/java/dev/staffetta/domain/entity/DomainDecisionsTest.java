@@ -41,7 +41,7 @@ class DomainDecisionsTest {
   }
 
   @Test
-  void detailIsLookedAwayFromUnlessTheWholeIsAnAccount() {
+  void theDetailIsIgnoredUnlessTheWholeLocalPartIsAnAccount() {
     assertThat(resolve(DOMAIN, "bob+a+b")).isEqualTo(account("bob@example.com"));
     assertThat(resolve(DOMAIN, "all+x")).isEqualTo(new AddressResolution.Alias(List.of(ALICE)));
     assertThat(resolve(DOMAIN, "with+plus")).isEqualTo(account("with+plus@example.com"));
@@ -50,7 +50,7 @@ class DomainDecisionsTest {
   }
 
   @Test
-  void theAliasOfAnybodyTakesWhatNobodyElseHas() {
+  void theCatchAllGetsOnlyUnknownAddresses() {
     DomainState domain = DOMAIN.withAlias("*", List.of(ALICE));
     AddressResolution toAlice =
         new AddressResolution.Alias(List.of(ALICE), AddressResolution.Alias.Kind.ANYBODY);
@@ -83,7 +83,7 @@ class DomainDecisionsTest {
   }
 
   @Test
-  void postmasterIsWhoWasMadeFirstOfThoseWhoAreThereUnlessSomebodyIsNamed() {
+  void postmasterDefaultsToTheOldestAccount() {
     DomainState domain = DomainState.absent("example.com").emptied(true);
     assertThat(resolve(domain, "postmaster")).isEqualTo(new AddressResolution.Unknown());
     domain = domain.withAccount("zoe").withAccount("bob").withAccount("alice");
@@ -92,7 +92,7 @@ class DomainDecisionsTest {
     assertThat(resolve(domain, "postmaster+x")).isEqualTo(firstAccount("bob"));
     DomainState named = domain.withAlias("postmaster", List.of(ALICE));
     assertThat(resolve(named, "postmaster")).isEqualTo(new AddressResolution.Alias(List.of(ALICE)));
-    // Who was named is gone: the mail is not refused (RFC 5321 4.5.1).
+    // The alias's target was removed, but mail is still accepted (RFC 5321 4.5.1).
     assertThat(resolve(named.withoutAccount("alice"), "postmaster")).isEqualTo(firstAccount("bob"));
     MailAddress elsewhere = new MailAddress("x", "elsewhere.example");
     assertThat(resolve(domain.withAlias("postmaster", List.of(elsewhere)), "postmaster"))

@@ -72,7 +72,7 @@ class DomainSerializerTest {
   }
 
   @Test
-  void allComesBackEqual() throws NotSerializableException {
+  void everyValueSurvivesARoundTrip() throws NotSerializableException {
     for (Map.Entry<String, Object> entry : VALUES.entrySet()) {
       assertThat(serializer.fromBinary(serializer.toBinary(entry.getValue()), entry.getKey()))
           .isEqualTo(entry.getValue());
@@ -87,15 +87,15 @@ class DomainSerializerTest {
   }
 
   @Test
-  void snapshotHasWhoWasFirstAndWhereMailGoes() throws NotSerializableException {
+  void snapshotHasAccountOrderForwardsAndFilterFlags() throws NotSerializableException {
     DomainState state =
         DomainState.absent("example.com")
             .withAccount("zoe")
             .withAccount("alice")
             .withForward("alice", new AccountForward(TARGETS, false))
-            .withRules("zoe", 2);
+            .withFiltering("zoe", 2);
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
-    assertThat(state.accounts().first()).contains("zoe");
+    assertThat(state.accounts().oldest()).contains("zoe");
   }
 
   @Test
@@ -136,7 +136,7 @@ class DomainSerializerTest {
   }
 
   @Test
-  void snapshotHasWhatWasDone() throws NotSerializableException {
+  void snapshotHasTheOperationIds() throws NotSerializableException {
     DomainState state = DomainState.absent("example.com").withOperation(new ContentId(3, 4));
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
   }

@@ -18,7 +18,7 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How long a domain stays in memory, with a time that passes when the test says so. */
+/** How long a domain stays in memory, on a manual clock. */
 class DomainTest {
   private final ActorTestKit kit =
       ActorTestKit.create(
@@ -36,7 +36,7 @@ class DomainTest {
               "example.com",
               AccountSettings.from(ConfigFactory.load().getConfig("staffetta.accounts")),
               Optional.empty(),
-              new HerePlace()));
+              new RecordingHost()));
 
   @AfterEach
   void stop() {
@@ -56,7 +56,7 @@ class DomainTest {
   }
 
   @Test
-  void oneThatDoesNotExistAnswersMoreThanOnceAndLeavesSoon() {
+  void anAbsentDomainRepliesRepeatedlyAndIsPassivatedSoon() {
     assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
     time.timePasses(Duration.ofSeconds(2));
     assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
@@ -66,14 +66,14 @@ class DomainTest {
   }
 
   @Test
-  void oneThatWasJustMadeStays() {
+  void aNewDomainIsNotPassivatedEarly() {
     assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
     create();
     assertThat(resolve()).isInstanceOf(AddressResolution.Unknown.class);
     time.expectNoMessageFor(Duration.ofSeconds(30), passivated);
   }
 
-  private final class HerePlace extends FakePlace<DomainCommand> {
+  private final class RecordingHost extends FakePlace<DomainCommand> {
     @Override
     public void passivate(ActorRef<DomainCommand> entity) {
       passivated.getRef().tell(entity);

@@ -19,43 +19,43 @@ class SieveFlagDecisionsTest {
       DomainState.absent("example.com").emptied(true).withAccount("alice");
 
   @Test
-  void whoAsksForAnAccountHearsThatItHasRules() {
+  void aLookupReportsTheFlag() {
     assertThat(resolved(WITH_ALICE)).isEqualTo(new AddressResolution.Account(ALICE, false));
-    DomainState ruled = after(WITH_ALICE, SieveFlagDecisions.begin(WITH_ALICE, "alice", 1));
-    assertThat(resolved(ruled)).isEqualTo(new AddressResolution.Account(ALICE, true));
-    List<MailAddress> far = List.of(new MailAddress("a", "far.example"));
-    assertThat(resolved(ruled.withForward("alice", new AccountForward(far, true))))
-        .isEqualTo(new AddressResolution.Forwarded(ALICE, far, true, true));
-    assertThat(resolved(after(ruled, SieveFlagDecisions.end(ruled, "alice", 1))))
+    DomainState flagged = after(WITH_ALICE, SieveFlagDecisions.begin(WITH_ALICE, "alice", 1));
+    assertThat(resolved(flagged)).isEqualTo(new AddressResolution.Account(ALICE, true));
+    List<MailAddress> remote = List.of(new MailAddress("a", "far.example"));
+    assertThat(resolved(flagged.withForward("alice", new AccountForward(remote, true))))
+        .isEqualTo(new AddressResolution.Forwarded(ALICE, remote, true, true));
+    assertThat(resolved(after(flagged, SieveFlagDecisions.end(flagged, "alice", 1))))
         .isEqualTo(new AddressResolution.Account(ALICE, false));
   }
 
   @Test
-  void theEndThatComesLateDoesNotEndTheNextTime() {
-    DomainState again = WITH_ALICE.withRules("alice", 1).withRules("alice", 2);
+  void aLateRequestDoesNotEndTheNextPeriod() {
+    DomainState again = WITH_ALICE.withFiltering("alice", 1).withFiltering("alice", 2);
     assertThat(SieveFlagDecisions.end(again, "alice", 1)).isEqualTo(CommandDecision.answer(false));
     assertThat(SieveFlagDecisions.begin(again, "alice", 1).changes()).isEmpty();
   }
 
   @Test
-  void onlyWhoHadNoneWaitsForAllToKnow() {
+  void onlySettingAClearFlagWaitsForCachesToExpire() {
     assertThat(SieveFlagDecisions.begin(WITH_ALICE, "alice", 1).answer())
         .contains(EntityReply.done(true));
-    DomainState ruled = WITH_ALICE.withRules("alice", 1);
-    assertThat(SieveFlagDecisions.begin(ruled, "alice", 1).answer())
+    DomainState flagged = WITH_ALICE.withFiltering("alice", 1);
+    assertThat(SieveFlagDecisions.begin(flagged, "alice", 1).answer())
         .as("asked again")
         .contains(EntityReply.done(true));
-    assertThat(SieveFlagDecisions.begin(ruled, "alice", 2).answer())
+    assertThat(SieveFlagDecisions.begin(flagged, "alice", 2).answer())
         .contains(EntityReply.done(false));
   }
 
   @Test
-  void nobodyHasRulesWhoIsNotThere() {
+  void anUnknownOrRecreatedAccountHasNoFlag() {
     assertThatExceptionOfType(Refusal.class)
         .isThrownBy(() -> SieveFlagDecisions.begin(WITH_ALICE, "bob", 1));
-    DomainState anew =
-        WITH_ALICE.withRules("alice", 1).withoutAccount("alice").withAccount("alice");
-    assertThat(resolved(anew)).isEqualTo(new AddressResolution.Account(ALICE, false));
+    DomainState recreated =
+        WITH_ALICE.withFiltering("alice", 1).withoutAccount("alice").withAccount("alice");
+    assertThat(resolved(recreated)).isEqualTo(new AddressResolution.Account(ALICE, false));
   }
 
   private static AddressResolution resolved(DomainState state) {

@@ -11,49 +11,49 @@ class AccountLookupCacheTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
 
   private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 5);
-  private final AccountLookupCache known = new AccountLookupCache(clock::get);
+  private final AccountLookupCache cache = new AccountLookupCache(clock::get);
 
   @Test
-  void aDomainsWordHoldsForTheLeaseFromTheQuestionOn() {
-    long asked = known.now();
+  void theLeaseStartsWhenTheRequestIsSent() {
+    long requestNanos = cache.now();
     clock.addAndGet(AccountLookupCache.LEASE.toNanos() / 2);
-    known.renewLease("example.com", 7, asked);
-    known.add(new AddressResolution.Account(ALICE, true), 7);
-    assertThat(known.find(new AccountId("Alice@example.com")))
+    cache.renewLease("example.com", 7, requestNanos);
+    cache.add(new AddressResolution.Account(ALICE, true), 7);
+    assertThat(cache.find(new AccountId("Alice@example.com")))
         .contains(new AddressResolution.Account(ALICE, true));
     clock.addAndGet(AccountLookupCache.LEASE.toNanos() / 2);
-    assertThat(known.find(ALICE)).isEmpty();
+    assertThat(cache.find(ALICE)).isEmpty();
   }
 
   @Test
-  void itHoldsOnWhileTheDomainStaysTheSame() {
-    known.renewLease("example.com", 7, known.now());
-    known.add(new AddressResolution.Account(ALICE, true), 7);
+  void anEntryIsRenewedWhileTheVersionIsUnchanged() {
+    cache.renewLease("example.com", 7, cache.now());
+    cache.add(new AddressResolution.Account(ALICE, true), 7);
     clock.addAndGet(AccountLookupCache.LEASE.toNanos());
-    assertThat(known.find(ALICE)).isEmpty();
-    known.renewLease("example.com", 7, known.now());
-    assertThat(known.find(ALICE)).isPresent();
-    known.renewLease("example.com", 8, known.now());
-    assertThat(known.find(ALICE)).isEmpty();
-    known.renewLease("example.com", 7, known.now());
-    assertThat(known.find(ALICE)).as("what came late").isEmpty();
+    assertThat(cache.find(ALICE)).isEmpty();
+    cache.renewLease("example.com", 7, cache.now());
+    assertThat(cache.find(ALICE)).isPresent();
+    cache.renewLease("example.com", 8, cache.now());
+    assertThat(cache.find(ALICE)).isEmpty();
+    cache.renewLease("example.com", 7, cache.now());
+    assertThat(cache.find(ALICE)).as("after a late reply").isEmpty();
   }
 
   @Test
-  void aDomainIsElsewhereForTheLeaseUnlessItIsMadeHere() {
-    known.renewLease("elsewhere.example", 0, known.now());
-    known.addRemoteDomain("elsewhere.example", 0);
-    assertThat(known.isRemoteDomain("elsewhere.example")).isTrue();
-    known.renewLease("elsewhere.example", 1, known.now());
-    assertThat(known.isRemoteDomain("elsewhere.example")).as("it is made").isFalse();
-    known.renewLease("other.example", 0, known.now());
-    known.addRemoteDomain("other.example", 0);
+  void aDomainIsRemoteUntilTheLeaseExpiresOrItIsCreated() {
+    cache.renewLease("elsewhere.example", 0, cache.now());
+    cache.addRemoteDomain("elsewhere.example", 0);
+    assertThat(cache.isRemoteDomain("elsewhere.example")).isTrue();
+    cache.renewLease("elsewhere.example", 1, cache.now());
+    assertThat(cache.isRemoteDomain("elsewhere.example")).as("after its creation").isFalse();
+    cache.renewLease("other.example", 0, cache.now());
+    cache.addRemoteDomain("other.example", 0);
     clock.addAndGet(AccountLookupCache.LEASE.toNanos());
-    assertThat(known.isRemoteDomain("other.example")).isFalse();
+    assertThat(cache.isRemoteDomain("other.example")).isFalse();
   }
 
   @Test
-  void whatNobodySaidIsNotKnown() {
-    assertThat(known.find(ALICE)).isEmpty();
+  void anEmptyCacheFindsNothing() {
+    assertThat(cache.find(ALICE)).isEmpty();
   }
 }

@@ -13,35 +13,35 @@ import org.apache.pekko.util.ByteString;
  *
  * @param pending empty: no rename is in progress
  */
-record AddressNote(String address, Optional<PendingRename> pending) {
+record AddressRecord(String address, Optional<PendingRename> pending) {
 
   /** A rename that has begun; its id lets a domain recognize a repeated step. */
   record PendingRename(String to, ContentId operation) {}
 
-  /** An account that has nothing stored has its first address. */
-  static AccountDataCodec<AddressNote> codec(AccountId account) {
+  /** Without a stored record, an account has its original address. */
+  static AccountDataCodec<AddressRecord> codec(AccountId account) {
     return AccountDataCodec.of(
         AccountDataTypes.ADDRESS,
         stored ->
             stored
-                .map(AddressNote::decode)
+                .map(AddressRecord::decode)
                 .orElseGet(() -> settled(AccountId.ofKey(account.key()).address())),
         value -> Optional.of(value.encode()));
   }
 
-  private static AddressNote decode(ByteString stored) {
+  private static AddressRecord decode(ByteString stored) {
     String[] lines = stored.utf8String().split("\n", -1);
     return lines.length < 4
         ? settled(lines[0])
-        : new AddressNote(
+        : new AddressRecord(
             lines[0],
             Optional.of(
                 new PendingRename(
                     lines[1], new ContentId(Long.parseLong(lines[2]), Long.parseLong(lines[3])))));
   }
 
-  static AddressNote settled(String address) {
-    return new AddressNote(address, Optional.empty());
+  static AddressRecord settled(String address) {
+    return new AddressRecord(address, Optional.empty());
   }
 
   private ByteString encode() {
