@@ -42,7 +42,7 @@ public record ClusterView(
    * @param capacityBytes the size of its replicas plus its free space
    * @param holds the size in bytes of each running replica, by partition, whether or not it is a
    *     group member
-   * @param ailing partitions whose replica on this node cannot run
+   * @param unhealthy partitions whose replica on this node cannot run
    * @param lost partitions of which it has had no running replica for a while
    */
   public record NodeView(
@@ -56,11 +56,11 @@ public record ClusterView(
       long roomBytes,
       long capacityBytes,
       Map<Integer, Long> holds,
-      Set<Integer> ailing,
+      Set<Integer> unhealthy,
       Set<Integer> lost) {
     public NodeView {
       holds = Map.copyOf(holds);
-      ailing = Set.copyOf(ailing);
+      unhealthy = Set.copyOf(unhealthy);
       lost = Set.copyOf(lost);
     }
 

@@ -164,7 +164,7 @@ final class RaftMembershipPlanner {
     return view.nodes().values().stream()
         .filter(NodeView::takesReplicas)
         .filter(node -> !partition.members().contains(node.name()))
-        .filter(node -> !node.ailing().contains(partition.number()))
+        .filter(node -> !node.unhealthy().contains(partition.number()))
         .filter(node -> spacePlanner.fits(partition, node.name()))
         .min(
             Comparator.<NodeView>comparingInt(node -> view.countInZoneOf(node.name(), staying))

@@ -188,7 +188,7 @@ final class ReplicaBalancer {
         || !source.givesReplicas()
         || !target.takesReplicas()
         || partition.members().contains(move.to())
-        || target.ailing().contains(partition.number())) {
+        || target.unhealthy().contains(partition.number())) {
       return false;
     }
     int zoneGain = zoneGain(move);

@@ -26,7 +26,7 @@ final class ReplicaSpacePlanner {
       node.holds()
           .keySet()
           .forEach(number -> noteUnlessMember(waitingNodesByPartition, number, node.name()));
-      node.ailing()
+      node.unhealthy()
           .forEach(number -> noteUnlessMember(damagedNodesByPartition, number, node.name()));
     }
     waitingNodesByPartition.forEach(

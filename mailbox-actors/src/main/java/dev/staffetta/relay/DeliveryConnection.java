@@ -83,7 +83,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
       MailTransport transport,
       ContentStore contents,
       OutboundConnectionLimiter limits,
-      HostHealth ill,
+      HostHealth hostHealth,
       RelayLimitsSettings settings,
       RelayMeters meters) {}
 
@@ -217,7 +217,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
 
   private List<NextHop> orderedHops(List<String> hostsToTryLast) {
     return dependencies
-        .ill()
+        .hostHealth()
         .inOrder(
             destination,
             routeHops.orElseThrow().hops(),
@@ -256,7 +256,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
       connect();
       return this;
     }
-    dependencies.ill().markDown(destination, failure.hop());
+    dependencies.hostHealth().markDown(destination, failure.hop());
     // A rejection during connection setup is always temporary: the server may answer differently
     // later.
     RemoteReply reply =
@@ -386,9 +386,9 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
       dependencies.limits().succeeded(hostsKey());
     }
     if (serverResult.isUnhealthy()) {
-      dependencies.ill().markDown(destination, opened.hop());
+      dependencies.hostHealth().markDown(destination, opened.hop());
     } else {
-      dependencies.ill().markUp(destination, opened.hop());
+      dependencies.hostHealth().markUp(destination, opened.hop());
     }
     List<MailAddress> recipientsToRetry = serverResult.recipientsForOtherServers();
     // Deliveries to some recipients must be persisted before anything else is sent (RFC 1047).

@@ -64,7 +64,7 @@ import java.util.stream.IntStream;
 
 /** Implements the admin API's operations for this node. */
 final class NodeAdminOperations implements AdminOperations {
-  /** How long to wait for what is wanted of the nodes; a status is told without it, too. */
+  /** Timeout for reading the desired node states; the status is reported without them too. */
   private static final Duration RECORDS_TIMEOUT = Duration.ofMillis(2_500);
 
   /** How long to wait for what the queues have, likewise; and how many destinations to name. */

@@ -133,8 +133,8 @@ final class NodeIncarnation {
     } catch (NodeStartException e) {
       throw ended(e);
     } catch (RuntimeException e) {
-      // What is asked of actors that have ended, or do so just now, fails in many ways.
-      if (isGivenUp()) {
+      // Requests to stopped or stopping actors fail with many kinds of exception.
+      if (isMarkedDown()) {
         throw ended(new NodeStartException("its cluster marked it down", e));
       }
       steps.run(setup.settings().node().shutdownDeadline());
@@ -158,18 +158,18 @@ final class NodeIncarnation {
   }
 
   /** Whether it was marked down, so that another start may succeed. */
-  private boolean isGivenUp() {
+  private boolean isMarkedDown() {
     return !failed.isDone() && membership.isLost();
   }
 
-  /** What does not close would stand in another life's way: then there is none in this process. */
+  /** Stops the node. If anything stays open, this process cannot retry the start. */
   private NodeStartException ended(NodeStartException failure) {
-    boolean isGivenUp =
-        isGivenUp()
+    boolean isRetryable =
+        isMarkedDown()
             || (failure.getCause() instanceof CannotJoinException cannot && cannot.isRetryable());
     List<String> open = steps.run(setup.settings().node().shutdownDeadline());
     if (open.isEmpty()) {
-      return new NodeStartException(failure.getMessage(), failure.getCause(), isGivenUp);
+      return new NodeStartException(failure.getMessage(), failure.getCause(), isRetryable);
     }
     return new NodeStartException(
         "%s; could not close: %s".formatted(failure.getMessage(), String.join(", ", open)),

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * their node. The latter are kept in the cluster's certificate store until the cluster knows the
  * node, because any node may invite the next machine, and any node may die.
  */
-record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
+record ClusterNodeNames(ClusterNodeService nodes, CertificateStore certificates)
     implements ReservedNodeNames {
   /** The prefix of a store key; the node's name follows it. */
   private static final String ENTRY_PREFIX = "new-node/";
@@ -24,7 +24,7 @@ record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
     return nodes
         .records()
         .thenApply(known -> known.stream().map(NodeRecord::node).collect(Collectors.toSet()))
-        .thenCombine(papers.names(), this::merge);
+        .thenCombine(certificates.names(), this::merge);
   }
 
   private Set<String> merge(Set<String> clusterNodes, List<String> entryNames) {
@@ -33,7 +33,7 @@ record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
       if (entryName.startsWith(ENTRY_PREFIX)
           && !all.add(entryName.substring(ENTRY_PREFIX.length()))) {
         // The cluster now knows this node. If the removal fails, the next call repeats it.
-        papers.remove(entryName);
+        certificates.remove(entryName);
       }
     }
     return all;
@@ -41,6 +41,6 @@ record ClusterNodeNames(ClusterNodeService nodes, CertificateStore papers)
 
   @Override
   public CompletionStage<Boolean> add(String node) {
-    return papers.put(ENTRY_PREFIX + node, "joined");
+    return certificates.put(ENTRY_PREFIX + node, "joined");
   }
 }

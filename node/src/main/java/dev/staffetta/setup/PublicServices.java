@@ -31,10 +31,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  *
  * @param domains the domains' DNS records and MTA-STS policy
  * @param newNodes invites and admits new machines
- * @param papers holds the responses to ACME challenges
+ * @param certificates holds the responses to ACME challenges
  */
 public record PublicServices(
-    DomainDnsAdvisor domains, InvitationService newNodes, CertificateStore papers) {
+    DomainDnsAdvisor domains, InvitationService newNodes, CertificateStore certificates) {
   /**
    * Starts the services, and publishes this node's public name and addresses to the other nodes.
    *
@@ -100,6 +100,6 @@ public record PublicServices(
 
   /** The response to an ACME challenge token; empty if there is no such challenge. */
   public CompletionStage<Optional<String>> challengeResponse(String token) {
-    return AcmeCertificateManager.challengeResponse(papers, token);
+    return AcmeCertificateManager.challengeResponse(certificates, token);
   }
 }

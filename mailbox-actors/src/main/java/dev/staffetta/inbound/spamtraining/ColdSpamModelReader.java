@@ -117,9 +117,9 @@ final class ColdSpamModelReader {
     if (!(event instanceof SpamTrainingChange.Trained trained)) {
       return Excerpt.EMPTY;
     }
-    boolean isUnread = trained.unread().isPresent() && !trained.lesson().isTakenBack();
+    boolean isUnread = trained.unread().isPresent() && !trained.sample().isTakenBack();
     return new Excerpt(
-        before.model().trainedWith(trained.lesson().restrictedTo(features)),
+        before.model().trainedWith(trained.sample().restrictedTo(features)),
         isUnread
             ? before.unread().plus(trained.content())
             : before.unread().minus(trained.content()));

@@ -9,10 +9,12 @@ import java.util.Optional;
  * The verdict of a user's spam model on a message, and the automatic training that follows from it.
  * That is needed because most users only ever mark spam.
  *
- * @param lesson whether to train the user's model on it as spam or as ham; empty for no training
+ * @param trainAsSpam whether to train the user's model on it as spam or as ham; empty for no
+ *     training
  * @param isExample whether to train the domain's model on it as ham
  */
-public record SpamClassification(SpamVerdict verdict, Optional<Boolean> lesson, boolean isExample) {
+public record SpamClassification(
+    SpamVerdict verdict, Optional<Boolean> trainAsSpam, boolean isExample) {
   /** The result when the models have too little training. */
   static final SpamClassification UNKNOWN =
       new SpamClassification(SpamVerdict.UNKNOWN, Optional.empty(), false);

@@ -256,7 +256,7 @@ public final class SpamFilterService {
       SpamClassification classification,
       LazyMessageFeatures message) {
     classification
-        .lesson()
+        .trainAsSpam()
         .ifPresent(isJunk -> autoTrain(recipient, recipient.key(), content, message, isJunk));
     if (classification.isExample()) {
       autoTrain(recipient, recipient.domain(), content, message, false);

@@ -12,16 +12,16 @@ sealed interface SpamTrainingChange extends StateChange<SpamTrainingState> {
    *
    * @param unread present if the message's features are not loaded yet, so that the sample has none
    */
-  record Trained(ContentId content, TrainingSample lesson, Optional<TrainingQueued> unread)
+  record Trained(ContentId content, TrainingSample sample, Optional<TrainingQueued> unread)
       implements SpamTrainingChange {
     /** Training on a message whose features are loaded. */
-    Trained(ContentId content, TrainingSample lesson) {
-      this(content, lesson, Optional.empty());
+    Trained(ContentId content, TrainingSample sample) {
+      this(content, sample, Optional.empty());
     }
 
     @Override
     public SpamTrainingState applyTo(SpamTrainingState state) {
-      return state.after(content, lesson, unread);
+      return state.after(content, sample, unread);
     }
   }
 

@@ -57,7 +57,7 @@ public final class SpamTrainingSerializer extends VersionedSerializer {
         LearningProto.Taught.newBuilder()
             .setContentHigh(change.content().high())
             .setContentLow(change.content().low())
-            .setLesson(ByteString.copyFrom(change.lesson().toBytes()));
+            .setLesson(ByteString.copyFrom(change.sample().toBytes()));
     change.unread().map(SpamTrainingSerializer::unread).ifPresent(stored::setUnread);
     return stored.build();
   }

@@ -44,7 +44,7 @@ final class Backoff {
   private final Consumer<String> noticePrinter;
 
   /** Once the long pauses did not help, the account's other folders fail without waiting. */
-  private boolean hasGivenUp;
+  private boolean isExhausted;
 
   Backoff(Sleeper sleeper, Consumer<String> noticePrinter) {
     this.sleeper = sleeper;
@@ -80,12 +80,12 @@ final class Backoff {
    * all.
    */
   boolean pauseLong(int previousPauses, String failure) throws InterruptedIOException {
-    hasGivenUp |= previousPauses >= MAX_LONG_PAUSES;
-    return !hasGivenUp && sleep(previousPauses, failure);
+    isExhausted |= previousPauses >= MAX_LONG_PAUSES;
+    return !isExhausted && sleep(previousPauses, failure);
   }
 
   private boolean sleep(int previousPauses, String failure) throws InterruptedIOException {
-    if (hasGivenUp) {
+    if (isExhausted) {
       return false;
     }
     Matcher suggested = SUGGESTED_PAUSE.matcher(failure);

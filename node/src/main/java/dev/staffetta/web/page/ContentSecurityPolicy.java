@@ -12,9 +12,9 @@ enum ContentSecurityPolicy {
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script';"
           + " trusted-types lit-html dompurify"),
   /** A message body, which is untrusted: nothing is loaded and no script runs. */
-  LETTER(messagePolicy("blob: data:")),
+  MESSAGE(messagePolicy("blob: data:")),
   /** A message body after the user has allowed remote images. */
-  LETTER_WITH_PICTURES(messagePolicy("blob: data: https: http:"));
+  MESSAGE_WITH_IMAGES(messagePolicy("blob: data: https: http:"));
 
   private final String headerValue;
 
@@ -41,8 +41,8 @@ enum ContentSecurityPolicy {
   /** The policy for a static file. */
   static ContentSecurityPolicy of(String name) {
     return switch (name) {
-      case "letter.html" -> LETTER;
-      case "letter-with-pictures.html" -> LETTER_WITH_PICTURES;
+      case "letter.html" -> MESSAGE;
+      case "letter-with-pictures.html" -> MESSAGE_WITH_IMAGES;
       default -> PAGE;
     };
   }
