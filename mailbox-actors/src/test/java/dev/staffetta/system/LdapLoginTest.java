@@ -231,6 +231,19 @@ class LdapLoginTest {
     }
   }
 
+  @Test
+  void aReplacedPasswordDoesNotReturnInAnOutage() throws Exception {
+    try (RunningMailSystem running = running(ldaps())) {
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+      changePassword("bob");
+      assertThat(logIn(running, "bob@example.com", "another")).isEqualTo(IN);
+      ldap.shutDown(true);
+
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("UNAVAILABLE");
+      assertThat(logIn(running, "bob@example.com", "another")).isEqualTo(IN);
+    }
+  }
+
   private void changePassword(String name) throws Exception {
     ldap.modify(
         "dn: uid=" + name + ",dc=example",

@@ -48,8 +48,11 @@ final class LdapPasswordVerifier {
   /** Passwords accepted moments ago, for which the directory is not asked again. */
   private final PasswordCache recentlyAccepted;
 
-  /** Passwords accepted earlier, which are used when the directory does not answer. */
-  private final PasswordCache outageCache;
+  /**
+   * Passwords accepted earlier, which need not be compared with the local hash. They admit nobody,
+   * because they may have been replaced.
+   */
+  private final PasswordCache earlierAccepted;
 
   /** Users recently found in the directory. This says nothing about their passwords. */
   private final Cache<AccountId, Boolean> presentUsers;
@@ -100,7 +103,7 @@ final class LdapPasswordVerifier {
     this.nanoTime = nanoTime;
     this.recentlyAccepted =
         new PasswordCache(passwords.cacheFor(), passwords.cacheSize(), nanoTime);
-    this.outageCache = new PasswordCache(settings.remember(), passwords.cacheSize(), nanoTime);
+    this.earlierAccepted = new PasswordCache(settings.remember(), passwords.cacheSize(), nanoTime);
     this.unavailableUntilNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
@@ -116,7 +119,7 @@ final class LdapPasswordVerifier {
   /** Whether a cache shows, without hashing, that the directory has accepted this password. */
   boolean isCached(AccountId account, Optional<Credentials> credentials, String password) {
     return localHashOf(credentials)
-            .filter(hash -> outageCache.contains(account, password, hash))
+            .filter(hash -> earlierAccepted.contains(account, password, hash))
             .isPresent()
         || passwordStore.isCached(account, credentials.map(Credentials::logins), password);
   }
@@ -127,7 +130,7 @@ final class LdapPasswordVerifier {
             .filter(
                 hash ->
                     recentlyAccepted.containsAny(account, hash)
-                        || outageCache.containsAny(account, hash))
+                        || earlierAccepted.containsAny(account, hash))
             .isPresent()
         || passwordStore.isAnyCached(account, credentials.map(Credentials::logins));
   }
@@ -135,7 +138,7 @@ final class LdapPasswordVerifier {
   /** Frees the digests that have expired. */
   void removeExpired() {
     recentlyAccepted.removeExpired();
-    outageCache.removeExpired();
+    earlierAccepted.removeExpired();
   }
 
   /**
@@ -163,11 +166,7 @@ final class LdapPasswordVerifier {
 
   private CompletionStage<Boolean> isRemembered(
       AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
-    return localHashOf(credentials)
-            .filter(hash -> outageCache.contains(account, password, hash))
-            .isPresent()
-        ? CompletableFuture.completedStage(true)
-        : passwordStore.has(account, credentials.map(Credentials::logins), password, requester);
+    return passwordStore.has(account, credentials.map(Credentials::logins), password, requester);
   }
 
   private static Optional<PasswordHash> localHashOf(Optional<Credentials> credentials) {
@@ -202,6 +201,9 @@ final class LdapPasswordVerifier {
               if (overload == null && matches) {
                 return LdapResult.RIGHT;
               }
+              if (overload != null && isCached(account, credentials, password)) {
+                throw unavailable();
+              }
               if (isAnyCached(account, credentials)
                   || (overload == null
                       && passwordStore.hasAny(credentials.map(Credentials::logins)))) {
@@ -221,7 +223,7 @@ final class LdapPasswordVerifier {
       AccountId account, Credentials credentials, String password, Requester requester) {
     Optional<PasswordHash> localHash = localHashOf(Optional.of(credentials));
     boolean isNew =
-        localHash.filter(hash -> outageCache.contains(account, password, hash)).isEmpty();
+        localHash.filter(hash -> earlierAccepted.contains(account, password, hash)).isEmpty();
     // The comparison puts the password back into the replicated cache, if it has expired there.
     CompletionStage<Boolean> isStored =
         isNew || passwordStore.isOutdated(credentials.logins())
@@ -241,13 +243,13 @@ final class LdapPasswordVerifier {
                 hash -> {
                   absentUsers.invalidate(account);
                   recentlyAccepted.add(account, password, hash);
-                  outageCache.add(account, password, hash);
+                  earlierAccepted.add(account, password, hash);
                 }));
   }
 
   private CompletionStage<LdapResult> forget(
       AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
-    localHashOf(credentials).ifPresent(hash -> outageCache.forget(account, password, hash));
+    localHashOf(credentials).ifPresent(hash -> earlierAccepted.forget(account, password, hash));
     return passwordStore
         .drop(account, credentials.map(Credentials::logins), password, requester)
         .thenApply(wasStored -> wasStored ? LdapResult.WRONG_NOW : LdapResult.WRONG);
