@@ -49,8 +49,7 @@ final class NoisyNeighbourScenario implements Scenario {
     this.floodTime = floodTime;
     this.random = new Random(seed);
     this.out = out;
-    ProcessCluster cluster =
-        ProcessCluster.of(program, directory, ProcessCluster.DEFAULT_LOG_SIZES);
+    ProcessCluster cluster = ProcessCluster.withProductionJvm(program, directory);
     this.context = ScenarioContext.set(cluster, 3, Accounts.numbered(12), out);
   }
 

@@ -88,6 +88,14 @@ public final class ProcessCluster implements AutoCloseable {
     return new ProcessCluster(directory, JAVA_OPTIONS, false, furtherSettings, program);
   }
 
+  /**
+   * For latency measurements: with the launcher's heap and compilers, and the default Raft logs.
+   */
+  public static ProcessCluster withProductionJvm(Path program, Path directory)
+      throws IOException, InterruptedException {
+    return new ProcessCluster(directory, "", false, DEFAULT_LOG_SIZES, program);
+  }
+
   /** One of any version whose disks can be made slow. */
   public static ProcessCluster withSlowDisks(Path program, Path directory)
       throws IOException, InterruptedException {
