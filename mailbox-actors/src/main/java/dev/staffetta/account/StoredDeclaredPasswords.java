@@ -58,7 +58,13 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   public CompletionStage<Boolean> hasPassword(AccountId account, String password) {
     return credentialStore
         .of(account)
-        .thenCompose(current -> verify(account, current.passwordHash(), password));
+        .thenCompose(
+            current ->
+                passwordVerifier.verify(
+                    account,
+                    PasswordHash.parse(current.passwordHash()),
+                    password,
+                    HashingQueue.Requester.of(account)));
   }
 
   @Override
@@ -68,7 +74,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(
             fingerprint ->
                 fingerprint.isPresent()
-                    ? verify(account, fingerprint.get(), hash)
+                    ? passwordVerifier.verifyFingerprint(account, parse(fingerprint.get()), hash)
                     : credentialStore
                         .of(account)
                         .thenApply(
@@ -118,11 +124,6 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   /** Deletes the fingerprint. Must be called before the password is changed in any other way. */
   public CompletionStage<Void> forget(AccountId account) {
     return accountData.update(account, FINGERPRINT, old -> Optional.empty());
-  }
-
-  private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {
-    return passwordVerifier.verify(
-        account, PasswordHash.parse(hash), text, HashingQueue.Requester.of(account));
   }
 
   private static PasswordHash parse(String hash) {

@@ -5,9 +5,11 @@ import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +22,15 @@ public record SessionLimitedAccounts(Accounts accounts, AdmissionControl admissi
   public CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Consumer<LogoutReason> end) {
     return accounts.authenticate(user, password, client, end).thenApply(this::counted);
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticate(
+      ClientCredentials credentials,
+      InetAddress client,
+      Consumer<LogoutReason> endSession,
+      BooleanSupplier isGone) {
+    return accounts.authenticate(credentials, client, endSession, isGone).thenApply(this::counted);
   }
 
   @Override

@@ -5,11 +5,13 @@ import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.ClientCredentials;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Counts successful and failed logins over a protocol. */
@@ -38,6 +40,15 @@ public final class MeteredAccounts implements Accounts {
   public CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Consumer<LogoutReason> onLogout) {
     return counted(accounts.authenticate(user, password, client, onLogout));
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticate(
+      ClientCredentials credentials,
+      InetAddress client,
+      Consumer<LogoutReason> endSession,
+      BooleanSupplier isGone) {
+    return counted(accounts.authenticate(credentials, client, endSession, isGone));
   }
 
   @Override

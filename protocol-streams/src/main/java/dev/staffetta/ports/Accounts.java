@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -51,9 +52,17 @@ public interface Accounts {
     return authenticate(user, password, client, reason -> endSession.run());
   }
 
-  /** Authenticates a session by password or access token. */
+  /**
+   * Authenticates a session by password or access token.
+   *
+   * @param isGone whether the client has disconnected, so that a queued password hash can be
+   *     skipped
+   */
   default CompletionStage<AuthenticatedSession> authenticate(
-      ClientCredentials credentials, InetAddress client, Consumer<LogoutReason> endSession) {
+      ClientCredentials credentials,
+      InetAddress client,
+      Consumer<LogoutReason> endSession,
+      BooleanSupplier isGone) {
     return credentials instanceof ClientCredentials.Password login
         ? authenticate(login.user(), login.password(), client, endSession)
         : authenticateByToken((BearerCredentials) credentials, client, endSession);

@@ -31,7 +31,7 @@ public record ConnectionLogin(
       InetAddress client,
       SessionBackchannel<?> session) {
     return accounts
-        .authenticate(credentials, client, session::end)
+        .authenticate(credentials, client, session::end, session::isClosed)
         .thenApply(
             authenticated ->
                 new ConnectionLogin(

@@ -72,6 +72,10 @@ public final class SessionBackchannel<I> {
     }
   }
 
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
   /** Releases all resources, because the connection has closed. */
   public void close() {
     List<HeldResource> remaining;

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -134,8 +135,10 @@ public final class Authenticator {
    * @param user the user name as the client sent it
    * @param account the account that it names, with its key once located; empty if the name is not a
    *     valid address
+   * @param isGone whether the client has disconnected
    */
-  record LoginAttempt(String user, Optional<AccountId> account, InetAddress client) {
+  record LoginAttempt(
+      String user, Optional<AccountId> account, InetAddress client, BooleanSupplier isGone) {
 
     /** Attempts are throttled by the address that was typed, before anything is looked up. */
     Optional<AccountId> typed() {
@@ -167,7 +170,7 @@ public final class Authenticator {
 
   /** Creates the login attempt for a user name. */
   LoginAttempt loginAttempt(String user, InetAddress client) {
-    return new LoginAttempt(user, addressOf(user), client);
+    return new LoginAttempt(user, addressOf(user), client, () -> false);
   }
 
   /** The address that a user name means; empty if no account could have it. */
@@ -230,7 +233,10 @@ public final class Authenticator {
               AccountId account = found.get().account();
               LoginAttempt located =
                   new LoginAttempt(
-                      loginAttempt.user(), Optional.of(account), loginAttempt.client());
+                      loginAttempt.user(),
+                      Optional.of(account),
+                      loginAttempt.client(),
+                      loginAttempt.isGone());
               return (account.equals(typed) ? speculativeLookup : credentialStore.find(account))
                   .thenCompose(credentials -> identify(located, credentials, password, startNanos))
                   .thenCompose(
@@ -349,7 +355,9 @@ public final class Authenticator {
           new PasswordMatch(account, credentials.orElseThrow(), true));
     }
     Requester requester =
-        bruteForceGuard.hashingPriority(loginAttempt.typed(), loginAttempt.client());
+        bruteForceGuard
+            .hashingPriority(loginAttempt.typed(), loginAttempt.client())
+            .withDisconnect(loginAttempt.isGone());
     if (ldapVerifier
         .filter(ldap -> ldap.isCached(account, credentials, enteredPassword))
         .isPresent()) {

@@ -18,6 +18,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
 import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.sharding.EntitySharding;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -66,12 +68,30 @@ public final class ShardedAccounts implements Accounts {
   @Override
   public CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Consumer<LogoutReason> endSession) {
-    LoginAttempt attempt = authenticator.loginAttempt(user, client);
+    return logIn(authenticator.loginAttempt(user, client), password, endSession);
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticate(
+      ClientCredentials credentials,
+      InetAddress client,
+      Consumer<LogoutReason> endSession,
+      BooleanSupplier isGone) {
+    return credentials instanceof ClientCredentials.Password login
+        ? logIn(
+            new LoginAttempt(login.user(), authenticator.addressOf(login.user()), client, isGone),
+            login.password(),
+            endSession)
+        : authenticateByToken((BearerCredentials) credentials, client, endSession);
+  }
+
+  private CompletionStage<AuthenticatedSession> logIn(
+      LoginAttempt attempt, String password, Consumer<LogoutReason> endSession) {
     return authenticator
         .attempt(attempt, () -> verifyAndAdmit(attempt, password, endSession))
         .thenApply(
             admission -> {
-              Authenticator.logLogin(admission.account(), client);
+              Authenticator.logLogin(admission.account(), attempt.client());
               return admission;
             });
   }

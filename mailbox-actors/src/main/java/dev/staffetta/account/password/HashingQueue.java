@@ -1,13 +1,16 @@
 package dev.staffetta.account.password;
 
 import dev.staffetta.model.AccountId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +22,9 @@ public final class HashingQueue {
   /** Every n-th turn goes to the oldest task, so that none starves. */
   private static final int OLDEST_FIRST_EVERY = 8;
 
+  /** A task that has waited longer is rejected, because its client has probably timed out. */
+  static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
   private static final Comparator<QueuedTask> ORDER =
       Comparator.comparingInt((QueuedTask waitingTasks) -> waitingTasks.requester().rank())
           .thenComparingInt(QueuedTask::sameClientAhead)
@@ -28,6 +34,7 @@ public final class HashingQueue {
   private final int maxConcurrent;
   private final int capacity;
   private final Executor executor;
+  private final LongSupplier nanoTime;
 
   /** The queued tasks, in arrival order. Guarded by this. */
   private final List<QueuedTask> waitingTasks = new ArrayList<>();
@@ -43,22 +50,28 @@ public final class HashingQueue {
    * @param rank the priority; 0 goes first
    * @param client the key under which requests are counted together
    * @param account the account whose password is hashed, if known
+   * @param isGone whether the client has disconnected
    */
-  public record Requester(int rank, String client, Optional<AccountId> account) {
+  public record Requester(
+      int rank, String client, Optional<AccountId> account, BooleanSupplier isGone) {
     /** An administrator, or the server itself. */
     public static final Requester OWN = new Requester(0, "");
 
     public Requester(int rank, String client) {
-      this(rank, client, Optional.empty());
+      this(rank, client, Optional.empty(), () -> false);
     }
 
     /** For work that a tenant can cause at will, such as setting a password. */
     public static Requester of(AccountId account) {
-      return new Requester(1, account.key(), Optional.of(account));
+      return new Requester(1, account.key()).forAccount(account);
     }
 
     Requester forAccount(AccountId named) {
-      return new Requester(rank, client, Optional.of(named));
+      return new Requester(rank, client, Optional.of(named), isGone);
+    }
+
+    public Requester withDisconnect(BooleanSupplier hasDisconnected) {
+      return new Requester(rank, client, account, hasDisconnected);
     }
 
     /**
@@ -82,13 +95,15 @@ public final class HashingQueue {
    * @param sameClientAhead how many tasks of the same client or account were waiting when it
    *     arrived
    * @param sameDomainAhead how many tasks of the same domain were waiting
-   * @param onRejected runs instead of the work if the queue is full
+   * @param onRejected runs instead of the work if the queue is full, or the work is no longer
+   *     wanted
    */
   private record QueuedTask(
       Requester requester,
       int sameClientAhead,
       int sameDomainAhead,
       long sequenceNumber,
+      long queuedAtNanos,
       Runnable work,
       Runnable onRejected) {}
 
@@ -99,6 +114,11 @@ public final class HashingQueue {
    * @param capacity the maximum number of waiting tasks
    */
   public HashingQueue(int maxConcurrent, int capacity, Executor executor) {
+    this(maxConcurrent, capacity, executor, System::nanoTime);
+  }
+
+  HashingQueue(int maxConcurrent, int capacity, Executor executor, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.maxConcurrent = maxConcurrent;
     this.capacity = capacity;
     this.executor = executor;
@@ -118,7 +138,13 @@ public final class HashingQueue {
       int sameDomainAhead = countWaiting(other -> requester.shares(other, AccountId::domain));
       waitingTasks.add(
           new QueuedTask(
-              requester, sameClientAhead, sameDomainAhead, nextSequenceNumber++, work, onRejected));
+              requester,
+              sameClientAhead,
+              sameDomainAhead,
+              nextSequenceNumber++,
+              nanoTime.getAsLong(),
+              work,
+              onRejected));
       startWaitingTasks();
       if (waitingTasks.size() > capacity) {
         refused = waitingTasks.stream().max(ORDER);
@@ -153,7 +179,12 @@ public final class HashingQueue {
 
   private void run(QueuedTask task) {
     try {
-      task.work().run();
+      if (task.requester().isGone().getAsBoolean()
+          || nanoTime.getAsLong() - task.queuedAtNanos() > MAX_WAIT.toNanos()) {
+        task.onRejected().run();
+      } else {
+        task.work().run();
+      }
     } finally {
       synchronized (this) {
         runningTasks--;

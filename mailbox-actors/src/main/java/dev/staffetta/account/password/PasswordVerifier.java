@@ -123,6 +123,7 @@ public final class PasswordVerifier implements AutoCloseable {
         isSlow ? slowHashingQueue : hashingQueue,
         isSlow
             ? new Requester(requester.hasFailed() ? 2 : 1, account.domain())
+                .withDisconnect(requester.isGone())
             : requester.forAccount(account),
         () -> {
           // A client that opens many connections at once needs only one hash.
@@ -137,6 +138,14 @@ public final class PasswordVerifier implements AutoCloseable {
           }
           return matches;
         });
+  }
+
+  /**
+   * Checks a hash that is not the account's password, and so must not displace that from the cache.
+   */
+  public CompletionStage<Boolean> verifyFingerprint(
+      AccountId account, PasswordHash fingerprint, String text) {
+    return run(hashingQueue, Requester.of(account), () -> fingerprint.verify(text));
   }
 
   /** Whether another hash of the same password would be stronger than this one, or much faster. */

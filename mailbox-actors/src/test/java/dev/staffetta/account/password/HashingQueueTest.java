@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HashingQueueTest {
@@ -24,6 +25,29 @@ class HashingQueueTest {
     while (!thread.isEmpty()) {
       thread.poll().run();
     }
+  }
+
+  @Test
+  void workIsSkippedIfItsClientHasGoneOrItHasWaitedTooLong() {
+    AtomicLong nanos = new AtomicLong();
+    List<Runnable> started = new ArrayList<>();
+    List<String> hashed = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
+    HashingQueue timed = new HashingQueue(1, 10, started::add, nanos::get);
+    for (String client : List.of("overdue", "gone", "waiting")) {
+      timed.submit(
+          new Requester(1, client).withDisconnect(() -> client.equals("gone")),
+          () -> hashed.add(client),
+          () -> skipped.add(client));
+      nanos.set(HashingQueue.MAX_WAIT.toNanos() + 1);
+    }
+
+    while (!started.isEmpty()) {
+      started.remove(0).run();
+    }
+
+    assertThat(hashed).containsExactly("waiting");
+    assertThat(skipped).containsExactly("overdue", "gone");
   }
 
   @Test

@@ -99,6 +99,20 @@ class PasswordVerifierTest {
   }
 
   @Test
+  void checkingAFingerprintLeavesThePasswordToBeRenewed() {
+    PasswordHash own = verifier.rehash(ALICE, "right").toCompletableFuture().join();
+
+    assertThat(
+            verifier
+                .verifyFingerprint(ALICE, PasswordHash.weak("x"), "x")
+                .toCompletableFuture()
+                .join())
+        .isTrue();
+
+    assertThat(verifier.cache().containsAny(ALICE, own)).isTrue();
+  }
+
+  @Test
   void aPasswordStaysCachedWhenItsHashIsUpgraded() throws Exception {
     PasswordHash upgraded =
         verifier.rehash(ALICE, "right").toCompletableFuture().get(30, TimeUnit.SECONDS);
