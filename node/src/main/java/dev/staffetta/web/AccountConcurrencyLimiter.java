@@ -40,17 +40,7 @@ final class AccountConcurrencyLimiter {
    *     need not be run if the request fails
    */
   <T> CompletionStage<T> run(AccountId account, Function<Runnable, CompletionStage<T>> request) {
-    if (runningByAccount.merge(account, 1, Integer::sum) > maxConcurrent) {
-      release(account);
-      throw JmapRequestException.limit(limitName, "at most " + maxConcurrent + " at a time");
-    }
-    AtomicBoolean isRunning = new AtomicBoolean(true);
-    Runnable releaseSlot =
-        () -> {
-          if (isRunning.getAndSet(false)) {
-            release(account);
-          }
-        };
+    Runnable releaseSlot = acquire(account);
     try {
       return request
           .apply(releaseSlot)
@@ -64,6 +54,28 @@ final class AccountConcurrencyLimiter {
       releaseSlot.run();
       throw e;
     }
+  }
+
+  /**
+   * Takes a slot, or throws {@link JmapRequestException} if the account is at its limit.
+   *
+   * @return releases the slot; idempotent
+   */
+  Runnable acquire(AccountId account) {
+    if (runningByAccount.merge(account, 1, Integer::sum) > maxConcurrent) {
+      release(account);
+      throw JmapRequestException.limit(limitName, "at most " + maxConcurrent + " at a time");
+    }
+    AtomicBoolean isRunning = new AtomicBoolean(true);
+    return () -> {
+      if (isRunning.getAndSet(false)) {
+        release(account);
+      }
+    };
+  }
+
+  boolean isAtLimit(AccountId account) {
+    return runningByAccount.getOrDefault(account, 0) >= maxConcurrent;
   }
 
   private void release(AccountId account) {

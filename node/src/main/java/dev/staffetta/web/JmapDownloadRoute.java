@@ -4,7 +4,9 @@ import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -13,6 +15,8 @@ import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /**
  * {@code /jmap/download/ACCOUNT/BLOB/NAME}: serves the bytes of a message, a message part or an
@@ -20,6 +24,12 @@ import org.apache.pekko.http.javadsl.server.Route;
  * on this server.
  */
 final class JmapDownloadRoute extends JmapRoute {
+  /** Five full HTTP/2 connections. A download that is read slowly holds about 128 KiB. */
+  private static final int MAX_CONCURRENT_DOWNLOADS = 500;
+
+  private final AccountConcurrencyLimiter downloadLimiter =
+      new AccountConcurrencyLimiter("maxConcurrentDownloads", MAX_CONCURRENT_DOWNLOADS);
+
   JmapDownloadRoute(WebContext context) {
     super(context);
   }
@@ -53,27 +63,52 @@ final class JmapDownloadRoute extends JmapRoute {
                                     respondOrProblem(
                                         () ->
                                             blobResponse(
-                                                access, blobId, name, DownloadType.of(type)))))));
+                                                login.account(),
+                                                access,
+                                                blobId,
+                                                name,
+                                                DownloadType.of(type)))))));
   }
 
   private CompletionStage<HttpResponse> blobResponse(
-      Access access, String blobId, String name, ContentType type) {
+      AccountId user, Access access, String blobId, String name, ContentType type) {
+    if (downloadLimiter.isAtLimit(user)) {
+      return CompletableFuture.completedStage(
+          text(StatusCodes.SERVICE_UNAVAILABLE, "too many concurrent downloads, try again later"));
+    }
     return BlobResolver.open(context().ports(), access, blobId, BlobReadBudget.unlimited())
         .thenApply(
             opened ->
                 opened
-                    .map(blob -> response(entity(blob, type), name))
+                    .map(blob -> response(entity(user, blob, type), name))
                     .orElseGet(() -> text(StatusCodes.NOT_FOUND, "there is no such blob")));
   }
 
-  private static ResponseEntity entity(EmailBlob.OpenBlob blob, ContentType type) {
+  private ResponseEntity entity(AccountId user, EmailBlob.OpenBlob blob, ContentType type) {
+    Source<ByteString, ?> bytes = counted(user, blob.bytes());
     return blob.size()
         .<ResponseEntity>map(
             size ->
                 size == 0
                     ? HttpEntities.create(type, new byte[0])
-                    : HttpEntities.create(type, size, blob.bytes()))
-        .orElseGet(() -> HttpEntities.create(type, blob.bytes()));
+                    : HttpEntities.create(type, size, bytes))
+        .orElseGet(() -> HttpEntities.create(type, bytes));
+  }
+
+  /**
+   * Holds a slot only while the body is streamed, since a response can be dropped unread. Fails if
+   * the last slot was taken after the request arrived.
+   */
+  private Source<ByteString, ?> counted(AccountId user, Source<ByteString, ?> bytes) {
+    return Source.lazySource(
+        () -> {
+          Runnable releaseSlot = downloadLimiter.acquire(user);
+          return bytes
+              // Completes only on demand, so that a buffered last chunk still counts.
+              .concatLazy(Source.lazySource(Source::<ByteString>empty))
+              .watchTermination(
+                  (unused, end) -> end.whenComplete((done, failure) -> releaseSlot.run()));
+        });
   }
 
   private static HttpResponse response(ResponseEntity entity, String name) {
