@@ -50,6 +50,9 @@ public final class AdmissionControl {
   /** A small write that takes longer has waited behind too many others. */
   private static final Duration SLOW_WRITE_THRESHOLD = Duration.ofMillis(200);
 
+  /** The key of the text index's read queue. All partitions share the index's threads. */
+  private static final int TEXT_INDEX_QUEUE = -1;
+
   /** The capacity of a partition's write queue, in shares. */
   private static final int WRITE_SHARES = 4;
 
@@ -57,6 +60,8 @@ public final class AdmissionControl {
   private static final int STORE_READERS = 8;
 
   private static final int MAX_AUTOMATIC_READ_SHARE = STORE_READERS / 2;
+
+  private static final int MESSAGES_PER_SEARCH_TURN = 10_000;
 
   private static final TurnEnd RELEASE =
       (queue, account, cost, nanos) -> queue.release(account, cost);
@@ -78,6 +83,7 @@ public final class AdmissionControl {
   private final Queues<Integer> readQueues;
   private final Queues<WriteQueueKey> writeQueues;
   private final Queues<String> searchQueues;
+  private final long searchShare;
   private final Counter refusedRecipients;
   private final Counter refusedSessions;
 
@@ -114,11 +120,11 @@ public final class AdmissionControl {
             "write",
             new FairQueue.Limits(writeShare, WRITE_SHARES * writeShare, settings.maxWait()),
             meters);
+    this.searchShare = settings.searchesPerAccount();
     this.searchQueues =
         new Queues<>(
             "search",
-            new FairQueue.Limits(
-                settings.searchesPerAccount(), settings.searchesPerDomain(), settings.maxWait()),
+            new FairQueue.Limits(searchShare, settings.searchesPerDomain(), settings.maxWait()),
             meters);
     this.refusedRecipients = refusalCounter("recipient", meters);
     this.refusedSessions = refusalCounter("session", meters);
@@ -127,6 +133,12 @@ public final class AdmissionControl {
   /** Runs one bounded read of an account's contents in its turn. It must not start another. */
   public <T> CompletionStage<T> read(AccountId account, Supplier<CompletionStage<T>> work) {
     return readQueues.run(partitionOfAccount.applyAsInt(account), account, 1, work, RELEASE);
+  }
+
+  /** Runs one lookup in the text index in its turn. It must wait for no other turn. */
+  public <T> CompletionStage<T> readTextIndex(
+      AccountId account, Supplier<CompletionStage<T>> work) {
+    return readQueues.run(TEXT_INDEX_QUEUE, account, 1, work, RELEASE);
   }
 
   /** Stores one message of an account in its turn. */
@@ -144,9 +156,14 @@ public final class AdmissionControl {
         key, account, cost, work, key.isLarge() ? this::endLargeWrite : this::endSmallWrite);
   }
 
-  /** Runs a search through an account's contents in its turn. */
-  public <T> CompletionStage<T> search(AccountId account, Supplier<CompletionStage<T>> work) {
-    return searchQueues.run(account.domain(), account, 1, work, RELEASE);
+  /**
+   * Runs a search through an account's contents in its turn. Its cost grows with the memory that it
+   * needs, but stays below the share, so that a single search never blocks its account.
+   */
+  public <T> CompletionStage<T> search(
+      AccountId account, int messagesInMemory, Supplier<CompletionStage<T>> work) {
+    long cost = Math.max(1, Math.min(messagesInMemory / MESSAGES_PER_SEARCH_TURN, searchShare - 1));
+    return searchQueues.run(account.domain(), account, cost, work, RELEASE);
   }
 
   /** Refuses the work that has waited too long. To be called about once a second. */

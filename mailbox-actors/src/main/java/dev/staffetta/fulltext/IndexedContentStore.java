@@ -43,8 +43,8 @@ public record IndexedContentStore(ContentStore contents, TextIndex texts) implem
 
   @Override
   public <T> CompletionStage<T> admitSearch(
-      AccountId account, Supplier<CompletionStage<T>> search) {
-    return contents.admitSearch(account, search);
+      AccountId account, int messagesInMemory, Supplier<CompletionStage<T>> search) {
+    return contents.admitSearch(account, messagesInMemory, search);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.staffetta.fulltext;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -37,6 +38,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   private static final int MIN_SEARCH_THREADS = 2;
 
   private final Store store;
+  private final AdmissionControl admission;
   private final IndexBlockStore blockStore;
   private final IndexingScheduler scheduler;
 
@@ -47,8 +49,13 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   private final Cache<AccountId, Boolean> markedAccounts =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).maximumSize(10_000).build();
 
-  private ReplicaTextIndex(Store store, IndexBlockStore blockStore, IndexingScheduler scheduler) {
+  private ReplicaTextIndex(
+      Store store,
+      AdmissionControl admission,
+      IndexBlockStore blockStore,
+      IndexingScheduler scheduler) {
     this.store = store;
+    this.admission = admission;
     this.blockStore = blockStore;
     this.scheduler = scheduler;
     this.searchExecutor =
@@ -63,13 +70,17 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
    * @param directory used only by the index; may be emptied at any time
    */
   public static ReplicaTextIndex start(
-      Store store, ReplicaMailboxReader mailboxes, ContentStore contents, Path directory) {
+      Store store,
+      ReplicaMailboxReader mailboxes,
+      ContentStore contents,
+      AdmissionControl admission,
+      Path directory) {
     IndexBlockStore blockStore =
         new IndexBlockStore(directory, key -> store.partitionOf(key) % store.initialPartitions());
     IndexingScheduler scheduler =
         new IndexingScheduler(store, mailboxes, blockStore, new MessageIndexer(contents));
     scheduler.start();
-    return new ReplicaTextIndex(store, blockStore, scheduler);
+    return new ReplicaTextIndex(store, admission, blockStore, scheduler);
   }
 
   @Override
@@ -133,6 +144,14 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     if (!store.hasReplica(store.partitionOf(account.key()))) {
       return fallback.get();
     }
+    // A refused lookup does not fall back: reading the messages would add to the overload.
+    return admission.readTextIndex(account, () -> lookUp(account, query, fallback));
+  }
+
+  private <T> CompletionStage<T> lookUp(
+      AccountId account,
+      Function<AccountSearchIndex, T> query,
+      Supplier<CompletionStage<T>> fallback) {
     try {
       return CompletableFuture.supplyAsync(
               () -> query.apply(new AccountSearchIndex(blockStore, account)), searchExecutor)

@@ -199,6 +199,7 @@ final class MailSystemWiring implements AutoCloseable {
             store,
             new ReplicaMailboxReader(system, store),
             contents,
+            contents.admission(),
             spoolDirectory.resolveSibling("search"));
     this.contents = new IndexedContentStore(contents, texts);
     this.admission = contents.admission();

@@ -52,6 +52,15 @@ class AdmissionControlTest {
           meters);
 
   @Test
+  void largeSearchesCountAsSeveralButOneDoesNotBlockItsAccount() {
+    admission.read(QUIET, work(QUIET));
+    admission.search(NOISY, 1_000_000, work(NOISY));
+    times(5, () -> admission.search(NOISY, 0, work(NOISY)));
+
+    assertThat(runningOf(NOISY)).isEqualTo(2);
+  }
+
+  @Test
   void anAccountThatIsAloneUsesAllReadersAndStillLeavesRoomForTheNext() {
     times(24, () -> admission.read(NOISY, work(NOISY)));
     assertThat(runningOf(NOISY)).isEqualTo(8);
@@ -169,10 +178,10 @@ class AdmissionControlTest {
 
   @Test
   void overdueWorkIsRefusedAlthoughNoTurnEnds() {
-    IntStream.range(0, 10).mapToObj(this::user).forEach(one -> admission.search(one, work(one)));
-    CompletionStage<Void> overdue = admission.search(QUIET, work(QUIET));
+    IntStream.range(0, 10).mapToObj(this::user).forEach(one -> admission.search(one, 0, work(one)));
+    CompletionStage<Void> overdue = admission.search(QUIET, 0, work(QUIET));
     nowNanos += MAX_WAIT.toNanos();
-    CompletionStage<Void> recent = admission.search(NOISY, work(NOISY));
+    CompletionStage<Void> recent = admission.search(NOISY, 0, work(NOISY));
     nowNanos += 1;
 
     admission.refuseOverdue();
@@ -196,10 +205,10 @@ class AdmissionControlTest {
   @Test
   void longSearchesOfOneDomainAreLimitedAndHoldUpNoOther() {
     admission.read(QUIET, () -> CompletableFuture.completedStage("active"));
-    times(24, () -> admission.search(NOISY, work(NOISY)));
-    IntStream.range(0, 50).mapToObj(this::user).forEach(one -> admission.search(one, work(one)));
+    times(24, () -> admission.search(NOISY, 0, work(NOISY)));
+    IntStream.range(0, 50).mapToObj(this::user).forEach(one -> admission.search(one, 0, work(one)));
 
-    admission.search(OTHER_TENANT, work(OTHER_TENANT));
+    admission.search(OTHER_TENANT, 0, work(OTHER_TENANT));
 
     assertThat(runningOf(NOISY)).isEqualTo(4);
     assertThat(runningOf(OTHER_TENANT)).isEqualTo(1);
@@ -316,7 +325,7 @@ class AdmissionControlTest {
           CompletionStage<Void> result =
               switch (random.nextInt(3)) {
                 case 0 -> read.get();
-                case 1 -> admission.search(account, read);
+                case 1 -> admission.search(account, 0, read);
                 default -> admission.write(account, random.nextInt(1 << 21), read);
               };
           all.add(result.toCompletableFuture());

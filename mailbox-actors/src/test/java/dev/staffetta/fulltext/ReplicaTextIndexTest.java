@@ -3,6 +3,7 @@ package dev.staffetta.fulltext;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admission.AccountLoad;
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchKey;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
@@ -125,6 +127,29 @@ class ReplicaTextIndexTest {
       return all.filter(Files::isRegularFile).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aLookupWaitsBehindThoseOfItsOwnAccountOnly() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      AccountId noisy = running.account("noisy@example.com");
+      AccountId quiet = running.account("quiet@example.com");
+      List<SearchTerm> terms = List.of(new SearchTerm(Set.of(TextField.BODY), "odd"));
+      CompletableFuture<Void> stuck = new CompletableFuture<>();
+      for (int i = 0; i < 20; i++) {
+        running.mail().admission().readTextIndex(noisy, () -> stuck);
+      }
+
+      CompletionStage<?> queued = texts(running).findIfIndexed(noisy, terms);
+      await(texts(running).findIfIndexed(quiet, terms));
+
+      assertThat(running.mail().admission().top(10))
+          .filteredOn(load -> load.account().equals(noisy))
+          .extracting(AccountLoad::pending)
+          .containsExactly(21);
+      stuck.complete(null);
+      await(queued);
     }
   }
 

@@ -126,6 +126,12 @@ public interface ContentStore {
    */
   default <T> CompletionStage<T> admitSearch(
       AccountId account, Supplier<CompletionStage<T>> search) {
+    return admitSearch(account, 0, search);
+  }
+
+  /** Admits a search that holds data on many messages in memory, and so counts as several. */
+  default <T> CompletionStage<T> admitSearch(
+      AccountId account, int messagesInMemory, Supplier<CompletionStage<T>> search) {
     return search.get();
   }
 

@@ -117,8 +117,8 @@ public final class StoredContentStore implements ContentStore {
 
   @Override
   public <T> CompletionStage<T> admitSearch(
-      AccountId account, Supplier<CompletionStage<T>> search) {
-    return admission.search(account, search);
+      AccountId account, int messagesInMemory, Supplier<CompletionStage<T>> search) {
+    return admission.search(account, messagesInMemory, search);
   }
 
   /**
