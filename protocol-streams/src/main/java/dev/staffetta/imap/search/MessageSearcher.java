@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.stream.ActorAttributes;
@@ -40,6 +41,8 @@ public final class MessageSearcher {
 
   /** A scan of more blocks than this waits for a search turn. */
   private static final int MAX_BLOCKS_WITHOUT_TURN = 32;
+
+  private static final int MAX_ARRANGED_WITHOUT_TURN = 1000;
 
   /** With fewer undecided messages than this, reading them is faster than querying the index. */
   private static final int INDEX_THRESHOLD = 200;
@@ -100,6 +103,27 @@ public final class MessageSearcher {
                         .thenCompose(queried -> scanAll(plan, request, matching, undecided)))
         .thenCompose(scanned -> readUndecided(plan, request, undecided, matching))
         .thenApply(done -> uids(request.table(), matching));
+  }
+
+  /**
+   * Searches, and then sorts or threads the matches, in a search turn if they are many.
+   *
+   * @param arrange must not wait for a client or start another search
+   */
+  public <T> CompletionStage<T> searchAndArrange(
+      SearchRequest request, Function<UidSet, CompletionStage<T>> arrange) {
+    return search(request)
+        .thenCompose(
+            uids ->
+                uids.size() <= MAX_ARRANGED_WITHOUT_TURN
+                    ? arrange.apply(uids)
+                    : contents.admitSearch(
+                        request.account(),
+                        Math.toIntExact(uids.size()),
+                        () ->
+                            isClosed
+                                ? CompletableFuture.failedStage(aborted())
+                                : arrange.apply(uids)));
   }
 
   private CompletionStage<Void> scanAll(

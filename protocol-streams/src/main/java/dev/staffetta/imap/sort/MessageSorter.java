@@ -46,12 +46,13 @@ public final class MessageSorter {
    * by sequence number.
    */
   public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> keys) {
-    return searcher
-        .search(request)
-        .thenCompose(uids -> rows(request, uids, keys))
-        .thenApplyAsync(
-            rows -> rows.stream().sorted(order(keys)).map(SortRow::sequenceNumber).toList(),
-            executor);
+    return searcher.searchAndArrange(
+        request,
+        uids ->
+            rows(request, uids, keys)
+                .thenApplyAsync(
+                    rows -> rows.stream().sorted(order(keys)).map(SortRow::sequenceNumber).toList(),
+                    executor));
   }
 
   private CompletionStage<List<SortRow>> rows(

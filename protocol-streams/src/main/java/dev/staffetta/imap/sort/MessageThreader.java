@@ -50,19 +50,18 @@ public final class MessageThreader {
    */
   public CompletionStage<List<ThreadNode>> thread(
       SearchRequest request, ThreadAlgorithm algorithm) {
-    return searcher
-        .search(request)
-        .thenCompose(
-            uids -> {
-              Source<SortableMessage, NotUsed> messages =
-                  summaryReader.stream(request.account(), request.table(), uids);
-              return algorithm == ThreadAlgorithm.ORDEREDSUBJECT
-                  ? messages
-                      .map(ThreadNode::of)
-                      .runWith(Sink.seq(), materializer)
-                      .thenApplyAsync(MessageThreader::bySubject, executor)
-                  : byReferences(request.account(), messages, algorithm);
-            });
+    return searcher.searchAndArrange(
+        request,
+        uids -> {
+          Source<SortableMessage, NotUsed> messages =
+              summaryReader.stream(request.account(), request.table(), uids);
+          return algorithm == ThreadAlgorithm.ORDEREDSUBJECT
+              ? messages
+                  .map(ThreadNode::of)
+                  .runWith(Sink.seq(), materializer)
+                  .thenApplyAsync(MessageThreader::bySubject, executor)
+              : byReferences(request.account(), messages, algorithm);
+        });
   }
 
   /**

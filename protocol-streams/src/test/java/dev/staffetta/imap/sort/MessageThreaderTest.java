@@ -3,6 +3,7 @@ package dev.staffetta.imap.sort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.reflect.Reflection;
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchKey;
@@ -13,16 +14,20 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
@@ -44,6 +49,41 @@ class MessageThreaderTest {
   @AfterEach
   void close() {
     system.terminate();
+  }
+
+  @Test
+  void onlyLargeSortsAndThreadsWaitForATurnAndNoneRunsAfterItsConnectionHasClosed() {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    List<Object> sizes = new ArrayList<>();
+    ContentStore queued =
+        Reflection.newProxy(
+            ContentStore.class,
+            (proxy, method, arguments) -> {
+              if (!method.getName().equals("admitSearch")) {
+                return method.invoke(mail.contents(), arguments);
+              }
+              sizes.add(arguments[1]);
+              return turn.thenCompose(
+                  granted -> (CompletionStage<?>) ((Supplier<?>) arguments[2]).get());
+            });
+    MessageSearcher searcher = new MessageSearcher(queued, materializer);
+    Supplier<List<CompletionStage<?>>> sortAndThread =
+        () ->
+            List.of(
+                new MessageSorter(searcher, queued, materializer)
+                    .sort(request(), List.of(new SortKey(SortKey.Criterion.SIZE, false))),
+                new MessageThreader(searcher, queued, materializer)
+                    .thread(request(), ThreadAlgorithm.REFERENCES));
+    IntStream.range(0, 1000).forEach(i -> put("Subject: " + i));
+    sortAndThread.get().forEach(small -> assertThat(small).succeedsWithin(Duration.ofMinutes(1)));
+
+    put("Subject: one more");
+    List<CompletionStage<?>> waiting = sortAndThread.get();
+    assertThat(sizes).containsExactly(1001, 1001);
+
+    searcher.close();
+    turn.complete(null);
+    waiting.forEach(large -> assertThat(large).isCompletedExceptionally());
   }
 
   @Test
