@@ -70,12 +70,12 @@ final class EmailQueryExecutor {
               return filterByMailboxData(mails, matcher);
             },
             executor)
-        .thenCompose(candidates -> filterBySearchText(candidates, matcher))
+        .thenCompose(candidates -> filterBySearchText(candidates, matcher, aborted))
         .thenCompose(candidates -> filterByContent(candidates, matcher, aborted))
         .thenCompose(
             found ->
                 EmailSorter.needsHeadings(query.orders())
-                    ? withSortFields(index, found)
+                    ? withSortFields(index, found, aborted)
                     : CompletableFuture.completedStage(found))
         .thenApplyAsync(
             found -> {
@@ -119,7 +119,7 @@ final class EmailQueryExecutor {
   }
 
   private CompletionStage<List<EmailCandidate>> filterBySearchText(
-      List<EmailCandidate> candidates, EmailFilterMatcher matcher) {
+      List<EmailCandidate> candidates, EmailFilterMatcher matcher, CompletionStage<?> aborted) {
     List<ContentId> undecided =
         candidates.stream()
             .filter(candidate -> !candidate.isCertain())
@@ -129,7 +129,7 @@ final class EmailQueryExecutor {
       return CompletableFuture.completedStage(candidates);
     }
     return searchTextCache
-        .load(account, undecided)
+        .load(account, undecided, aborted)
         .thenApplyAsync(
             read -> {
               Iterator<EmailSearchText> next = read.iterator();
@@ -152,7 +152,7 @@ final class EmailQueryExecutor {
 
   /** Adds the sort fields to the candidates. */
   private CompletionStage<List<EmailCandidate>> withSortFields(
-      TextIndex index, List<EmailCandidate> found) {
+      TextIndex index, List<EmailCandidate> found, CompletionStage<?> aborted) {
     return index
         .sortFields(account, found.stream().map(EmailCandidate::id).toList())
         .thenCompose(
@@ -164,7 +164,7 @@ final class EmailQueryExecutor {
                 }
               }
               return searchTextCache
-                  .load(account, unknown)
+                  .load(account, unknown, aborted)
                   .thenApplyAsync(
                       read -> {
                         Iterator<EmailSearchText> next = read.iterator();

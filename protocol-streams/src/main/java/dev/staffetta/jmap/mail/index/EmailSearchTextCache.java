@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -27,6 +29,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class EmailSearchTextCache {
   private static final int BATCH_SIZE = 64;
   private static final int MAX_CONCURRENT_BATCHES = 2;
+  private static final int MAX_READS_WITHOUT_TURN = 1000;
 
   private final ContentStore contents;
   private final Materializer materializer;
@@ -63,8 +66,20 @@ public final class EmailSearchTextCache {
             .build();
   }
 
-  /** Returns the search texts of the emails, in the same order. */
-  CompletionStage<List<EmailSearchText>> load(AccountId account, List<ContentId> mails) {
+  /**
+   * Returns the search texts of the emails, in the same order. Takes a search turn if many must be
+   * read, so the caller must not hold one. Stops reading and fails once {@code aborted} completes.
+   */
+  CompletionStage<List<EmailSearchText>> load(
+      AccountId account, List<ContentId> mails, CompletionStage<?> aborted) {
+    Map<ContentId, EmailSearchText> cached = entryOf(account).textsByEmail();
+    return mails.stream().filter(mail -> !cached.containsKey(mail)).count() > MAX_READS_WITHOUT_TURN
+        ? contents.admitSearch(account, mails.size(), () -> loadNow(account, mails, aborted))
+        : loadNow(account, mails, aborted);
+  }
+
+  private CompletionStage<List<EmailSearchText>> loadNow(
+      AccountId account, List<ContentId> mails, CompletionStage<?> aborted) {
     List<EmailSearchText> texts = new ArrayList<>(mails.size());
     List<ContentId> unread = new ArrayList<>();
     AccountCacheEntry entry = entryOf(account);
@@ -75,17 +90,23 @@ public final class EmailSearchTextCache {
         unread.add(mail);
       }
     }
+    SharedKillSwitch killSwitch = KillSwitches.shared("search-texts");
+    aborted.thenRun(() -> killSwitch.abort(new IllegalStateException("the query was aborted")));
     return Source.from(unread)
         .grouped(BATCH_SIZE)
         .mapAsync(MAX_CONCURRENT_BATCHES, batch -> read(account, batch, entry))
+        .via(killSwitch.flow())
         .mapConcat(batch -> batch)
         .runWith(Sink.seq(), materializer)
-        .thenApply(
-            read -> {
-              if (!read.isEmpty()) {
+        .whenComplete(
+            (read, failure) -> {
+              if (!unread.isEmpty()) {
                 // Put the entry again, so that the cache recomputes its weight.
                 entriesByAccount.put(account, entry);
               }
+            })
+        .thenApply(
+            read -> {
               Iterator<EmailSearchText> next = read.iterator();
               texts.replaceAll(text -> text.isRead() ? text : next.next());
               return texts;
@@ -108,10 +129,10 @@ public final class EmailSearchTextCache {
   }
 
   private AccountCacheEntry entryOf(AccountId account) {
-    AccountCacheEntry cached = entriesByAccount.getIfPresent(account);
-    return cached == null
-        ? new AccountCacheEntry(new ConcurrentHashMap<>(), new AtomicLong())
-        : cached;
+    return entriesByAccount
+        .asMap()
+        .computeIfAbsent(
+            account, key -> new AccountCacheEntry(new ConcurrentHashMap<>(), new AtomicLong()));
   }
 
   private void remember(ContentId mail, EmailSearchText text, AccountCacheEntry entry) {
