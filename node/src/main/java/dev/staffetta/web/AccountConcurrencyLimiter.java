@@ -74,10 +74,6 @@ final class AccountConcurrencyLimiter {
     };
   }
 
-  boolean isAtLimit(AccountId account) {
-    return runningByAccount.getOrDefault(account, 0) >= maxConcurrent;
-  }
-
   private void release(AccountId account) {
     runningByAccount.computeIfPresent(account, (key, count) -> count == 1 ? null : count - 1);
   }

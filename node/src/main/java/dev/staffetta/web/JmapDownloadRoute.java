@@ -1,13 +1,17 @@
 package dev.staffetta.web;
 
 import dev.staffetta.jmap.BlobReadBudget;
+import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -15,8 +19,10 @@ import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * {@code /jmap/download/ACCOUNT/BLOB/NAME}: serves the bytes of a message, a message part or an
@@ -26,6 +32,8 @@ import org.apache.pekko.util.ByteString;
 final class JmapDownloadRoute extends JmapRoute {
   /** Five full HTTP/2 connections. A download that is read slowly holds about 128 KiB. */
   private static final int MAX_CONCURRENT_DOWNLOADS = 500;
+
+  private static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(2);
 
   private final AccountConcurrencyLimiter downloadLimiter =
       new AccountConcurrencyLimiter("maxConcurrentDownloads", MAX_CONCURRENT_DOWNLOADS);
@@ -72,10 +80,6 @@ final class JmapDownloadRoute extends JmapRoute {
 
   private CompletionStage<HttpResponse> blobResponse(
       AccountId user, Access access, String blobId, String name, ContentType type) {
-    if (downloadLimiter.isAtLimit(user)) {
-      return CompletableFuture.completedStage(
-          text(StatusCodes.SERVICE_UNAVAILABLE, "too many concurrent downloads, try again later"));
-    }
     return BlobResolver.open(context().ports(), access, blobId, BlobReadBudget.unlimited())
         .thenApply(
             opened ->
@@ -85,30 +89,50 @@ final class JmapDownloadRoute extends JmapRoute {
   }
 
   private ResponseEntity entity(AccountId user, EmailBlob.OpenBlob blob, ContentType type) {
-    Source<ByteString, ?> bytes = counted(user, blob.bytes());
     return blob.size()
         .<ResponseEntity>map(
             size ->
                 size == 0
                     ? HttpEntities.create(type, new byte[0])
-                    : HttpEntities.create(type, size, bytes))
-        .orElseGet(() -> HttpEntities.create(type, bytes));
+                    : HttpEntities.create(type, size, counted(user, blob.bytes())))
+        .orElseGet(() -> HttpEntities.create(type, counted(user, blob.bytes())));
   }
 
   /**
-   * Holds a slot only while the body is streamed, since a response can be dropped unread. Fails if
-   * the last slot was taken after the request arrived.
+   * Takes a slot until the body has been sent. Nothing signals that a response was dropped unread,
+   * so a body that does not start soon loses its slot, and needs another if it starts after all.
    */
   private Source<ByteString, ?> counted(AccountId user, Source<ByteString, ?> bytes) {
+    Runnable releaseReserved = acquireSlot(user);
+    AtomicBoolean isReserved = new AtomicBoolean(true);
+    Cancellable expiry =
+        Materializer.matFromSystem(context().system())
+            .scheduleOnce(
+                DurationConverters.toScala(RESERVATION_TIMEOUT),
+                () -> {
+                  if (isReserved.getAndSet(false)) {
+                    releaseReserved.run();
+                  }
+                });
     return Source.lazySource(
         () -> {
-          Runnable releaseSlot = downloadLimiter.acquire(user);
+          expiry.cancel();
+          Runnable releaseSlot = isReserved.getAndSet(false) ? releaseReserved : acquireSlot(user);
           return bytes
               // Completes only on demand, so that a buffered last chunk still counts.
               .concatLazy(Source.lazySource(Source::<ByteString>empty))
               .watchTermination(
                   (unused, end) -> end.whenComplete((done, failure) -> releaseSlot.run()));
         });
+  }
+
+  /** Clients cannot read this limit from the session object, so it is a temporary error. */
+  private Runnable acquireSlot(AccountId user) {
+    try {
+      return downloadLimiter.acquire(user);
+    } catch (JmapRequestException tooMany) {
+      throw new Refusal(Refusal.Code.UNAVAILABLE, "too many downloads: " + tooMany.getMessage());
+    }
   }
 
   private static HttpResponse response(ResponseEntity entity, String name) {
