@@ -1,7 +1,7 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.JmapProcessor;
-import dev.staffetta.jmap.JmapRequest;
+import dev.staffetta.jmap.server.JmapProcessor;
+import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
 import java.time.Clock;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.jmap.JmapJson;
-import dev.staffetta.jmap.PushStates;
+import dev.staffetta.jmap.server.PushStates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapRequestException;
-import dev.staffetta.jmap.sharing.JmapAccounts;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.Refusal;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.JmapSessionResource;
+import dev.staffetta.jmap.server.JmapSessionResource;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;

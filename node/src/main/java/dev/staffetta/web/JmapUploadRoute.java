@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.UploadHandler;
-import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.model.Access;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

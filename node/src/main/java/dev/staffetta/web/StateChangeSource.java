@@ -1,6 +1,6 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.PushStates;
+import dev.staffetta.jmap.server.PushStates;
 import dev.staffetta.model.Refusal;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;

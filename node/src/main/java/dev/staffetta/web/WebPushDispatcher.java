@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.PushStates;
+import dev.staffetta.jmap.server.PushStates;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.accountdata.AccountDataTypes;

@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.jmap.JmapMethod;
-import dev.staffetta.jmap.JmapMethodRegistry;
+import dev.staffetta.jmap.server.JmapMethodRegistry;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.web.JmapSockets;
 import dev.staffetta.web.WebClient;

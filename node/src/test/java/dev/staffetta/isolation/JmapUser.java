@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
-import dev.staffetta.jmap.JmapCapabilities;
+import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.web.WebClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -2,7 +2,7 @@ package dev.staffetta.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.jmap.DataTypeStates;
+import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.EmailIndex;

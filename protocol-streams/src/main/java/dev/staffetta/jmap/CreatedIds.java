@@ -13,7 +13,7 @@ public final class CreatedIds {
   private final Map<String, String> idsByCreationId = new LinkedHashMap<>();
 
   /** Starts with the creation ids that the client passed from earlier requests. */
-  CreatedIds(Map<String, String> earlier) {
+  public CreatedIds(Map<String, String> earlier) {
     idsByCreationId.putAll(earlier);
   }
 
@@ -44,7 +44,7 @@ public final class CreatedIds {
     return resolve(id).orElse(id);
   }
 
-  synchronized Map<String, String> all() {
+  public synchronized Map<String, String> all() {
     return Map.copyOf(idsByCreationId);
   }
 }

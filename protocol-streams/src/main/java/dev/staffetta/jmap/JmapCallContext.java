@@ -1,8 +1,7 @@
 package dev.staffetta.jmap;
 
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.sharing.JmapAccounts;
-import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;

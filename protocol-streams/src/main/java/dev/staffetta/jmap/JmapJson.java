@@ -32,7 +32,7 @@ public final class JmapJson {
   /**
    * The maximum number of values, names and brackets, each of which becomes an object in memory.
    */
-  static final int MAX_TOKENS = 300_000;
+  public static final int MAX_TOKENS = 300_000;
 
   private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_NUMBER_LENGTH = 40;

@@ -80,7 +80,7 @@ public final class JmapMethodException extends RuntimeException {
   }
 
   /** The arguments of the {@code error} response. */
-  ObjectNode json() {
+  public ObjectNode json() {
     ObjectNode json = JmapJson.object().put("type", type).put("description", getMessage());
     if (!invalidArgumentNames.isEmpty()) {
       json.set("arguments", JmapJson.strings(invalidArgumentNames));

@@ -1,7 +1,7 @@
 package dev.staffetta.jmap;
 
-import dev.staffetta.jmap.sharing.SharedEmailIndex;
-import dev.staffetta.jmap.sharing.SharedFolders;
+import dev.staffetta.jmap.account.SharedEmailIndex;
+import dev.staffetta.jmap.account.SharedFolders;
 import dev.staffetta.model.Access;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;

@@ -23,7 +23,7 @@ public final class JmapRequestException extends RuntimeException {
   }
 
   /** The request uses a capability that this server does not support. */
-  static JmapRequestException unknownCapability(String detail) {
+  public static JmapRequestException unknownCapability(String detail) {
     return new JmapRequestException("unknownCapability", 400, Optional.empty(), detail);
   }
 

@@ -1,5 +1,7 @@
 package dev.staffetta.jmap;
 
+import dev.staffetta.jmap.server.JmapProcessor;
+import dev.staffetta.jmap.server.JmapRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

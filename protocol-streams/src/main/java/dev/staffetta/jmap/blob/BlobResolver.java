@@ -3,7 +3,6 @@ package dev.staffetta.jmap.blob;
 import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.mail.EmailBlob;
-import dev.staffetta.jmap.sieve.SieveScriptBlob;
 import dev.staffetta.model.Access;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.sharing.MailboxShares;
-import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.EmailIndex.Folder;
 import dev.staffetta.ports.EmailIndex.FolderList;

@@ -8,7 +8,7 @@ import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethodException;
-import dev.staffetta.jmap.sharing.JmapAccounts;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.sharing.PrincipalIds;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;

@@ -17,7 +17,7 @@ import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.sharing.PrincipalIds;
-import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.model.AccountId;
 import java.util.Comparator;
 import java.util.HashSet;

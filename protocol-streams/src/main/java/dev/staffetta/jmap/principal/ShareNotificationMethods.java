@@ -23,7 +23,7 @@ import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.jmap.sharing.PrincipalIds;
-import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Rights;

@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.sharing;
 
+import dev.staffetta.jmap.SharingCapability;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -35,7 +36,7 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
         context.uses(SharingCapability.MAIL_SHARE));
   }
 
-  static CompletionStage<MailboxShares> load(
+  public static CompletionStage<MailboxShares> load(
       Sharing sharing, AccountId user, AccountId owner, boolean usesSharing) {
     return sharing
         .access(user, owner)
@@ -53,7 +54,7 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
   }
 
   /** The user's rights on a folder. */
-  Rights rightsOn(Folder folder) {
+  public Rights rightsOn(Folder folder) {
     return rights(access, folder.id());
   }
 
@@ -100,7 +101,7 @@ public record MailboxShares(Access access, List<Access> grants, boolean usesShar
   /**
    * For each shared folder, a text that changes with its rights, for the state of the folder list.
    */
-  Map<Long, String> fingerprints(List<Folder> folders) {
+  public Map<Long, String> fingerprints(List<Folder> folders) {
     Map<Long, String> fingerprints = new HashMap<>();
     for (Folder folder : folders) {
       Map<String, Rights> grantees = grantees(folder.id());

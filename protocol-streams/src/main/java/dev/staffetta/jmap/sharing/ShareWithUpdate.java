@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.sharing;
 
+import dev.staffetta.jmap.SharingCapability;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

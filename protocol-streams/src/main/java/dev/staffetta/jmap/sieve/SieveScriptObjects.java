@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.sieve;
 
+import dev.staffetta.jmap.blob.SieveScriptBlob;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.SetError;

@@ -5,7 +5,7 @@ import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.mail.JmapMailIds;
-import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;

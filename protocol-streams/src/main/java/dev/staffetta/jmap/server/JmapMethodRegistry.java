@@ -1,5 +1,6 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.blob.BlobMethods;
 import dev.staffetta.jmap.mail.MailMethods;
 import dev.staffetta.jmap.principal.PrincipalMethods;

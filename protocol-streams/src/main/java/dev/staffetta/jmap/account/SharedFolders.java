@@ -1,4 +1,4 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap.account;
 
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;

@@ -1,5 +1,6 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap.account;
 
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.CoreCapability;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapMethod;

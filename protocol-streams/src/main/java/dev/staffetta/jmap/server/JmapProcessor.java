@@ -1,8 +1,20 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.BlobReadBudget;
+import dev.staffetta.jmap.CreatedIds;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.account.JmapCapabilities;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.JsonSizeEstimator;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.UploadHandler;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;

@@ -1,5 +1,11 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.CoreCapability;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.util.concurrent.CompletionStage;
 
 /**

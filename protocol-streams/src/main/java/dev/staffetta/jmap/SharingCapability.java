@@ -1,6 +1,5 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap;
 
-import dev.staffetta.jmap.JmapCapability;
 
 /** The capabilities of RFC 9670 1.5 and of draft-ietf-jmap-mail-sharing. */
 public enum SharingCapability implements JmapCapability {

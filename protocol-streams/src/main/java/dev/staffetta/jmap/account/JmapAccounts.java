@@ -1,8 +1,9 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap.account;
 
+import dev.staffetta.jmap.sharing.PrincipalIds;
+import dev.staffetta.jmap.SharingCapability;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.JmapCapabilities;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;

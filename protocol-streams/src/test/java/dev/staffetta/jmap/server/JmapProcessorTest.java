@@ -1,5 +1,15 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.CoreCapability;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.UploadHandler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,10 +1,13 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.account;
 
+import dev.staffetta.jmap.CoreCapability;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.WebSocketCapability;
 import dev.staffetta.jmap.blob.BlobCapability;
 import dev.staffetta.jmap.mail.MailCapability;
 import dev.staffetta.jmap.quota.QuotaMethods;
 import dev.staffetta.jmap.senderlists.SenderListsCapability;
-import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.jmap.vacation.VacationCapability;
@@ -29,12 +32,12 @@ public final class JmapCapabilities {
   /**
    * The VAPID capability (RFC 9749). It has no methods and is advertised only together with a key.
    */
-  static final String PUSH_KEY = "urn:ietf:params:jmap:webpush-vapid";
+  public static final String PUSH_KEY = "urn:ietf:params:jmap:webpush-vapid";
 
   private JmapCapabilities() {}
 
   /** Whether a client may list this capability in {@code using}. */
-  static boolean isKnown(String uri) {
+  public static boolean isKnown(String uri) {
     return uri.equals(PUSH_KEY)
         || uri.equals(SharingCapability.OWNER.uri())
         || ALL.stream().anyMatch(each -> each.uri().equals(uri));

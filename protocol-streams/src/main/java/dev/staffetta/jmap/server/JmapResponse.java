@@ -1,5 +1,6 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.JmapJson;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;

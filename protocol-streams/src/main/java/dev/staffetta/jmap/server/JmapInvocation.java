@@ -1,5 +1,7 @@
-package dev.staffetta.jmap;
+package dev.staffetta.jmap.server;
 
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapRequestException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,5 +1,7 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap.account;
 
+import dev.staffetta.jmap.sharing.MailboxRights;
+import dev.staffetta.jmap.sharing.MailboxShares;
 import com.google.common.collect.Maps;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.mail.index.MailboxStateCodec;

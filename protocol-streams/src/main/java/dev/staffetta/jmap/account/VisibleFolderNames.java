@@ -1,4 +1,4 @@
-package dev.staffetta.jmap.sharing;
+package dev.staffetta.jmap.account;
 
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;

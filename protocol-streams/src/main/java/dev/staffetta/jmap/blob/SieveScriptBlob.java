@@ -1,4 +1,4 @@
-package dev.staffetta.jmap.sieve;
+package dev.staffetta.jmap.blob;
 
 import com.google.common.hash.Hashing;
 import dev.staffetta.jmap.mail.EmailBlob;
@@ -20,7 +20,7 @@ public final class SieveScriptBlob {
 
   private SieveScriptBlob() {}
 
-  static String idOf(String text) {
+  public static String idOf(String text) {
     return PREFIX + Hashing.sha256().hashString(text, StandardCharsets.UTF_8);
   }
 
