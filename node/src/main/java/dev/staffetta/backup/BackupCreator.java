@@ -49,13 +49,13 @@ public final class BackupCreator {
   }
 
   /**
-   * Runs to the end.
+   * Creates the backup, and blocks until it is complete.
    *
-   * @param isFull copy everything again, using nothing that the destination has
-   * @param scheduled the time for which the schedule runs it
+   * @param isFull copy everything again, reusing nothing in the destination
+   * @param scheduled the scheduled time; empty for a manual backup
    */
   public BackupSummary create(boolean isFull, Optional<Instant> scheduled) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     ClusterDescription cluster = Blocking.retry(source::describe);
     Instant started = Instant.ofEpochMilli(cluster.getTimeMillis());
     BackupId id = BackupId.startedAt(started);
@@ -78,7 +78,7 @@ public final class BackupCreator {
           .setCluster(cluster.toBuilder().setPartitions(manifest.getPartitionsCount()))
           .setSkipped(problems.count())
           .addAllProblems(problems.descriptions())
-          .setFinishedMillis(started.plusNanos(System.nanoTime() - begun).toEpochMilli());
+          .setFinishedMillis(started.plusNanos(System.nanoTime() - startNanos).toEpochMilli());
       lock.requireHeld();
       repository.writeManifest(id, manifest.build());
       deleteCheckpoints();
@@ -89,20 +89,21 @@ public final class BackupCreator {
     return BackupSummary.of(id, manifest.build());
   }
 
-  /** After a split, or new DKIM keys, it begins again, and keeps what the checkpoints list. */
+  /** Starts over after a partition split or DKIM key generation, reusing checkpointed data. */
   private List<PartitionBackup.Result> savePartitions(
-      PartitionLayout known, boolean isFull, Manifest.Builder manifest) {
+      PartitionLayout initialLayout, boolean isFull, Manifest.Builder manifest) {
     boolean hasGeneratedKeys = false;
     for (int attempt = 1; ; attempt++) {
       progress.begin("reading metadata", 0);
-      try (ClusterSnapshot snapshot = ClusterSnapshot.take(source, known, scratchDirectory)) {
-        List<String> keyless = InitialKeyGenerator.waitingDomains(snapshot);
-        if (keyless.isEmpty() || hasGeneratedKeys) {
-          manifest.setDomainsWithoutDkimKey(keyless.size());
+      try (ClusterSnapshot snapshot =
+          ClusterSnapshot.take(source, initialLayout, scratchDirectory)) {
+        List<String> domainsWithoutKey = InitialKeyGenerator.waitingDomains(snapshot);
+        if (domainsWithoutKey.isEmpty() || hasGeneratedKeys) {
+          manifest.setDomainsWithoutDkimKey(domainsWithoutKey.size());
           return save(snapshot, isFull);
         }
         progress.begin("generating DKIM keys", 0);
-        InitialKeyGenerator.generate(source, keyless);
+        InitialKeyGenerator.generate(source, domainsWithoutKey);
         hasGeneratedKeys = true;
       } catch (LayoutChangedException e) {
         if (attempt >= MAX_ATTEMPTS) {

@@ -36,10 +36,10 @@ import java.util.stream.Collectors;
  * with too much unused space are rewritten.
  *
  * <p>Nothing is deleted while a manifest refers to it: new packs are written first, then manifests
- * are replaced one by one, and old packs go last. A killed run leaves every backup whole.
+ * are replaced one by one, and old packs go last. A killed run leaves every backup intact.
  */
 public final class BackupPruner {
-  /** The share of a pack that may be unused before it is rewritten, unless told otherwise. */
+  /** The default percentage of a pack that may be unused before it is rewritten. */
   public static final int DEFAULT_MAX_UNUSED_PERCENT = 10;
 
   private final Repository repository;
@@ -72,18 +72,18 @@ public final class BackupPruner {
       progress.begin("finding unused data", 0);
       Map<Long, Long> sizes = repository.packSizes();
       Map<Long, Long> used = usedBytes(kept);
-      Set<Long> sparse =
+      Set<Long> sparsePacks =
           sizes.keySet().stream()
               .filter(used::containsKey)
               .filter(
                   pack ->
                       (sizes.get(pack) - used.get(pack)) * 100 > sizes.get(pack) * maxUnusedPercent)
               .collect(Collectors.toSet());
-      long moving = sparse.stream().mapToLong(used::get).sum();
+      long bytesToMove = sparsePacks.stream().mapToLong(used::get).sum();
       long remaining =
-          moving
+          bytesToMove
               + sizes.keySet().stream()
-                  .filter(pack -> used.containsKey(pack) && !sparse.contains(pack))
+                  .filter(pack -> used.containsKey(pack) && !sparsePacks.contains(pack))
                   .mapToLong(sizes::get)
                   .sum();
       OldVersions versions = OldVersions.NONE;
@@ -92,11 +92,11 @@ public final class BackupPruner {
         removed.forEach(repository::deleteManifest);
         repository.deleteCheckpoints();
         repository.storage().deleteAbandonedUploads();
-        // These first, so that a full destination has room for the rewriting.
+        // Delete first, so that a full destination has room for the rewriting.
         deleteUnused(sizes.keySet(), used, lock);
-        if (!sparse.isEmpty()) {
-          progress.begin("rewriting packs", moving);
-          rewrite(kept, sparse, lock);
+        if (!sparsePacks.isEmpty()) {
+          progress.begin("rewriting packs", bytesToMove);
+          rewrite(kept, sparsePacks, lock);
           used.clear();
           used.putAll(usedBytes(kept));
           deleteUnused(repository.packSizes().keySet(), used, lock);
@@ -113,7 +113,7 @@ public final class BackupPruner {
               0,
               versions.equals(OldVersions.NONE)
                   ? total(sizes) - remaining
-                  : versions.erasedBytes() - moving),
+                  : versions.erasedBytes() - bytesToMove),
           remaining,
           warning(versions));
     } catch (DamagedBackupException e) {
@@ -124,7 +124,7 @@ public final class BackupPruner {
     }
   }
 
-  /** A backup with a wrong date takes no other's place, and this machine's clock removes none. */
+  /** Backups dated in the future are kept, and do not count against the policy. */
   private Set<BackupId> select(RetentionPolicy policy, List<BackupId> all) {
     Instant now = Instant.now();
     Map<Boolean, List<BackupId>> byIsInFuture =
@@ -162,7 +162,8 @@ public final class BackupPruner {
           try (PackReader reader = new PackReader(repository)) {
             PartitionHistory history = history(backups, family, reader);
             history.pages().keySet().forEach(page -> count.accept(page.getLocation()));
-            history.forEachContent((row, users) -> count.accept(Protos.content(row).getLocation()));
+            history.forEachContent(
+                (row, referrers) -> count.accept(Protos.content(row).getLocation()));
           }
         });
     return used;
@@ -177,7 +178,7 @@ public final class BackupPruner {
     }
   }
 
-  /** Makes the backups independent of some packs, and updates {@code backups}. */
+  /** Copies the live blobs of {@code packs} to new packs, and updates {@code backups}. */
   private void rewrite(Map<BackupId, Manifest> backups, Set<Long> packs, RepositoryLock lock) {
     Map<SavedPartition, PageRef> roots = new HashMap<>();
     PartitionWorkers.map(
@@ -208,13 +209,13 @@ public final class BackupPruner {
       Map<SavedPartition, TableWriter> tables = new HashMap<>();
       history.indexes().keySet().forEach(id -> tables.put(id, new TableWriter(writer)));
       history.forEachContent(
-          (row, users) -> {
+          (row, referrers) -> {
             SavedContent.Builder content = Protos.content(row).toBuilder();
             if (content.hasLocation()) {
               content.setLocation(move.apply(content.getLocation()));
             }
             TableRow moved = Protos.row(row.getKey(), content.build().toByteString());
-            users.forEach(id -> tables.get(id).add(moved));
+            referrers.forEach(id -> tables.get(id).add(moved));
           });
       Map<BlobLocation, BlobLocation> movedPages = new HashMap<>();
       UnaryOperator<PageRef> movePage =
@@ -250,7 +251,7 @@ public final class BackupPruner {
         backups,
         family,
         reader,
-        (users, damage) -> {
+        (referrers, damage) -> {
           throw damage;
         });
   }

@@ -9,8 +9,8 @@ import java.util.Map;
 /**
  * What the workers of one backup share.
  *
- * @param partitions how many the cluster had when its records were read
- * @param packSizes of the packs that earlier backups may be built on; thread-safe
+ * @param partitions the cluster's partition count when its records were read
+ * @param packSizes the size in bytes of each existing pack, by id; thread-safe
  */
 record BackupRun(
     BackupSource source,

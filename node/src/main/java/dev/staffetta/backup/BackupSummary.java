@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param messages stored copies; a message in several folders of an account counts once
  * @param writtenBytes what it added to the destination
  * @param skipped records that were damaged in the cluster
- * @param problems the first of those
+ * @param problems descriptions of the first skipped records
  * @param domainsWithoutDkimKey new domains whose first key was not generated yet
  */
 public record BackupSummary(
@@ -44,7 +44,7 @@ public record BackupSummary(
         manifest.getDomainsWithoutDkimKey());
   }
 
-  /** Says that DKIM keys are missing, if any are. */
+  /** A warning if the backup lacks DKIM keys. */
   public Optional<String> dkimWarning() {
     return domainsWithoutDkimKey == 0
         ? Optional.empty()

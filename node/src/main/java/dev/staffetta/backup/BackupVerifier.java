@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Reads, decrypts and decompresses everything that some backups consist of, each blob once. */
+/**
+ * Reads, decrypts and decompresses each blob of the given backups once. Use one instance per run.
+ */
 public final class BackupVerifier {
   private final Repository repository;
   private final Progress progress;
@@ -41,7 +43,6 @@ public final class BackupVerifier {
       List<String> incompleteBackups,
       List<String> problems) {}
 
-  /** For one run. */
   public BackupVerifier(Repository repository, Progress progress) {
     this.repository = repository;
     this.progress = progress;
@@ -69,21 +70,22 @@ public final class BackupVerifier {
     try (PackReader reader = new PackReader(repository)) {
       PartitionHistory history =
           new PartitionHistory(
-              backups, family, reader, (users, damage) -> report(backupsOf(users), damage));
+              backups, family, reader, (referrers, damage) -> report(backupsOf(referrers), damage));
       history.forEachContent(
-          (row, users) -> {
+          (row, referrers) -> {
             SavedContent content = Protos.content(row);
             if (content.hasLocation()) {
               messages.increment();
-              check(backupsOf(users), () -> read(reader, content.getLocation(), row.getKey()));
+              check(backupsOf(referrers), () -> read(reader, content.getLocation(), row.getKey()));
             }
           });
       history
           .pages()
           .forEach(
-              (page, users) ->
+              (page, referrers) ->
                   check(
-                      backupsOf(users), () -> read(reader, page.getLocation(), page.getSha256())));
+                      backupsOf(referrers),
+                      () -> read(reader, page.getLocation(), page.getSha256())));
     }
   }
 
@@ -97,16 +99,16 @@ public final class BackupVerifier {
     bytes.add(blob.getLength());
   }
 
-  private void check(Collection<BackupId> users, Runnable reading) {
+  private void check(Collection<BackupId> referrers, Runnable reading) {
     try {
       reading.run();
     } catch (DamagedBackupException e) {
-      report(users, e);
+      report(referrers, e);
     }
   }
 
-  private void report(Collection<BackupId> users, DamagedBackupException damage) {
-    damaged.addAll(users);
+  private void report(Collection<BackupId> referrers, DamagedBackupException damage) {
+    damaged.addAll(referrers);
     problems.add(damage.getMessage());
   }
 }

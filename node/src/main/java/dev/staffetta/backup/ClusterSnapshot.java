@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * A snapshot of every partition, all of one layout, so that each account and domain is in exactly
- * one of them. A split meanwhile shows in the snapshots' epochs: the new partition is added, and a
+ * one of them. A concurrent split shows in the snapshots' epochs: the new partition is added, and a
  * snapshot of its parent from before the split is replaced.
  */
 final class ClusterSnapshot implements AutoCloseable {
@@ -27,7 +27,7 @@ final class ClusterSnapshot implements AutoCloseable {
   static ClusterSnapshot take(BackupSource source, PartitionLayout known, Path scratchDirectory) {
     ClusterSnapshot cluster = new ClusterSnapshot(known);
     try {
-      cluster.complete(source, scratchDirectory);
+      cluster.takeMissingSnapshots(source, scratchDirectory);
       return cluster;
     } catch (RuntimeException e) {
       cluster.close();
@@ -53,16 +53,16 @@ final class ClusterSnapshot implements AutoCloseable {
     snapshots.values().forEach(PartitionSnapshot::close);
   }
 
-  /** Ends, because a further round needs a further split. */
-  private void complete(BackupSource source, Path scratchDirectory) {
+  /** The loop terminates because each extra round requires another split. */
+  private void takeMissingSnapshots(BackupSource source, Path scratchDirectory) {
     int before;
     do {
       before = layout.count();
-      List<Integer> missing = missing();
+      List<Integer> missingPartitions = missingPartitions();
       PartitionWorkers.run(
-          missing.size(),
+          missingPartitions.size(),
           i -> {
-            int partition = missing.get(i);
+            int partition = missingPartitions.get(i);
             Optional.ofNullable(snapshots.remove(partition)).ifPresent(PartitionSnapshot::close);
             snapshots.put(
                 partition,
@@ -71,15 +71,15 @@ final class ClusterSnapshot implements AutoCloseable {
       int newest = snapshots.values().stream().mapToInt(PartitionSnapshot::epoch).max().orElse(0);
       layout = new PartitionLayout(layout.initial(), Math.max(before, newest));
     } while (layout.count() > before);
-    if (!missing().isEmpty()) {
+    if (!missingPartitions().isEmpty()) {
       throw new BackupException(
           "partitions %s were read as of before their split; run the command again"
-              .formatted(missing()));
+              .formatted(missingPartitions()));
     }
   }
 
   /** The partitions that have no snapshot of the present layout. */
-  private List<Integer> missing() {
+  private List<Integer> missingPartitions() {
     return IntStream.range(0, layout.count())
         .filter(p -> !snapshots.containsKey(p) || snapshots.get(p).epoch() != layout.epochOf(p))
         .boxed()

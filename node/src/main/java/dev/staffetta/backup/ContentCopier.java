@@ -32,30 +32,30 @@ import java.util.Optional;
 /**
  * Copies the messages of one partition that the destination lacks, and writes the table of all of
  * them. Ids arrive in ascending order and are matched against the earlier tables as they stream by,
- * so memory does not grow with their number. For one thread.
+ * so memory does not grow with their number. Not thread-safe.
  */
 final class ContentCopier {
-  /** While mail flows, the copier rests this many times as long as it worked. */
-  private static final int REST_FACTOR = 6;
+  /** While the cluster is busy, the copier pauses this many times as long as it worked. */
+  private static final int PAUSE_FACTOR = 6;
 
-  private static final Duration MAX_REST = Duration.ofSeconds(2);
-  private static final int MAX_WAITING_ROWS = 4096;
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final int MAX_PENDING_ROWS = 4096;
 
   private final BackupRun run;
   private final int partition;
   private final PackWriter packs;
   private final PartitionIndex previous;
-  private final List<TableCursor> known;
+  private final List<TableCursor> earlierTables;
   private final TableWriter table;
 
-  /** Rows that wait for the request; those without a location are being fetched. */
-  private final Deque<TableRow> waiting = new ArrayDeque<>();
+  /** Rows not yet added to the table; those without a location are being fetched. */
+  private final Deque<TableRow> pendingRows = new ArrayDeque<>();
 
-  private final List<ContentSlice> request = new ArrayList<>();
-  private long requestBytes;
+  private final List<ContentSlice> pendingSlices = new ArrayList<>();
+  private long pendingBytes;
 
-  /** Of the content whose slices are arriving. */
-  private SliceData.State state = SliceData.State.READ;
+  /** The read status of the content whose slices are arriving. */
+  private SliceData.State contentState = SliceData.State.READ;
 
   private final Map<ContentId, SliceData.State> unread = new HashMap<>();
   private long messages;
@@ -71,7 +71,7 @@ final class ContentCopier {
     this.partition = partition;
     this.packs = packs;
     this.previous = Iterables.getFirst(earlier, PartitionIndex.getDefaultInstance());
-    this.known =
+    this.earlierTables =
         earlier.stream().map(index -> new TableCursor(reader, index.getContentsList())).toList();
     this.table = new TableWriter(packs);
   }
@@ -79,7 +79,7 @@ final class ContentCopier {
   void add(TableRow row) {
     SavedContent content = Protos.content(row);
     Optional<TableRow> saved = saved(row.getKey(), content);
-    waiting.add(saved.orElse(row));
+    pendingRows.add(saved.orElse(row));
     if (saved.isPresent()) {
       run.progress().advance(content.getSize());
     } else {
@@ -87,20 +87,20 @@ final class ContentCopier {
           offset == 0 || offset < content.getSize();
           offset += Frames.DATA_BYTES) {
         int length = (int) Math.min(Frames.DATA_BYTES, content.getSize() - offset);
-        if (requestBytes + length > BackupSource.MAX_REQUEST_BYTES
-            || request.size() == BackupSource.MAX_REQUEST_SLICES) {
+        if (pendingBytes + length > BackupSource.MAX_REQUEST_BYTES
+            || pendingSlices.size() == BackupSource.MAX_REQUEST_SLICES) {
           fetch();
         }
-        request.add(
+        pendingSlices.add(
             ContentSlice.newBuilder()
                 .setId(row.getKey())
                 .setOffset(offset)
                 .setLength(length)
                 .build());
-        requestBytes += length;
+        pendingBytes += length;
       }
     }
-    if (waiting.size() >= MAX_WAITING_ROWS) {
+    if (pendingRows.size() >= MAX_PENDING_ROWS) {
       fetch();
     }
   }
@@ -125,7 +125,7 @@ final class ContentCopier {
   }
 
   private Optional<TableRow> saved(ByteString id, SavedContent wanted) {
-    return known.stream().flatMap(cursor -> saved(cursor, id, wanted).stream()).findFirst();
+    return earlierTables.stream().flatMap(cursor -> saved(cursor, id, wanted).stream()).findFirst();
   }
 
   private Optional<TableRow> saved(TableCursor cursor, ByteString id, SavedContent wanted) {
@@ -134,9 +134,9 @@ final class ContentCopier {
           .find(id)
           .filter(
               row -> {
-                SavedContent had = Protos.content(row);
-                return had.toBuilder().clearLocation().build().equals(wanted)
-                    && run.isPresent(had.getLocation());
+                SavedContent existing = Protos.content(row);
+                return existing.toBuilder().clearLocation().build().equals(wanted)
+                    && run.isPresent(existing.getLocation());
               });
     } catch (DamagedBackupException e) {
       // What the damaged page listed is copied again.
@@ -145,53 +145,54 @@ final class ContentCopier {
   }
 
   private void fetch() {
-    if (!request.isEmpty()) {
-      long begun = System.nanoTime();
-      ContentsRequest asked =
+    if (!pendingSlices.isEmpty()) {
+      long startNanos = System.nanoTime();
+      ContentsRequest request =
           ContentsRequest.newBuilder()
               .setPartition(partition)
               .setPartitions(run.partitions())
-              .addAllSlices(request)
+              .addAllSlices(pendingSlices)
               .build();
-      ContentsReply reply = Blocking.retry(() -> run.source().contents(asked));
-      for (int i = 0; i < request.size(); i++) {
-        write(request.get(i), reply.getSlices(i));
+      ContentsReply reply = Blocking.retry(() -> run.source().contents(request));
+      for (int i = 0; i < pendingSlices.size(); i++) {
+        write(pendingSlices.get(i), reply.getSlices(i));
       }
-      request.clear();
-      requestBytes = 0;
+      pendingSlices.clear();
+      pendingBytes = 0;
       if (reply.getIsBusy()) {
         Blocking.pause(
             Duration.ofNanos(
-                Math.min(MAX_REST.toNanos(), REST_FACTOR * (System.nanoTime() - begun))));
+                Math.min(MAX_PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - startNanos))));
       }
     }
-    listSavedRows();
+    flushSavedRows();
   }
 
   private void write(ContentSlice slice, SliceData data) {
-    listSavedRows();
+    flushSavedRows();
     if (slice.getOffset() == 0) {
-      state = SliceData.State.READ;
+      contentState = SliceData.State.READ;
       packs.beginBlob();
       packs.writeFrame(slice.getId(), data.getSummary());
     }
-    state = state == SliceData.State.READ ? data.getState() : state;
-    if (state == SliceData.State.READ) {
+    contentState = contentState == SliceData.State.READ ? data.getState() : contentState;
+    if (contentState == SliceData.State.READ) {
       packs.writeFrame(slice.getId(), data.getData());
     }
     run.progress().advance(slice.getLength());
-    SavedContent content = Protos.content(waiting.getFirst());
+    SavedContent content = Protos.content(pendingRows.getFirst());
     if (slice.getOffset() + slice.getLength() == content.getSize()) {
-      waiting.removeFirst();
-      end(slice.getId(), content);
+      pendingRows.removeFirst();
+      finishContent(slice.getId(), content);
     }
   }
 
-  private void end(ByteString id, SavedContent content) {
-    if (state == SliceData.State.READ) {
-      list(Protos.row(id, content.toBuilder().setLocation(packs.endBlob()).build().toByteString()));
+  private void finishContent(ByteString id, SavedContent content) {
+    if (contentState == SliceData.State.READ) {
+      addToTable(
+          Protos.row(id, content.toBuilder().setLocation(packs.endBlob()).build().toByteString()));
     } else {
-      unread.put(Protos.contentId(id), state);
+      unread.put(Protos.contentId(id), contentState);
       table.add(Protos.row(id, content.toByteString()));
     }
     if (packs.isFull()) {
@@ -199,13 +200,13 @@ final class ContentCopier {
     }
   }
 
-  private void listSavedRows() {
-    while (!waiting.isEmpty() && Protos.content(waiting.getFirst()).hasLocation()) {
-      list(waiting.removeFirst());
+  private void flushSavedRows() {
+    while (!pendingRows.isEmpty() && Protos.content(pendingRows.getFirst()).hasLocation()) {
+      addToTable(pendingRows.removeFirst());
     }
   }
 
-  private void list(TableRow row) {
+  private void addToTable(TableRow row) {
     table.add(row);
     messages++;
     messageBytes += Protos.content(row).getSize();

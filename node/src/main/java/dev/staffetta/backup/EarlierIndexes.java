@@ -21,12 +21,12 @@ import java.util.function.Supplier;
  * backup. The mail of a partition that is newer than those is listed under its ancestors.
  *
  * @param checkpoints by partition; read in advance, because a parent's worker replaces its own
- * @param saved the indexes of the last backup; none if there is no such backup
+ * @param lastBackup the indexes of the last backup; none if there is no such backup
  */
 record EarlierIndexes(
     PartitionLayout layout,
     List<Optional<PartitionIndex>> checkpoints,
-    List<Optional<PartitionIndex>> saved) {
+    List<Optional<PartitionIndex>> lastBackup) {
 
   static EarlierIndexes read(Repository repository, PartitionLayout layout) {
     return new EarlierIndexes(
@@ -43,14 +43,14 @@ record EarlierIndexes(
   /** The indexes that may list a partition's messages, the most specific first. */
   List<PartitionIndex> of(int partition) {
     List<PartitionIndex> indexes = new ArrayList<>();
-    int holder = partition;
-    checkpoints.get(holder).ifPresent(indexes::add);
-    while (holder >= Math.max(saved.size(), layout.initial())) {
-      holder = layout.parentOf(holder);
-      checkpoints.get(holder).ifPresent(indexes::add);
+    int ancestor = partition;
+    checkpoints.get(ancestor).ifPresent(indexes::add);
+    while (ancestor >= Math.max(lastBackup.size(), layout.initial())) {
+      ancestor = layout.parentOf(ancestor);
+      checkpoints.get(ancestor).ifPresent(indexes::add);
     }
-    if (holder < saved.size()) {
-      saved.get(holder).ifPresent(indexes::add);
+    if (ancestor < lastBackup.size()) {
+      lastBackup.get(ancestor).ifPresent(indexes::add);
     }
     return indexes;
   }

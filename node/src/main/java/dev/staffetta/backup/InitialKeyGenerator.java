@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the cluster generate the DKIM keys that new domains would only get at first use. Otherwise a
- * backup would lack a key that is published after it.
+ * Asks the cluster to generate the DKIM keys that new domains would only get at first use.
+ * Otherwise a backup would lack a key that is published after it.
  */
 final class InitialKeyGenerator {
   private static final Logger LOG = LoggerFactory.getLogger(InitialKeyGenerator.class);
@@ -29,11 +29,11 @@ final class InitialKeyGenerator {
         .toList();
   }
 
-  /** Generates as many as there is time for. A failure does not keep the mail from being saved. */
+  /** Generates keys until the time limit. A failure does not stop the backup. */
   static void generate(BackupSource source, List<String> domains) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     for (String domain : domains) {
-      if (System.nanoTime() - begun > MAX_TIME.toNanos()) {
+      if (System.nanoTime() - startNanos > MAX_TIME.toNanos()) {
         return;
       }
       try {

@@ -33,7 +33,7 @@ final class MailboxLister {
     this.onProblem = onProblem;
   }
 
-  /** In key order. */
+  /** Visits the rows in key order. */
   void forEachRow(Consumer<TableRow> rows) {
     SavedAccount.forEachKey(
         records,
@@ -89,13 +89,13 @@ final class MailboxLister {
     messages.stream().forEach(message -> rows.accept(MailboxTable.row(key, message)));
   }
 
-  private void skipIfDamaged(String what, Runnable listing) {
+  private void skipIfDamaged(String description, Runnable listing) {
     try {
       listing.run();
     } catch (BackupException e) {
       throw e;
     } catch (RuntimeException e) {
-      onProblem.accept("the records of " + what + " cannot be read: " + e.getMessage());
+      onProblem.accept("the records of " + description + " cannot be read: " + e.getMessage());
     }
   }
 }

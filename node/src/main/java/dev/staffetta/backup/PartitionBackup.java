@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Saves one partition: its messages, its records, and the list of its mailboxes. For one thread.
+ * Saves one partition: its messages, its records, and the list of its mailboxes. Not thread-safe.
  */
 final class PartitionBackup {
   private static final int MAX_PASSES = 5;
@@ -61,7 +61,7 @@ final class PartitionBackup {
    * @throws LayoutChangedException if the newer snapshot is from after a split
    */
   Result save(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
-    Result result = pass(snapshot, earlier);
+    Result result = saveOnce(snapshot, earlier);
     for (int passes = 1; result.isOutdated() && passes < MAX_PASSES; passes++) {
       run.packSizes().putAll(run.repository().packSizes());
       PartitionSnapshot newer =
@@ -71,12 +71,12 @@ final class PartitionBackup {
         run.repository().writeCheckpoint(partition, result.index());
         throw new LayoutChangedException(partition);
       }
-      result = pass(newer, List.of(result.index()));
+      result = saveOnce(newer, List.of(result.index()));
     }
     return result;
   }
 
-  private Result pass(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
+  private Result saveOnce(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
     PartitionIndex previous = Iterables.getFirst(earlier, PartitionIndex.getDefaultInstance());
     try (snapshot;
         PackReader reader = new PackReader(run.repository());
@@ -126,7 +126,7 @@ final class PartitionBackup {
     }
   }
 
-  /** A content that nothing refers to is garbage, and is no loss. */
+  /** Reports an unreadable content only if a record refers to it. */
   private static Optional<SliceData.State> reportIfLost(
       TableRow row, Map<ContentId, SliceData.State> unread, Problems problems) {
     if (unread.isEmpty() || !row.getKey().startsWith(REFERENCES)) {
@@ -135,14 +135,14 @@ final class PartitionBackup {
     byte[] key = row.getKey().toByteArray();
     Optional<SliceData.State> state = Optional.ofNullable(unread.get(StoreKeys.contentOf(key)));
     state.ifPresent(
-        why ->
+        reason ->
             problems.add(
                 "message %d of %s (content %s) %s"
                     .formatted(
                         StoreKeys.sequenceNumber(key),
                         StoreKeys.ownerOf(key).replace('|', ' '),
                         StoreKeys.contentOf(key),
-                        why == SliceData.State.DAMAGED
+                        reason == SliceData.State.DAMAGED
                             ? "is damaged on every replica"
                             : "was deleted during the backup")));
     return state;

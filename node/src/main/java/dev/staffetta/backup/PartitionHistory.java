@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * A family of partitions in several backups: one partition and those that were split off from it,
  * which share most of their blobs. Walking them together visits each blob once, with one page of
- * each saved partition in memory. For one thread.
+ * each saved partition in memory. Not thread-safe.
  */
 final class PartitionHistory {
   private final PackReader reader;
@@ -54,7 +54,7 @@ final class PartitionHistory {
         });
   }
 
-  /** A partition's number equals its parent's modulo this, in all of the backups. */
+  /** The number of families. Partitions whose numbers are equal modulo it form one family. */
   static int families(Map<BackupId, Manifest> backups) {
     return backups.values().stream()
         .mapToInt(backup -> Layouts.of(backup).initial())
@@ -80,7 +80,10 @@ final class PartitionHistory {
     return pages;
   }
 
-  /** Visits each distinct row of the tables of contents in id order, with those that have it. */
+  /**
+   * Visits each distinct row of the tables of contents in id order, with the partitions that
+   * contain it.
+   */
   void forEachContent(BiConsumer<TableRow, List<SavedPartition>> visitor) {
     NavigableMap<ByteString, List<Position>> byNextKey = new TreeMap<>(TableCursor.ORDER);
     indexes.forEach(

@@ -23,13 +23,13 @@ import java.util.function.Consumer;
 
 /**
  * A partition's records and its list of contents at one moment, in a temporary file. Taking it
- * quickly frees the replica, however slow the destination is. For one thread at a time.
+ * quickly frees the replica, however slow the destination is. Not thread-safe.
  */
 final class PartitionSnapshot implements AutoCloseable {
   private final ScratchFile file;
   private final int epoch;
 
-  /** Of each batch that has records: where they are in the file, and the last key. */
+  /** The file location and the last key of each batch that has records. */
   private final List<BlobLocation> recordPages = new ArrayList<>();
 
   private final List<ByteString> lastKeys = new ArrayList<>();
@@ -42,7 +42,7 @@ final class PartitionSnapshot implements AutoCloseable {
     forEachBatch(this::index);
   }
 
-  /** Takes one of a cluster that has at least so many partitions. Begins again if a node dies. */
+  /** Takes a snapshot, retrying if a node dies. The cluster has at least {@code partitions}. */
   static PartitionSnapshot take(
       BackupSource source, int partition, int partitions, Path scratchDirectory) {
     return Blocking.retry(() -> attempt(source, partition, partitions, scratchDirectory));
@@ -81,7 +81,7 @@ final class PartitionSnapshot implements AutoCloseable {
     return contentBytes;
   }
 
-  /** In key order. */
+  /** Visits the records in key order. */
   void forEachRecord(Consumer<TableRow> action, Consumer<String> onProblem) {
     forEachBatch(
         batch -> {
@@ -101,7 +101,7 @@ final class PartitionSnapshot implements AutoCloseable {
         });
   }
 
-  /** In id order. */
+  /** Visits the contents in id order. */
   void forEachContent(Consumer<TableRow> action) {
     forEachBatch(batch -> rows(batch.getContents()).forEach(action));
   }

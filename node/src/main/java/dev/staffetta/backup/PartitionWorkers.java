@@ -48,7 +48,7 @@ public final class PartitionWorkers {
     }
   }
 
-  /** The same for tasks without a result. */
+  /** Like {@link #map}, for tasks without a result. */
   public static void run(int partitions, IntConsumer task) {
     map(
         partitions,

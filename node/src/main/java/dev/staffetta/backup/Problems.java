@@ -18,7 +18,6 @@ public final class Problems {
     }
   }
 
-  /** Adds all of another. */
   public synchronized void addAll(Problems other) {
     List<String> described = other.descriptions();
     described.forEach(this::add);
@@ -29,7 +28,7 @@ public final class Problems {
     return count;
   }
 
-  /** At most 100, without repetitions. */
+  /** The first 100 distinct descriptions. */
   public synchronized List<String> descriptions() {
     return List.copyOf(descriptions);
   }

@@ -3,7 +3,7 @@ package dev.staffetta.backup;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How far a long operation is. Workers write it and another thread reads it. */
+/** The progress of a long operation. Workers write it and another thread reads it. */
 public final class Progress {
   private volatile Phase phase = new Phase("starting", 0, System.nanoTime(), new LongAdder());
 

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Which backups a prune keeps: the newest {@code last}, and the newest one of each of the last so
- * many days, weeks and months (UTC) that have one. The newest backup is always kept.
+ * Which backups a prune keeps: the newest {@code last}, and the newest one of each of the last N
+ * days, weeks and months (UTC) that have one. The newest backup is always kept.
  */
 public record RetentionPolicy(int last, int daily, int weekly, int monthly) {
   /** Keeps every backup. */
   public static final RetentionPolicy ALL = new RetentionPolicy(Integer.MAX_VALUE, 0, 0, 0);
 
-  /** Those to keep, oldest first. */
+  /** The backups to keep, oldest first. */
   public NavigableSet<BackupId> select(List<BackupId> backups) {
     List<BackupId> newestFirst = backups.stream().sorted(Comparator.reverseOrder()).toList();
     NavigableSet<BackupId> kept = new TreeSet<>();

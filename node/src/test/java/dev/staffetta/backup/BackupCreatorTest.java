@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs that are interrupted, overtaken or meet damage, on a real directory. */
+/** Backups to a real directory under interruptions, concurrent changes and damage. */
 class BackupCreatorTest {
   private final FakeSource source = new FakeSource();
   @TempDir private Path directory;
@@ -190,7 +190,7 @@ class BackupCreatorTest {
     source.time = rightTime - month.toMillis();
     String behind = create().id();
     assertThat(newest(now)).isEqualTo(behind);
-    // Of the last two by date, none gives way to a misdated one.
+    // A misdated backup displaces neither of the two newest.
     assertThat(prune(repository).removed()).isEmpty();
   }
 

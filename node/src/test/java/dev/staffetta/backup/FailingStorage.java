@@ -7,39 +7,39 @@ import java.util.Optional;
 
 /** A storage that stops working after some changes, as if its process had been killed there. */
 final class FailingStorage implements ObjectStorage {
-  private final ObjectStorage real;
+  private final ObjectStorage delegate;
   private int changesLeft;
 
-  FailingStorage(ObjectStorage real, int changes) {
-    this.real = real;
+  FailingStorage(ObjectStorage delegate, int changes) {
+    this.delegate = delegate;
     this.changesLeft = changes;
   }
 
   @Override
   public Upload create(String name) {
     change(name);
-    return real.create(name);
+    return delegate.create(name);
   }
 
   @Override
   public Optional<byte[]> read(String name, long offset, int length) {
-    return real.read(name, offset, length);
+    return delegate.read(name, offset, length);
   }
 
   @Override
   public List<Listed> list(String folder) {
-    return real.list(folder);
+    return delegate.list(folder);
   }
 
   @Override
   public void delete(String name) {
     change(name);
-    real.delete(name);
+    delegate.delete(name);
   }
 
   @Override
   public void deleteAbandonedUploads() {
-    real.deleteAbandonedUploads();
+    delegate.deleteAbandonedUploads();
   }
 
   @Override

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tells which backup was made last. Ids sort by the clock that made them, so a backup lists the
- * existing ones that are dated after it, and supersedes them.
+ * Determines which backup was made last. Ids sort by the clock that made them, so a backup lists
+ * the existing ones that are dated after it, and supersedes them.
  */
 public final class BackupChronology {
   private BackupChronology() {}
 
-  /** For the manifest of a backup that begins now. */
+  /** Lists the existing backups that a new one supersedes, for its manifest. */
   public static BackupOrder orderOf(BackupId id, Repository repository) {
     return BackupOrder.newBuilder()
         .addAllSupersedes(
@@ -28,7 +28,7 @@ public final class BackupChronology {
         .build();
   }
 
-  /** Reads every manifest. Empty if there is no backup. */
+  /** Finds the most recent backup, if any, by reading every manifest. */
   public static Optional<BackupId> newest(Repository repository, Instant now) {
     List<BackupId> all = repository.backups();
     Set<String> superseded = new HashSet<>();
@@ -46,7 +46,7 @@ public final class BackupChronology {
                 .thenComparing(Comparator.naturalOrder()));
   }
 
-  /** If so, either its clock was wrong or this one is. */
+  /** A future date means that the backup's clock was wrong, or that the local clock is. */
   public static boolean isInFuture(BackupId id, Instant now) {
     return id.time().isAfter(now.plus(ClockGuard.TOLERANCE));
   }

@@ -16,7 +16,6 @@ public record BackupId(String text) implements Comparable<BackupId> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
-  /** A new id. */
   public static BackupId startedAt(Instant time) {
     return new BackupId(
         "%s-%04x".formatted(TIME.format(time), ThreadLocalRandom.current().nextInt(1 << 16)));

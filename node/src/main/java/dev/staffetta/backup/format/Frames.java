@@ -4,9 +4,9 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 
-/** What the writer and the reader of packs agree on. A blob is a sequence of encrypted frames. */
+/** The frame format of packs. A blob is a sequence of encrypted frames. */
 public final class Frames {
-  /** A message or page is cut into frames of this many bytes before compression. */
+  /** A message or page is split into frames of this many bytes before compression. */
   public static final int DATA_BYTES = 1 << 20;
 
   static final byte RAW = 0;

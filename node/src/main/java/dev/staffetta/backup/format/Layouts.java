@@ -20,10 +20,10 @@ public final class Layouts {
 
   /** The partition that held a partition's data when there were {@code earlierCount} of them. */
   public static int ancestor(PartitionLayout layout, int partition, int earlierCount) {
-    int holder = partition;
-    while (holder >= Math.max(earlierCount, layout.initial())) {
-      holder = layout.parentOf(holder);
+    int ancestor = partition;
+    while (ancestor >= Math.max(earlierCount, layout.initial())) {
+      ancestor = layout.parentOf(ancestor);
     }
-    return holder;
+    return ancestor;
   }
 }

@@ -18,11 +18,11 @@ import java.util.Optional;
 
 /**
  * Reads and checks blobs, and throws {@link DamagedBackupException} for a bad one. It reads ahead
- * where access is sequential. For one thread.
+ * where access is sequential. Not thread-safe.
  */
 public final class PackReader implements AutoCloseable {
   private static final int MAX_READ_AHEAD_BYTES = 4 << 20;
-  private static final int WINDOWS = 4;
+  private static final int MAX_WINDOWS = 4;
 
   private final Repository repository;
   private final ZstdDecompressCtx decompressor = new ZstdDecompressCtx();
@@ -51,7 +51,7 @@ public final class PackReader implements AutoCloseable {
     }
   }
 
-  /** The frames of a blob, each read when it is asked for. A content's first is its summary. */
+  /** The frames of a blob, read lazily. The first frame of a content is its summary. */
   public Iterator<ByteString> frames(BlobLocation blob, ByteString label) {
     long end = blob.getOffset() + blob.getLength();
     return new AbstractIterator<>() {
@@ -66,7 +66,7 @@ public final class PackReader implements AutoCloseable {
         int length = Ints.fromByteArray(read(blob, offset, Integer.BYTES));
         offset += Integer.BYTES;
         if (length <= 0 || length > end - offset) {
-          throw failsChecksum(blob);
+          throw checksumFailure(blob);
         }
         byte[] frame = read(blob, offset, length);
         offset += length;
@@ -74,7 +74,7 @@ public final class PackReader implements AutoCloseable {
             repository
                 .key()
                 .decrypt(frame, Frames.label(label, number++))
-                .orElseThrow(() -> failsChecksum(blob)));
+                .orElseThrow(() -> checksumFailure(blob)));
       }
     };
   }
@@ -114,7 +114,7 @@ public final class PackReader implements AutoCloseable {
             .orElseGet(() -> fetch(blob, offset, length));
     windows.remove(window);
     windows.addFirst(window);
-    if (windows.size() > WINDOWS) {
+    if (windows.size() > MAX_WINDOWS) {
       windows.removeLast();
     }
     if (!window.covers(blob.getPack(), offset, length)) {
@@ -140,7 +140,7 @@ public final class PackReader implements AutoCloseable {
             .orElseThrow(() -> new DamagedBackupException(name, "is missing")));
   }
 
-  private static DamagedBackupException failsChecksum(BlobLocation blob) {
+  private static DamagedBackupException checksumFailure(BlobLocation blob) {
     return new DamagedBackupException(Repository.packName(blob.getPack()), "fails its checksum");
   }
 

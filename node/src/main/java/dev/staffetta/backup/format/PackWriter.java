@@ -17,7 +17,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Appends blobs to new packs. A blob is durable after the next {@link #commit}. For one thread. */
+/**
+ * Appends blobs to new packs. A blob is durable after the next {@link #commit}. Not thread-safe.
+ */
 public final class PackWriter implements AutoCloseable {
   /** An interrupted backup loses at most this much work in each partition that it was copying. */
   private static final int TARGET_BYTES = 32 << 20;
@@ -40,7 +42,7 @@ public final class PackWriter implements AutoCloseable {
     this.repository = repository;
   }
 
-  /** Has {@link #writePage} refer to this page instead of writing an equal one. */
+  /** Makes {@link #writePage} refer to this page instead of writing an equal one. */
   public void reuse(PageRef page) {
     knownPages.put(page.getSha256(), page);
   }
@@ -76,7 +78,7 @@ public final class PackWriter implements AutoCloseable {
     writeRaw(frame);
   }
 
-  /** Adds bytes that are frames already. */
+  /** Appends frames that are already encoded and encrypted. */
   public void writeRaw(byte[] bytes) {
     for (int at = 0; at < bytes.length; ) {
       int count = Math.min(buffer.remaining(), bytes.length - at);
@@ -98,7 +100,7 @@ public final class PackWriter implements AutoCloseable {
         .build();
   }
 
-  /** Whether it is time to commit. */
+  /** Whether the current pack has reached its target size. */
   public boolean isFull() {
     return size >= TARGET_BYTES;
   }
@@ -114,14 +116,14 @@ public final class PackWriter implements AutoCloseable {
     }
   }
 
-  /** To be called between blobs. */
+  /** Commits the current pack if it is full. Call only between blobs. */
   public void commitIfFull() {
     if (isFull()) {
       commit();
     }
   }
 
-  /** In all packs of this writer. */
+  /** The total across all packs of this writer. */
   public long writtenBytes() {
     return writtenBytes;
   }

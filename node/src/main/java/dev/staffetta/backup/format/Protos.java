@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 public final class Protos {
   private Protos() {}
 
-  /** The result shares the given bytes. */
+  /** Parses without copying: the result aliases {@code bytes}. */
   public static <T> T parse(Parser<T> parser, ByteString bytes) {
     try {
       CodedInputStream input = bytes.newCodedInput();

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Reads a table by key, with a few pages in memory. For one thread. */
+/** Reads a table by key, with a few pages in memory. Not thread-safe. */
 public final class RecordTable implements ReplicaReader {
   private static final int CACHED_PAGES = 16;
 

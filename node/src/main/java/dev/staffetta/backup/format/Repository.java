@@ -52,7 +52,7 @@ public final class Repository {
     return storage.read(RepositoryKey.FILE, 0, 1).isPresent();
   }
 
-  /** Opens an existing one. The caller still owns the storage. */
+  /** Opens an existing repository. The caller still owns the storage. */
   public static Repository open(ObjectStorage storage, BackupSecret secret) {
     requireExists(storage);
     byte[] file = storage.read(RepositoryKey.FILE, 0, 1 << 16).orElse(new byte[0]);
@@ -158,7 +158,7 @@ public final class Repository {
 
   /**
    * Erases what a versioned bucket keeps of deleted and replaced objects. The versions of the key,
-   * and of packs in use, stay: they are what repairs an accidental deletion.
+   * and of packs in use, stay: they allow recovery from an accidental deletion.
    */
   public ObjectStorage.OldVersions eraseOldVersions(Set<Long> usedPacks) {
     return storage.eraseOldVersions(

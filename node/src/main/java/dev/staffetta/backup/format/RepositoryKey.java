@@ -76,12 +76,12 @@ final class RepositoryKey {
   }
 
   /** Opens the content of {@link #FILE} in the named destination. */
-  static RepositoryKey unlock(byte[] file, BackupSecret secret, String place) {
+  static RepositoryKey unlock(byte[] file, BackupSecret secret, String destination) {
     try {
       JsonNode fields = JSON.readTree(file);
       if (fields.path("format").asInt() > FORMAT) {
         throw new BackupException(
-            place + " has a newer backup format; use a newer release of Staffetta");
+            destination + " has a newer backup format; use a newer release of Staffetta");
       }
       byte[] salt = Base64.getDecoder().decode(fields.path("salt").asText());
       byte[] wrapped = Base64.getDecoder().decode(fields.path("keyset").asText());
@@ -98,7 +98,8 @@ final class RepositoryKey {
     } catch (IOException | IllegalArgumentException e) {
       throw new DamagedBackupException(FILE, "is truncated or not valid JSON");
     } catch (GeneralSecurityException e) {
-      throw new BackupException("wrong passphrase or key file for the backups in " + place, e);
+      throw new BackupException(
+          "wrong passphrase or key file for the backups in " + destination, e);
     }
   }
 
@@ -110,7 +111,7 @@ final class RepositoryKey {
     }
   }
 
-  /** Empty if a bit has changed, or if it was encrypted with another label. */
+  /** Empty if the ciphertext is corrupt, or was encrypted with another label. */
   Optional<byte[]> decrypt(byte[] ciphertext, byte[] label) {
     try {
       return Optional.of(aead.decrypt(ciphertext, label));

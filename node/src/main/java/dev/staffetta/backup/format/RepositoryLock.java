@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a prune, which is exclusive, apart from everything else in a destination.
+ * A lock on a destination: exclusive for a prune, shared for other operations.
  *
  * <p>A process writes its lock object and then lists the others, so of two that conflict at least
- * one gives way. A lock is renewed in the background. It is void once it has not been renewed for
+ * one backs off. A lock is renewed in the background. It is stale once it has not been renewed for
  * five minutes by the storage's clock, or at once if its process is known to be dead. A holder that
  * was paused for nearly that long finds out in {@link #requireHeld}.
  */
@@ -37,21 +37,21 @@ public final class RepositoryLock implements AutoCloseable {
   private static final String EXCLUSIVE = FOLDER + "/exclusive-";
   private static final String SHARED = FOLDER + "/shared-";
   private static final Duration EXPIRY = Duration.ofMinutes(5);
-  private static final Duration TRUSTED_FOR = Duration.ofMinutes(3);
+  private static final Duration MAX_RENEWAL_AGE = Duration.ofMinutes(3);
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
   /** Identifies the processes whose ids this one can look up. */
   private static final String PROCESS_SPACE = processSpace();
 
   /** The names of this process's locks; one that could not be deleted does not block it. */
-  private static final Set<String> HELD = ConcurrentHashMap.newKeySet();
+  private static final Set<String> HELD_LOCKS = ConcurrentHashMap.newKeySet();
 
   private final ObjectStorage storage;
   private final String name;
   private final ScheduledExecutorService renewer =
       Executors.newSingleThreadScheduledExecutor(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("backup-lock").build());
-  private volatile Instant renewed = Instant.now();
+  private volatile Instant lastRenewal = Instant.now();
 
   /** Guarded by this. */
   private boolean isClosed;
@@ -61,35 +61,35 @@ public final class RepositoryLock implements AutoCloseable {
     this.name = kind + UUID.randomUUID();
   }
 
-  /** For adding backups. */
+  /** Acquires a shared lock, for adding backups. */
   public static RepositoryLock shared(ObjectStorage storage) {
     RepositoryLock lock = new RepositoryLock(storage, SHARED);
     lock.write();
-    return lock.confirm();
+    return lock.checkConflictsAndStartRenewal();
   }
 
-  /** For reading; a destination that cannot be written to is read without a lock. */
+  /** Acquires a shared lock; a destination that cannot be written to is read without a lock. */
   public static Optional<RepositoryLock> forReading(ObjectStorage storage) {
     RepositoryLock lock = new RepositoryLock(storage, SHARED);
     try {
       lock.write();
     } catch (BackupException e) {
-      HELD.remove(lock.name);
+      HELD_LOCKS.remove(lock.name);
       return Optional.empty();
     }
-    return Optional.of(lock.confirm());
+    return Optional.of(lock.checkConflictsAndStartRenewal());
   }
 
-  /** For deleting. */
+  /** Acquires the exclusive lock, for deleting. */
   public static RepositoryLock exclusive(ObjectStorage storage) {
     RepositoryLock lock = new RepositoryLock(storage, EXCLUSIVE);
     lock.write();
-    return lock.confirm();
+    return lock.checkConflictsAndStartRenewal();
   }
 
-  /** To be called before each step that is safe only under the lock. */
+  /** Throws if the lock has expired. Call before each step that needs the lock. */
   public void requireHeld() {
-    if (hasLapsed()) {
+    if (hasExpired()) {
       throw new BackupException(
           "the lock on " + storage + " could not be renewed in time; run the command again");
     }
@@ -97,14 +97,14 @@ public final class RepositoryLock implements AutoCloseable {
 
   @Override
   public void close() {
-    // First, because a renewal that waits for the storage holds the monitor.
+    // Interrupt first, because a renewal that waits for the storage holds the monitor.
     renewer.shutdownNow();
     release();
   }
 
   private synchronized void release() {
     isClosed = true;
-    HELD.remove(name);
+    HELD_LOCKS.remove(name);
     boolean wasInterrupted = Thread.interrupted();
     try {
       deleteOrEmpty();
@@ -117,7 +117,7 @@ public final class RepositoryLock implements AutoCloseable {
     }
   }
 
-  /** A bucket may refuse deletions. An empty lock object is void. */
+  /** A bucket may refuse deletions. An empty lock object counts as released. */
   private void deleteOrEmpty() {
     try {
       storage.delete(name);
@@ -126,7 +126,7 @@ public final class RepositoryLock implements AutoCloseable {
     }
   }
 
-  private RepositoryLock confirm() {
+  private RepositoryLock checkConflictsAndStartRenewal() {
     try {
       List<ObjectStorage.Listed> locks = storage.list(FOLDER);
       Instant now =
@@ -138,7 +138,7 @@ public final class RepositoryLock implements AutoCloseable {
                   () ->
                       new BackupException(
                           storage + " does not list an object that was just written"));
-      locks.stream().filter(this::conflictsWith).forEach(other -> removeIfVoid(other, now));
+      locks.stream().filter(this::conflictsWith).forEach(other -> removeStaleOrFail(other, now));
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -154,7 +154,7 @@ public final class RepositoryLock implements AutoCloseable {
             || (other.name().startsWith(SHARED) && name.startsWith(EXCLUSIVE)));
   }
 
-  private void removeIfVoid(ObjectStorage.Listed other, Instant now) {
+  private void removeStaleOrFail(ObjectStorage.Listed other, Instant now) {
     if (Duration.between(other.modified(), now).abs().compareTo(EXPIRY) < 0
         && mayBeAlive(other.name())) {
       throw new BackupException(
@@ -181,30 +181,30 @@ public final class RepositoryLock implements AutoCloseable {
     }
     long pid = Long.parseLong(local.group(1));
     return pid == ProcessHandle.current().pid()
-        ? HELD.contains(lock)
+        ? HELD_LOCKS.contains(lock)
         : ProcessHandle.of(pid).isPresent();
   }
 
   private synchronized void renew() {
     try {
-      if (!isClosed && !hasLapsed()) {
-        Instant begun = Instant.now();
+      if (!isClosed && !hasExpired()) {
+        Instant startedAt = Instant.now();
         write();
-        renewed = hasLapsed() ? renewed : begun;
+        lastRenewal = hasExpired() ? lastRenewal : startedAt;
       }
     } catch (BackupException e) {
       LOG.warn("Cannot renew the lock {}: {}", name, e.getMessage());
     }
   }
 
-  private boolean hasLapsed() {
+  private boolean hasExpired() {
     // The wall clock, which also runs while a machine is suspended. Others may drop the lock if it
     // jumps either way.
-    return Duration.between(renewed, Instant.now()).abs().compareTo(TRUSTED_FOR) > 0;
+    return Duration.between(lastRenewal, Instant.now()).abs().compareTo(MAX_RENEWAL_AGE) > 0;
   }
 
   private void write() {
-    HELD.add(name);
+    HELD_LOCKS.add(name);
     storage.put(name, (PROCESS_SPACE + " " + ProcessHandle.current().pid()).getBytes(UTF_8));
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Moves forward through a table with one page in memory. For one thread. */
+/** Moves forward through a table with one page in memory. Not thread-safe. */
 public final class TableCursor {
   /** The order of keys. */
   public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Cuts rows, which come in key order, into pages. Where a page ends depends only on the row there,
- * so an insertion changes one page and the next backup reuses all others. For one thread.
+ * Splits rows, which come in key order, into pages. Where a page ends depends only on the row
+ * there, so an insertion changes one page and the next backup reuses all others. Not thread-safe.
  */
 public final class TableWriter {
   private static final int AVERAGE_PAGE_BYTES = 32 << 10;
@@ -18,7 +18,7 @@ public final class TableWriter {
   private final PackWriter packs;
   private final List<PageRef> pages = new ArrayList<>();
   private final List<TableRow> rows = new ArrayList<>();
-  private int bytes;
+  private int pendingBytes;
 
   public TableWriter(PackWriter packs) {
     this.packs = packs;
@@ -26,10 +26,11 @@ public final class TableWriter {
 
   public void add(TableRow row) {
     rows.add(row);
-    bytes += row.getSerializedSize();
+    pendingBytes += row.getSerializedSize();
     CRC32C hash = new CRC32C();
     hash.update(row.getKey().toByteArray());
-    if (hash.getValue() % AVERAGE_PAGE_BYTES < row.getSerializedSize() || bytes >= MAX_PAGE_BYTES) {
+    if (hash.getValue() % AVERAGE_PAGE_BYTES < row.getSerializedSize()
+        || pendingBytes >= MAX_PAGE_BYTES) {
       endPage();
     }
   }
@@ -47,6 +48,6 @@ public final class TableWriter {
         packs.writePage(
             TablePage.newBuilder().addAllRows(rows).build(), rows.get(rows.size() - 1).getKey()));
     rows.clear();
-    bytes = 0;
+    pendingBytes = 0;
   }
 }

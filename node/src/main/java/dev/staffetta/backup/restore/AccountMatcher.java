@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a backup's account in a running cluster: the very same one under whatever address, or the
- * one that a restore has made of it. Never another one that has its address or key now. Blocks.
+ * Finds a backup's account in a running cluster: the original, even if renamed, or a copy recreated
+ * by a restore. An unrelated account that reuses its address or key never matches. Calls block.
  */
 record AccountMatcher(MailSystem mail) {
   Optional<AccountId> find(AccountOrigin origin) {
@@ -26,7 +26,7 @@ record AccountMatcher(MailSystem mail) {
                     .filter(found -> isRecreated(found, origin)));
   }
 
-  /** Whether a restore has made an account of the saved one, or both of the same. */
+  /** Whether the account was restored from the saved one, or both from a common original. */
   boolean isRecreated(AccountId account, AccountOrigin origin) {
     return !Collections.disjoint(mark(account).getLineageList(), origin.getLineageList());
   }
@@ -44,7 +44,7 @@ record AccountMatcher(MailSystem mail) {
 
   /**
    * A key is used again after a removal without retention, but no mailbox number or UIDVALIDITY is.
-   * In an unrelated cluster, an account may have as its address what was the saved one's first.
+   * In an unrelated cluster, an account may have the saved account's original address.
    */
   private boolean isOriginal(AccountId found, AccountOrigin origin) {
     if (origin.getIsOfOtherCluster()

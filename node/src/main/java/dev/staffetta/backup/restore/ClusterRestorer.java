@@ -36,12 +36,12 @@ import java.util.stream.Stream;
 /**
  * Restores a whole backup as the first node of a new cluster, which other nodes then join.
  *
- * <p>The store is built aside and moved into place at the end, so a restore that fails or is killed
- * leaves no store. The new cluster has a new name, so that no old node mistakes it for its own, and
- * a new epoch, so that no UID or JMAP state is given out twice (decision 0088).
+ * <p>The store is built in a staging directory and moved into place at the end, so a restore that
+ * fails or is killed leaves no store. The new cluster has a new name, so that no old node mistakes
+ * it for its own, and a new epoch, so that no UID or JMAP state is given out twice (decision 0088).
  */
 public final class ClusterRestorer {
-  /** In the node's directory while a restore is unfinished. */
+  /** The name of the staging directory, inside the node's directory. */
   public static final String UNFINISHED = "store.restoring";
 
   private final Repository repository;
@@ -53,7 +53,10 @@ public final class ClusterRestorer {
   record Job(
       Manifest manifest, Store store, boolean skipsDamaged, Progress progress, Problems problems) {}
 
-  /** With {@code skipsDamaged}, a damaged message is replaced by a notice and is no failure. */
+  /**
+   * With {@code skipsDamaged}, a damaged message is replaced by a notice instead of failing the
+   * restore.
+   */
   public ClusterRestorer(
       Repository repository, Manifest manifest, boolean skipsDamaged, Progress progress) {
     this.repository = repository;
@@ -76,33 +79,36 @@ public final class ClusterRestorer {
   /**
    * Restores into the directory of a node that has no store. The caller holds its lock.
    *
-   * @param partitions of the new cluster
+   * @param partitions the partition count of the new cluster
    * @return the messages that were replaced by a notice
    */
   public Problems restore(
       Settings settings, int partitions, Optional<? extends TransportSecurity> security) {
-    Path building = settings.node().directory().resolve(UNFINISHED);
+    Path stagingDirectory = settings.node().directory().resolve(UNFINISHED);
     Problems problems = new Problems();
     try {
-      delete(building);
+      delete(stagingDirectory);
       try {
-        fill(building, settings, partitions, security, problems);
-        Files.move(building, building.resolveSibling("store"), StandardCopyOption.ATOMIC_MOVE);
+        buildStore(stagingDirectory, settings, partitions, security, problems);
+        Files.move(
+            stagingDirectory,
+            stagingDirectory.resolveSibling("store"),
+            StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(settings.node().directory())) {
           directory.force(true);
         }
       } finally {
-        delete(building);
+        delete(stagingDirectory);
       }
     } catch (IOException e) {
-      throw BackupException.cannot("write to " + building, e);
+      throw BackupException.cannot("write to " + stagingDirectory, e);
     } catch (StoreException e) {
       throw new BackupException("cannot create the store: " + e.getMessage(), e);
     }
     return problems;
   }
 
-  private void fill(
+  private void buildStore(
       Path directory,
       Settings settings,
       int partitions,
@@ -112,7 +118,7 @@ public final class ClusterRestorer {
     StoreBuilder builder =
         Store.at(directory, settings.store().withPartitions(partitions), readers)
             .node(settings.node().name())
-            .cluster(newCluster(settings));
+            .cluster(newClusterName(settings));
     security.ifPresent(builder::transport);
     progress.begin("creating the store", 0);
     try (Store store = builder.open()) {
@@ -130,8 +136,8 @@ public final class ClusterRestorer {
     }
   }
 
-  /** Its epoch is later than the old cluster's and than every backup, whatever this clock says. */
-  private String newCluster(Settings settings) {
+  /** The new epoch is later than the old cluster's and every backup, even if the clock is wrong. */
+  private String newClusterName(Settings settings) {
     Instant now =
         Stream.concat(Stream.of(Instant.now()), repository.backups().stream().map(BackupId::time))
             .max(Comparator.naturalOrder())

@@ -21,17 +21,20 @@ import java.util.Optional;
 
 /**
  * Finds or recreates a backup's domain in a running cluster. A domain that was removed and added
- * again may be another tenant's, unless a restore added it: that one has a mark. Blocks.
+ * again may be another tenant's, unless a restore added it: a restore leaves a {@link DomainMark}.
+ * Calls block.
  */
 record DomainRestorer(MailSystem mail, Store store) {
-  /** The reply says {@code is_created} until {@link #finish}. */
+  /**
+   * Creates the domain if it is missing. The reply sets {@code is_created} until {@link #finish}.
+   */
   RestoreReply begin(DomainStep step) {
     String name = step.getName();
     if (step.hasAliasOf()) {
       requireTarget(step);
     }
     if (!exists(name)) {
-      write(
+      writeMark(
           name,
           DomainMark.newBuilder()
               .setGeneration(generation(name))
@@ -54,12 +57,15 @@ record DomainRestorer(MailSystem mail, Store store) {
                     "the DKIM key %s of %s: the domain has other keys now"
                         .formatted(selector, name)));
     if (step.hasAliasOf()) {
-      link(name, step.getAliasOf().getName(), isNew).ifPresent(reply::addOmissions);
+      linkAliasDomain(name, step.getAliasOf().getName(), isNew).ifPresent(reply::addOmissions);
     }
     return reply.build();
   }
 
-  /** Leaves out links to other domains, and the tenancy, which would revive revoked tokens. */
+  /**
+   * Adds the missing settings, except links to other domains, and the tenancy, which would revive
+   * revoked tokens.
+   */
   boolean addSettings(DomainSettingsStep step) {
     Map<String, String> missing = new HashMap<>(step.getValuesMap());
     missing
@@ -71,9 +77,9 @@ record DomainRestorer(MailSystem mail, Store store) {
     return !missing.isEmpty() && await(mail.domainSettings().change(step.getDomain(), missing));
   }
 
-  /** From now on a restore leaves the domain's settings and keys alone. */
+  /** Marks the domain as restored, so that later restores leave its settings and keys alone. */
   void finish(String name) {
-    mark(name).ifPresent(mark -> write(name, mark.toBuilder().setIsUnfinished(false)));
+    mark(name).ifPresent(mark -> writeMark(name, mark.toBuilder().setIsUnfinished(false)));
   }
 
   boolean exists(String name) {
@@ -121,7 +127,7 @@ record DomainRestorer(MailSystem mail, Store store) {
     }
   }
 
-  private Optional<String> link(String name, String target, boolean isNew) {
+  private Optional<String> linkAliasDomain(String name, String target, boolean isNew) {
     if (isNew) {
       await(mail.identities().aliasDomains().link(name, target));
     }
@@ -154,7 +160,7 @@ record DomainRestorer(MailSystem mail, Store store) {
     return await(store.getAtLeader(store.partitionOf(name), List.of(key))).get(0);
   }
 
-  private void write(String name, DomainMark.Builder mark) {
+  private void writeMark(String name, DomainMark.Builder mark) {
     await(
         store.writeAtLeader(
             store.partitionOf(name),

@@ -36,8 +36,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Adds a backup's messages to a folder of a running cluster, as an import. They get new UIDs, in a
- * folder that has had no others. Each is recorded with the folder's mark and its old UID, so a
- * repeated restore continues where the last one stopped. Blocks.
+ * folder that has never held other messages. Each is recorded with the folder's mark and its old
+ * UID, so a repeated restore continues where the last one stopped. Calls block.
  */
 final class FolderRestorer {
   private static final int READ_BYTES = 64 << 10;
@@ -67,7 +67,7 @@ final class FolderRestorer {
         tree.mailbox(name).orElseGet(() -> create(account, tree, name, step, isInPlace));
     RestoreReply.Builder reply = RestoreReply.newBuilder().setName(name);
     if (isInPlace && (step.getIsOfRecreatedAccount() || tree.mailbox(name).isEmpty())) {
-      arrange(account, step);
+      restoreUseAndSortOrder(account, step);
     }
     if (!annotate(mail, account, mailbox.number(), step.getAnnotationsMap())) {
       reply.addOmissions(
@@ -76,7 +76,7 @@ final class FolderRestorer {
     if (step.getIsEmpty()) {
       return reply.build();
     }
-    // The position first: a write that comes after it makes the next batch fail.
+    // Read the position first, so that a concurrent write makes the next batch fail.
     int writes =
         await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0))).position();
     return reply
@@ -143,12 +143,13 @@ final class FolderRestorer {
   }
 
   /** Only in a recreated account does a folder take its special use from another. */
-  private void arrange(AccountId account, FolderStep step) {
+  private void restoreUseAndSortOrder(AccountId account, FolderStep step) {
     FolderTree tree = await(mail.folders().tree(account));
-    FolderTree.Folder now = tree.folders().get(tree.nameOf(step.getName()));
-    Optional<SpecialUse> use = step.getIsOfRecreatedAccount() ? use(step) : now.use();
-    OptionalInt order = step.hasSortOrder() ? OptionalInt.of(step.getSortOrder()) : now.sortOrder();
-    if (!use.equals(now.use()) || !order.equals(now.sortOrder())) {
+    FolderTree.Folder current = tree.folders().get(tree.nameOf(step.getName()));
+    Optional<SpecialUse> use = step.getIsOfRecreatedAccount() ? use(step) : current.use();
+    OptionalInt order =
+        step.hasSortOrder() ? OptionalInt.of(step.getSortOrder()) : current.sortOrder();
+    if (!use.equals(current.use()) || !order.equals(current.sortOrder())) {
       await(mail.folders().setUseAndSortOrder(account, step.getName(), use, order));
     }
   }

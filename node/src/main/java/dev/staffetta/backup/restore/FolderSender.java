@@ -16,7 +16,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.store.keys.KeyValueScan;
 import java.util.HexFormat;
 
-/** Sends the messages of a backup's folder to a running cluster, in batches. For one thread. */
+/** Sends the messages of a backup's folder to a running cluster, in batches. Not thread-safe. */
 final class FolderSender {
   private static final int BATCH_BYTES = 8 << 20;
 

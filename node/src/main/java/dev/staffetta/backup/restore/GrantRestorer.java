@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Adds a backup's grant to a running cluster, if both of its accounts are there. Blocks. */
+/** Adds a backup's grant to a running cluster, if both of its accounts exist. Calls block. */
 record GrantRestorer(MailSystem mail) {
   RestoreReply restore(GrantStep step) {
     Optional<AccountId> owner = find(step.getOwner());
     Optional<AccountId> grantee = find(step.getGrantee());
-    String what =
+    String description =
         "the grant of %s to %s"
             .formatted(
                 step.getOwner().getOrigin().getAddress(),
@@ -30,7 +30,8 @@ record GrantRestorer(MailSystem mail) {
     RestoreReply.Builder reply = RestoreReply.newBuilder();
     if (owner.isEmpty() || grantee.isEmpty()) {
       return reply
-          .addOmissions(what + ": one of them is gone, or its address is somebody else's now")
+          .addOmissions(
+              description + ": one of them is gone, or its address is somebody else's now")
           .build();
     }
     Optional<TeamGrant> team =
@@ -46,7 +47,7 @@ record GrantRestorer(MailSystem mail) {
               id -> rights.put(id.number(), Rights.of(saved.getRights())),
               () ->
                   reply.addOmissions(
-                      what + " on " + saved.getName() + ": there is no such folder"));
+                      description + " on " + saved.getName() + ": there is no such folder"));
     }
     reply.setIsCreated(
         await(mail.sharing().restore(new Access(owner.get(), grantee.get(), team, rights))));
@@ -74,7 +75,7 @@ record GrantRestorer(MailSystem mail) {
             .findAny();
   }
 
-  /** The account that an earlier restore has made of the saved one. */
+  /** The account that an earlier restore recreated from the saved one. */
   private Optional<AccountId> findRecreated(GrantStep.Party party) {
     AccountMatcher matcher = new AccountMatcher(mail);
     return Optional.of(party)
@@ -83,7 +84,7 @@ record GrantRestorer(MailSystem mail) {
         .filter(found -> matcher.isRecreated(found, party.getOrigin()));
   }
 
-  /** The very account of the backup; never another one that has its address now. */
+  /** Finds the saved account itself, never a later holder of its address. */
   private Optional<AccountId> find(GrantStep.Party party) {
     if (!party.getRecreatedAs().isEmpty()) {
       return await(

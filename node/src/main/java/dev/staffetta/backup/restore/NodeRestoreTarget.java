@@ -61,7 +61,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
     }
   }
 
-  /** The command of 0.2.0 names no origin, and finishes nothing. */
+  /** The CLI of release 0.2.0 sends a domain without an origin or a finish step. */
   private RestoreReply restore(DomainStep step) {
     if (step.hasOrigin()) {
       return domains.begin(step);
@@ -71,7 +71,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
     return reply;
   }
 
-  /** The same. */
+  /** The CLI of release 0.2.0 sends an account without an origin or a finish step. */
   private RestoreReply restore(AccountStep step) {
     if (step.hasOrigin()) {
       return accounts.begin(step);
@@ -97,13 +97,13 @@ public final class NodeRestoreTarget implements RestoreTarget {
     return RestoreReply.getDefaultInstance();
   }
 
-  /** Waits for a change; false if it was refused for this reason. */
-  static boolean isDone(CompletionStage<?> change, Refusal.Code unless) {
+  /** Waits for a change; false if it was refused with {@code toleratedCode}. */
+  static boolean isDone(CompletionStage<?> change, Refusal.Code toleratedCode) {
     try {
       await(change);
       return true;
     } catch (Refusal e) {
-      if (e.code() != unless) {
+      if (e.code() != toleratedCode) {
         throw e;
       }
       return false;

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Collects what a backup has, and a partial restore does not bring back. For one thread. */
+/** Collects the data in a backup that a partial restore omits. Not thread-safe. */
 final class Omissions {
   private final SavedCluster saved;
   private final Set<String> lines = new LinkedHashSet<>();
@@ -40,8 +40,8 @@ final class Omissions {
     ownersByKind.computeIfAbsent(kind, any -> new ArrayList<>()).add(owner);
   }
 
-  /** Adds what a recreated account had beyond what its steps carry. */
-  void addLeftOf(AccountId account) {
+  /** Records the data of a recreated account that no restore step covers. */
+  void addUnrestoredData(AccountId account) {
     String address = account.address();
     RecordTable records = saved.of(account.key()).records();
     KeyRange data = StoreKeys.notes(account.key());
@@ -69,8 +69,8 @@ final class Omissions {
         UndeleteKeys.messages(account));
   }
 
-  /** Adds what a recreated domain had beyond what its steps carry. */
-  void addLeftOf(SavedDomain domain) {
+  /** Records the data of a recreated domain that no restore step covers. */
+  void addUnrestoredData(SavedDomain domain) {
     String name = domain.name();
     RecordTable records = saved.of(name).records();
     if (domain.isWaitingForDkimKey()) {

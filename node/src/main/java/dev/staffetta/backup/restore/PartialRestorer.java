@@ -41,9 +41,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Restores a domain, an account or a folder into a running cluster, beside what is there. What is
- * missing is created, and nothing is changed or deleted. Running it again completes an interrupted
- * run, and adds nothing twice. For one restore, on one thread.
+ * Restores a domain, an account or a folder into a running cluster, alongside existing data. What
+ * is missing is created, and nothing is changed or deleted. Running it again completes an
+ * interrupted run, and adds nothing twice. Use one instance per restore. Not thread-safe.
  */
 public final class PartialRestorer implements AutoCloseable {
   private final Job job;
@@ -55,7 +55,7 @@ public final class PartialRestorer implements AutoCloseable {
   private final Map<AccountId, String> createdAccounts = new LinkedHashMap<>();
   private final Set<AccountId> incompleteAccounts = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
-  private final Set<String> foldersBeside = new TreeSet<>();
+  private final Set<String> parentsOfCopies = new TreeSet<>();
   private int folders;
   private long messages;
 
@@ -78,7 +78,7 @@ public final class PartialRestorer implements AutoCloseable {
    *
    * @param messages added by this run
    * @param restoredBelow the parent of the folders whose own names were in use
-   * @param notRestored what the backup has, and the cluster does not get
+   * @param notRestored the data in the backup that was omitted
    */
   public record Result(
       String backup,
@@ -121,7 +121,7 @@ public final class PartialRestorer implements AutoCloseable {
       }
     }
     domain.settings().aliasDomains().forEach(alias -> restoreAliasDomain(alias, name));
-    link(domain, SavedRouting::allAliases);
+    restoreRoutingAndGrants(domain, SavedRouting::allAliases);
     if (isNew) {
       finishDomain(domain);
     } else {
@@ -149,7 +149,7 @@ public final class PartialRestorer implements AutoCloseable {
     }
     job.progress().begin("restoring", bytes(account, folder));
     restore(domain, account, folder);
-    link(domain, SavedRouting::memberships);
+    restoreRoutingAndGrants(domain, SavedRouting::memberships);
     return result();
   }
 
@@ -171,7 +171,7 @@ public final class PartialRestorer implements AutoCloseable {
     }
   }
 
-  /** False if it exists. Its limits come last, because they may be below what it has. */
+  /** Creates the domain; false if it exists. Limits are set later, as its usage may exceed them. */
   private boolean beginDomain(SavedDomain domain) {
     DomainStep.Builder step =
         DomainStep.newBuilder()
@@ -195,7 +195,7 @@ public final class PartialRestorer implements AutoCloseable {
 
   private void finishDomain(SavedDomain domain) {
     addSettings(domain.name(), domain.settings().values());
-    omissions.addLeftOf(domain);
+    omissions.addUnrestoredData(domain);
     apply(RestoreStep.newBuilder().setFinish(FinishStep.newBuilder().setDomain(domain.name())));
   }
 
@@ -233,7 +233,7 @@ public final class PartialRestorer implements AutoCloseable {
     RestoreReply current = apply(RestoreStep.newBuilder().setAccount(step));
     if (current.getIsCreated()) {
       createdAccounts.put(account, current.getName());
-      omissions.addLeftOf(account);
+      omissions.addUnrestoredData(account);
     } else if (folder.isEmpty()) {
       omissions.add(
           "the passwords, settings, aliases and grants of an account that exists, which stay as they are",
@@ -260,7 +260,7 @@ public final class PartialRestorer implements AutoCloseable {
     RestoreReply reply = sender.send(step);
     reply.getOmissionsList().forEach(omissions::add);
     if (!reply.getName().equals(step.getName())) {
-      foldersBeside.add(SavedAccountSteps.parentOfCopies(backup));
+      parentsOfCopies.add(SavedAccountSteps.parentOfCopies(backup));
     }
     if (!account.getIsCreated() && steps.isShared(mailbox)) {
       omissions.add("the grants on folders of " + account.getName(), reply.getName());
@@ -269,8 +269,9 @@ public final class PartialRestorer implements AutoCloseable {
     messages += sender.sent();
   }
 
-  /** Adds what needs other accounts, and then finishes the recreated ones. */
-  private void link(SavedDomain domain, Function<SavedRouting, Stream<AliasStep>> aliases) {
+  /** Runs after all accounts exist, and then marks the recreated ones as finished. */
+  private void restoreRoutingAndGrants(
+      SavedDomain domain, Function<SavedRouting, Stream<AliasStep>> aliases) {
     SavedRouting routing = new SavedRouting(saved, origins, domain, createdAccounts.keySet());
     addAliases(Stream.concat(aliases.apply(routing), routing.forwards()).toList());
     routing.foreignReferences().forEach(omissions::add);
@@ -296,7 +297,7 @@ public final class PartialRestorer implements AutoCloseable {
     if (refused.size() < aliases.size()) {
       addAliases(List.copyOf(refused.keySet()));
     } else {
-      refused.forEach((alias, why) -> reportIfRefused(alias.getAddress(), why));
+      refused.forEach((alias, failure) -> reportIfRefused(alias.getAddress(), failure));
     }
   }
 
@@ -319,7 +320,7 @@ public final class PartialRestorer implements AutoCloseable {
         .add(address + " was not restored in full: " + requireRefusal(failure).getMessage());
   }
 
-  /** What the cluster refuses for one address does not end the restore; anything else does. */
+  /** Returns a permanent refusal, which affects only one address; rethrows any other failure. */
   private static BackupException requireRefusal(BackupException failure) {
     if (failure.getCause() instanceof Refusal refusal
         && refusal.code() != Refusal.Code.UNAVAILABLE) {
@@ -362,7 +363,7 @@ public final class PartialRestorer implements AutoCloseable {
         List.copyOf(createdAccounts.values()),
         folders,
         messages,
-        foldersBeside.stream().findAny(),
+        parentsOfCopies.stream().findAny(),
         job.problems().descriptions(),
         omissions.lines(),
         List.copyOf(warnings));

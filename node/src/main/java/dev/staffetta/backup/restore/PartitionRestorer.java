@@ -26,7 +26,7 @@ import java.util.TreeSet;
 /**
  * Writes one partition of a backup into a new store. If the store has another number of partitions,
  * or the saved cluster had split, each record goes where {@link RestoreRouter} says, and each
- * message to all who refer to it.
+ * message to every partition that refers to it.
  */
 final class PartitionRestorer {
   private static final int ROW_OVERHEAD_BYTES = 16;

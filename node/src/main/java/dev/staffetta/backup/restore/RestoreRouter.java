@@ -9,7 +9,7 @@ import dev.staffetta.store.keys.KeyPartitioner;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Says where a cluster restore puts a saved key, by {@link KeyFamily#restore}. */
+/** Decides where a cluster restore puts a saved key, by {@link KeyFamily#restore}. */
 final class RestoreRouter {
   private static final String PLACEMENT = "Placement|";
   private static final String RELAY_QUEUE = "RelayQueue|";
@@ -24,7 +24,7 @@ final class RestoreRouter {
         || persistenceId(key).filter(id -> id.startsWith(PLACEMENT)).isPresent();
   }
 
-  /** Where a store with another number of partitions has a key; empty: it is not copied. */
+  /** The key's partition in a store with another layout; empty if the key is not copied. */
   static OptionalInt repartition(byte[] key, Store store) {
     KeyFamily family =
         KeyFamily.of(key).orElseThrow(() -> cannotMove("kind %02x".formatted(key[0])));

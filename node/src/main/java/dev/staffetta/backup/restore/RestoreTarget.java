@@ -7,11 +7,11 @@ import java.io.InputStream;
 import java.util.function.Supplier;
 
 /**
- * A running cluster as a partial restore writes to it. Calls block, and throw a {@link Refusal}
+ * The running cluster that a partial restore writes to. Calls block, and throw a {@link Refusal}
  * with {@code UNAVAILABLE} when trying again may help.
  */
 public interface RestoreTarget {
-  /** The most messages in one {@link #append}. */
+  /** The maximum number of messages in one {@link #append}. */
   int MAX_BATCH_MESSAGES = 256;
 
   RestoreReply apply(RestoreStep step);

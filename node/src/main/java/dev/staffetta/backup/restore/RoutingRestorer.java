@@ -20,7 +20,8 @@ import java.util.Set;
 
 /**
  * Adds one alias, list or forwarding of a backup to a running cluster. An address in it stands for
- * whoever had it in the backup: it follows a rename, and never passes to a later holder. Blocks.
+ * whoever had it in the backup: it follows a rename, and never passes to a later holder. Calls
+ * block.
  */
 final class RoutingRestorer {
   private final MailSystem mail;
@@ -28,7 +29,7 @@ final class RoutingRestorer {
   private final AliasStep step;
   private final MailAddress address;
   private final RestoreReply.Builder reply = RestoreReply.newBuilder();
-  private final Map<String, Optional<MailAddress>> found = new HashMap<>();
+  private final Map<String, Optional<MailAddress>> currentAddresses = new HashMap<>();
 
   RoutingRestorer(MailSystem mail, DomainRestorer domains, AliasStep step) {
     this.mail = mail;
@@ -97,13 +98,13 @@ final class RoutingRestorer {
     }
   }
 
-  private void reportLost(String what, List<String> addresses) {
+  private void reportLost(String prefix, List<String> addresses) {
     addresses.stream()
         .filter(saved -> current(saved).isEmpty())
         .forEach(
             saved ->
                 reply.addOmissions(
-                    what + saved + ": it is gone, or has another owner or server now"));
+                    prefix + saved + ": it is gone, or has another owner or server now"));
   }
 
   private ListPolicy policy() {
@@ -125,7 +126,7 @@ final class RoutingRestorer {
   }
 
   private Optional<MailAddress> current(String saved) {
-    return found.computeIfAbsent(saved, this::locate);
+    return currentAddresses.computeIfAbsent(saved, this::locate);
   }
 
   /** The address of the same holder now, with the same {@code +detail}. */

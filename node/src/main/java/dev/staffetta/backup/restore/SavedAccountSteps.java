@@ -28,7 +28,7 @@ import java.util.Map;
 
 /** Describes one account of a backup, and its folders, as the steps of a restore. */
 final class SavedAccountSteps {
-  private static final DateTimeFormatter BESIDE =
+  private static final DateTimeFormatter COPY_FOLDER_NAME =
       DateTimeFormatter.ofPattern("'Restored 'uuuu-MM-dd HH-mm-ss").withZone(ZoneOffset.UTC);
 
   private final SavedCluster saved;
@@ -46,7 +46,7 @@ final class SavedAccountSteps {
 
   /** The parent of the folders whose own names are in use. */
   static String parentOfCopies(BackupId backup) {
-    return BESIDE.format(backup.time());
+    return COPY_FOLDER_NAME.format(backup.time());
   }
 
   AccountStep.Builder account(SavedDomain domain) {
@@ -80,10 +80,10 @@ final class SavedAccountSteps {
     domain
         .suspension(id)
         .ifPresent(
-            how ->
+            suspension ->
                 step.setIsSuspended(true)
-                    .setSuspensionDefersMail(how.defersMail())
-                    .setIsSuspendedByOperator(how.isByOperator()));
+                    .setSuspensionDefersMail(suspension.defersMail())
+                    .setIsSuspendedByOperator(suspension.isByOperator()));
     return step;
   }
 

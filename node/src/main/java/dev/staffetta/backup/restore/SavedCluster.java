@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds domains and accounts in a backup, reading only the pages that hold them. For one thread.
+ * Finds domains and accounts in a backup, reading only the pages that hold them. Not thread-safe.
  */
 final class SavedCluster {
   private static final int CACHED_PARTITIONS = 2;

@@ -18,28 +18,28 @@ import java.util.stream.Stream;
  * @param recreated the new address of each such account
  */
 record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, String> recreated) {
-  /** The steps for one recreated account. Those of all accounts have each grant once. */
+  /** The steps for one recreated account. No grant is repeated for another account. */
   List<GrantStep> of(AccountId account) {
-    SharingNote note = note(account);
+    SharingNote sharing = sharing(account);
     return Stream.concat(
-            note.grantees().stream().map(user -> step(account, note, user, note(user))),
-            note.owners().stream()
+            sharing.grantees().stream().map(user -> step(account, sharing, user, sharing(user))),
+            sharing.owners().stream()
                 .filter(owner -> !recreated.containsKey(owner))
-                .map(owner -> step(owner, note(owner), account, note)))
+                .map(owner -> step(owner, sharing(owner), account, sharing)))
         .flatMap(Optional::stream)
         .toList();
   }
 
   private Optional<GrantStep> step(
-      AccountId owner, SharingNote ownersNote, AccountId user, SharingNote usersNote) {
-    Access grant = ownersNote.grantTo(owner, user, usersNote);
+      AccountId owner, SharingNote ownerSharing, AccountId user, SharingNote userSharing) {
+    Access grant = ownerSharing.grantTo(owner, user, userSharing);
     if (grant.isEmpty() || saved.account(owner).isEmpty() || saved.account(user).isEmpty()) {
       return Optional.empty();
     }
     GrantStep.Builder step =
         GrantStep.newBuilder()
-            .setOwner(party(owner, ownersNote))
-            .setGrantee(party(user, usersNote));
+            .setOwner(party(owner, ownerSharing))
+            .setGrantee(party(user, userSharing));
     grant
         .team()
         .ifPresent(
@@ -68,15 +68,15 @@ record SavedGrants(SavedCluster saved, SavedOrigins origins, Map<AccountId, Stri
     return Optional.of(step.build());
   }
 
-  private GrantStep.Party.Builder party(AccountId account, SharingNote note) {
+  private GrantStep.Party.Builder party(AccountId account, SharingNote sharing) {
     return GrantStep.Party.newBuilder()
         .setKey(account.key())
         .setOrigin(origins.of(account).orElseThrow())
-        .setIncarnation(note.incarnation())
+        .setIncarnation(sharing.incarnation())
         .setRecreatedAs(recreated.getOrDefault(account, ""));
   }
 
-  private SharingNote note(AccountId account) {
+  private SharingNote sharing(AccountId account) {
     return saved.data(account, SharingNote.CODEC);
   }
 }

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * The bytes of a message in a backup.
  *
  * @param summary its MIME structure, as {@link MessageSummary#toBytes} gives it
- * @param parts of {@link Frames#DATA_BYTES} each, except the last; read when asked for
+ * @param parts of {@link Frames#DATA_BYTES} each, except the last; read lazily
  */
 record SavedMessage(ByteString summary, Iterator<ByteString> parts) {
   private static final String NOTICE =
@@ -51,7 +51,7 @@ record SavedMessage(ByteString summary, Iterator<ByteString> parts) {
     return new SavedMessage(frames.next(), frames);
   }
 
-  /** Has the size that the mailbox knows the message by. */
+  /** Builds the notice with exactly the size that the mailbox has recorded for the message. */
   private static SavedMessage notice(long size) {
     byte[] bytes = new byte[Math.toIntExact(size)];
     for (int i = 0; i < bytes.length; i++) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Describes a backup's accounts and domains so that a cluster can tell them from later ones of the
- * same name. For one thread.
+ * same name. Not thread-safe.
  */
 final class SavedOrigins {
   /** An account's oldest folders are the least likely to be deleted. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the aliases, lists and forwarding in a backup that a restore of one domain, or of some of
- * its accounts, brings back or has to name.
+ * its accounts, restores or reports as omitted.
  *
  * @param recreated the accounts that the restore has recreated
  */
@@ -38,7 +38,7 @@ record SavedRouting(
     return domain.aliases().stream().map(alias -> step(alias).build());
   }
 
-  /** Those that have a recreated account as a member or as a named sender. */
+  /** The aliases that have a recreated account as a member or as a named sender. */
   Stream<AliasStep> memberships() {
     return domain.aliases().stream()
         .filter(
@@ -48,7 +48,9 @@ record SavedRouting(
         .map(alias -> step(alias).setIsForRecreatedOnly(true).build());
   }
 
-  /** What led to a recreated account, and is for other administrators or users to set again. */
+  /**
+   * Describes other owners' aliases and forwards to a recreated account, which are not restored.
+   */
   List<String> foreignReferences() {
     Set<String> names = new TreeSet<>(Set.of(domain.name()));
     recreated.forEach(
@@ -110,7 +112,7 @@ record SavedRouting(
     return step.addAllTargets(describe(targets, step));
   }
 
-  /** The addresses as a step names them; adds their holders to it. */
+  /** Formats the addresses for a step, and adds their holders to it. */
   private List<String> describe(List<MailAddress> addresses, AliasStep.Builder step) {
     addresses.forEach(one -> holder(one).ifPresent(it -> step.putHolders(unquoted(one), it)));
     return addresses.stream().map(SavedRouting::unquoted).toList();

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes out the settings, certificates and tokens of a backup. It never replaces a file, and of a
- * saved path it uses only the last name, made harmless.
+ * Writes out the settings, certificates and tokens of a backup. It never replaces a file, and uses
+ * only the sanitized file name of a saved path.
  */
 public final class SettingsRestorer {
   private static final Set<String> CREDENTIALS =
       Set.of("admin-token", "metrics-token", "cluster-key");
-  private static final String LIST = "original-paths.txt";
+  private static final String PATH_LIST_FILE = "original-paths.txt";
 
   private final List<SavedFile> files;
 
@@ -32,7 +32,7 @@ public final class SettingsRestorer {
 
   /** Writes all files into a directory, with a list of where they were; returns that list. */
   public List<String> extractTo(Path directory) {
-    Set<String> taken = new HashSet<>(Set.of(LIST));
+    Set<String> taken = new HashSet<>(Set.of(PATH_LIST_FILE));
     List<String> lines = new ArrayList<>();
     for (SavedFile file : files) {
       String name = safeName(file);
@@ -42,7 +42,9 @@ public final class SettingsRestorer {
       write(directory.resolve(name), file.getContent());
       lines.add(name + " was " + file.getPath());
     }
-    write(directory.resolve(LIST), ByteString.copyFromUtf8(String.join("\n", lines) + "\n"));
+    write(
+        directory.resolve(PATH_LIST_FILE),
+        ByteString.copyFromUtf8(String.join("\n", lines) + "\n"));
     return lines;
   }
 
@@ -66,8 +68,9 @@ public final class SettingsRestorer {
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
       if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".restore", "");
-        Files.move(Files.write(draft, content.toByteArray()), file);
+        Path temporaryFile =
+            Files.createTempFile(file.toAbsolutePath().getParent(), ".restore", "");
+        Files.move(Files.write(temporaryFile, content.toByteArray()), file);
       }
     } catch (IOException e) {
       throw BackupException.cannot("write " + file, e);

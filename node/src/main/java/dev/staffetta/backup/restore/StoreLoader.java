@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Writes to a store in large batches, several at a time, in bounded memory. For one thread. */
+/** Writes to a store in large batches, several at a time, in bounded memory. Not thread-safe. */
 final class StoreLoader {
-  /** With what is added last, a batch still fits into one log entry. */
+  /** Leaves room for one more addition, so that a batch still fits into one log entry. */
   private static final int BATCH_BYTES = 640 << 10;
 
   private static final int MAX_OPEN_BYTES = 8 << 20;
   private static final int MAX_IN_FLIGHT = 4;
 
   private final Store store;
-  private final Map<Integer, WriteBatch.Builder> open = new HashMap<>();
+  private final Map<Integer, WriteBatch.Builder> openBatches = new HashMap<>();
   private final Map<Integer, Integer> openBytes = new HashMap<>();
   private final Deque<Write> inFlight = new ArrayDeque<>();
   private int totalOpenBytes;
@@ -36,26 +36,26 @@ final class StoreLoader {
 
   /** Adds changes of about this size. They must be safe to apply twice. */
   void add(int partition, int bytes, Consumer<WriteBatch.Builder> changes) {
-    changes.accept(open.computeIfAbsent(partition, none -> WriteBatch.uncheckedBuilder()));
+    changes.accept(openBatches.computeIfAbsent(partition, none -> WriteBatch.uncheckedBuilder()));
     totalOpenBytes += bytes;
     if (openBytes.merge(partition, bytes, Integer::sum) >= BATCH_BYTES) {
       send(partition);
     }
     if (totalOpenBytes >= MAX_OPEN_BYTES) {
-      List.copyOf(open.keySet()).forEach(this::send);
+      List.copyOf(openBatches.keySet()).forEach(this::send);
     }
   }
 
   /** Returns when everything is durable. */
   void flush() {
-    List.copyOf(open.keySet()).forEach(this::send);
+    List.copyOf(openBatches.keySet()).forEach(this::send);
     while (!inFlight.isEmpty()) {
       awaitOldest();
     }
   }
 
   private void send(int partition) {
-    WriteBatch batch = open.remove(partition).build();
+    WriteBatch batch = openBatches.remove(partition).build();
     totalOpenBytes -= openBytes.remove(partition);
     if (inFlight.size() == MAX_IN_FLIGHT) {
       awaitOldest();

@@ -43,20 +43,21 @@ public final class BackupScheduler implements AutoCloseable {
   private final BackupStatusStore status;
   private final ScheduledBackup backup;
   private final BooleanSupplier isUpgraded;
-  private final Executor blocking;
+  private final Executor blockingExecutor;
   private final Clock clock;
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(
           2,
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("backup-schedule-%d").build());
 
-  /** Only the poll uses it. */
+  /** Accessed only by {@link #poll}. */
   private Optional<Run> running = Optional.empty();
 
   private volatile long lastSuccessMillis;
 
   /**
-   * Nodes whose clocks differ ignore each other's progress, and must not take turns without end.
+   * The last slot that this node completed. Nodes with skewed clocks ignore each other's progress,
+   * and would otherwise repeat their backups endlessly.
    */
   private volatile Instant completedSlot = Instant.MIN;
 
@@ -66,14 +67,14 @@ public final class BackupScheduler implements AutoCloseable {
       Settings settings,
       Store store,
       BackupSource source,
-      Executor blocking,
+      Executor blockingExecutor,
       BooleanSupplier isUpgraded,
       Clock clock) {
     this.settings = settings.backup();
     this.status = new BackupStatusStore(store);
-    this.backup = new ScheduledBackup(settings, new UninterruptedSource(source, blocking));
+    this.backup = new ScheduledBackup(settings, new UninterruptedSource(source, blockingExecutor));
     this.isUpgraded = isUpgraded;
-    this.blocking = blocking;
+    this.blockingExecutor = blockingExecutor;
     this.clock = clock;
   }
 
@@ -94,7 +95,7 @@ public final class BackupScheduler implements AutoCloseable {
             this::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Interrupts a run, which another node resumes once the lease has lapsed. */
+  /** Interrupts a run, which another node resumes once the lease has expired. */
   @Override
   public void close() {
     threads.shutdownNow();
@@ -116,7 +117,8 @@ public final class BackupScheduler implements AutoCloseable {
       if (running.isPresent() && !running.get().lease().renew()) {
         running.get().task().cancel(true);
       }
-      BackupStatus known = Blocking.await(CompletableFuture.supplyAsync(status::peek, blocking));
+      BackupStatus known =
+          Blocking.await(CompletableFuture.supplyAsync(status::peek, blockingExecutor));
       lastSuccessMillis = known.getLastSuccessMillis();
       if (running.isEmpty() && settings.destination().isPresent() && isUpgraded.getAsBoolean()) {
         ScheduleLease lease =

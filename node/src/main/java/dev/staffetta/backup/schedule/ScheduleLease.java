@@ -11,11 +11,11 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * The right to run one scheduled backup, kept in the {@link BackupStatus}. It lapses when its node
+ * The right to run one scheduled backup, kept in the {@link BackupStatus}. It expires when its node
  * stops renewing it, and another node then resumes the run. Calls block.
  */
 final class ScheduleLease {
-  static final Duration TERM = Duration.ofSeconds(30);
+  static final Duration DURATION = Duration.ofSeconds(30);
   static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
   private final BackupStatusStore status;
@@ -23,7 +23,7 @@ final class ScheduleLease {
   private final String holder = UUID.randomUUID().toString();
   private final Instant slot;
 
-  /** For the backup that is scheduled at {@code slot}. */
+  /** Creates a lease for the backup that is scheduled at {@code slot}. */
   ScheduleLease(BackupStatusStore status, Clock clock, Instant slot) {
     this.status = status;
     this.clock = clock;
@@ -35,54 +35,56 @@ final class ScheduleLease {
   }
 
   /**
-   * Whether the backup is still to be made, and nobody is making it. Times that lie further ahead
-   * than they are ever set come from a wrong clock, and are ignored.
+   * Whether the backup is still to be made, and nobody is making it. Times implausibly far in the
+   * future come from a wrong clock, and are ignored.
    */
-  boolean isAvailable(BackupStatus now) {
-    long present = clock.millis() + ClockGuard.TOLERANCE.toMillis();
+  boolean isAvailable(BackupStatus current) {
+    long latestNow = clock.millis() + ClockGuard.TOLERANCE.toMillis();
     boolean isDone =
-        now.getLastScheduledMillis() >= slot.toEpochMilli()
-            && now.getLastScheduledMillis() <= present;
+        current.getLastScheduledMillis() >= slot.toEpochMilli()
+            && current.getLastScheduledMillis() <= latestNow;
     boolean isTaken =
-        now.getLeaseUntilMillis() > clock.millis()
-            && now.getLeaseUntilMillis() <= present + MAX_PAUSE.toMillis();
+        current.getLeaseUntilMillis() > clock.millis()
+            && current.getLeaseUntilMillis() <= latestNow + MAX_PAUSE.toMillis();
     return !isDone && !isTaken;
   }
 
   boolean acquire() {
     return status.update(
-        now ->
-            Optional.of(now)
+        current ->
+            Optional.of(current)
                 .filter(this::isAvailable)
                 .map(
                     free ->
                         free.toBuilder()
                             .setLeaseHolder(holder)
-                            .setLeaseUntilMillis(clock.millis() + TERM.toMillis())));
+                            .setLeaseUntilMillis(clock.millis() + DURATION.toMillis())));
   }
 
-  /** False if another node has taken over. */
+  /** Extends the lease; false if another node holds it now. */
   boolean renew() {
-    return change(mine -> mine.setLeaseUntilMillis(clock.millis() + TERM.toMillis()));
+    return change(lease -> lease.setLeaseUntilMillis(clock.millis() + DURATION.toMillis()));
   }
 
   void complete() {
     change(
-        mine ->
-            mine.setLastScheduledMillis(slot.toEpochMilli())
+        lease ->
+            lease
+                .setLastScheduledMillis(slot.toEpochMilli())
                 .clearLeaseHolder()
                 .clearLeaseUntilMillis());
   }
 
-  /** Gives up; any node may try again after a pause. */
+  /** Releases the lease after a failure; any node may try again after a pause. */
   void release(Duration pause) {
-    change(mine -> mine.clearLeaseHolder().setLeaseUntilMillis(clock.millis() + pause.toMillis()));
+    change(
+        lease -> lease.clearLeaseHolder().setLeaseUntilMillis(clock.millis() + pause.toMillis()));
   }
 
   private boolean change(UnaryOperator<BackupStatus.Builder> change) {
     return status.update(
-        now ->
-            Optional.of(now)
+        current ->
+            Optional.of(current)
                 .filter(held -> held.getLeaseHolder().equals(holder))
                 .map(BackupStatus::toBuilder)
                 .map(change));

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of the schedule: a backup and then a prune, as the settings say. Blocks. */
+/** One run of the schedule: a backup and then a prune, as the settings say. Calls block. */
 final class ScheduledBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackup.class);
 
@@ -54,7 +54,7 @@ final class ScheduledBackup {
     try (ObjectStorage storage =
         ObjectStorage.open(backup.destination().orElseThrow(), options, scratch)) {
       Repository repository = Repository.openOrCreate(storage, secret);
-      Optional<Manifest> done = madeFor(slot, repository);
+      Optional<Manifest> done = findBackupOfSlot(slot, repository);
       if (done.isEmpty()) {
         report(
             new BackupCreator(source, repository, scratch, new Progress())
@@ -68,10 +68,10 @@ final class ScheduledBackup {
   }
 
   /** A node may have died between writing the manifest and telling the cluster. */
-  private static Optional<Manifest> madeFor(Instant slot, Repository repository) {
+  private static Optional<Manifest> findBackupOfSlot(Instant slot, Repository repository) {
     for (BackupId id : repository.backups()) {
       try {
-        if (id.time().isAfter(slot.minus(ScheduleLease.TERM))
+        if (id.time().isAfter(slot.minus(ScheduleLease.DURATION))
             && repository.manifest(id).getScheduledMillis() == slot.toEpochMilli()) {
           return Optional.of(repository.manifest(id));
         }
@@ -82,18 +82,21 @@ final class ScheduledBackup {
     return Optional.empty();
   }
 
-  private static void report(BackupSummary made, ObjectStorage storage) {
+  private static void report(BackupSummary summary, ObjectStorage storage) {
     LOG.info(
         "Backup {} saved to {}: {} messages, {} bytes written in {} s",
-        made.id(),
+        summary.id(),
         storage,
-        made.messages(),
-        made.writtenBytes(),
-        made.seconds());
-    made.dkimWarning().ifPresent(LOG::warn);
-    if (made.skipped() > 0) {
+        summary.messages(),
+        summary.writtenBytes(),
+        summary.seconds());
+    summary.dkimWarning().ifPresent(LOG::warn);
+    if (summary.skipped() > 0) {
       LOG.error(
-          "Backup {} skipped {} damaged records: {}", made.id(), made.skipped(), made.problems());
+          "Backup {} skipped {} damaged records: {}",
+          summary.id(),
+          summary.skipped(),
+          summary.problems());
     }
   }
 

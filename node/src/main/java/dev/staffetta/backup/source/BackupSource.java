@@ -8,11 +8,11 @@ import dev.staffetta.backup.proto.RecordsRequest;
 import java.time.Instant;
 
 /**
- * A running cluster as a backup reads it. Calls block, are thread-safe, and throw a {@link Refusal}
- * with {@code UNAVAILABLE} when trying again may help.
+ * The running cluster that a backup reads. Calls block, are thread-safe, and throw a {@link
+ * Refusal} with {@code UNAVAILABLE} when trying again may help.
  */
 public interface BackupSource {
-  /** The most bytes, and the most slices, that one {@link #contents} call may ask for. */
+  /** The maximum bytes and slices that one {@link #contents} call may ask for. */
   int MAX_REQUEST_BYTES = 4 << 20;
 
   int MAX_REQUEST_SLICES = 512;
@@ -20,17 +20,18 @@ public interface BackupSource {
   ClusterDescription describe();
 
   /**
-   * The next part of a partition's records. They are those of one moment, after everything that was
-   * acknowledged before the first call. After a failure the caller begins again.
+   * The next part of a partition's records. All parts come from one snapshot, which includes
+   * everything that was acknowledged before the first call. After a failure the caller begins
+   * again.
    */
   RecordsReply records(RecordsRequest request);
 
-  /** Message bytes. */
+  /** Reads slices of message contents. */
   ContentsReply contents(ContentsRequest request);
 
   /** Generates a new domain's first DKIM key, unless it has one by now. */
   void generateDkimKey(String domain);
 
-  /** Notes for the metrics that a backup which began then is complete. */
+  /** Records the start time of a completed backup, for the metrics. */
   void recordSuccess(Instant started);
 }

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The cluster's {@link BackupStatus}: one key of partition 0, changed by compare-and-set. Blocks.
+ * The cluster's {@link BackupStatus}: one key of partition 0, changed by compare-and-set. Calls
+ * block.
  */
 public final class BackupStatusStore {
 
@@ -22,7 +23,7 @@ public final class BackupStatusStore {
     this.store = store;
   }
 
-  /** May be out of date; costs no round trip on a node with a replica. */
+  /** Reads a possibly stale status; costs no round trip on a node with a replica. */
   public BackupStatus peek() {
     return parse(store.hasReplica(0) ? store.reader(0).get(key()) : stored());
   }
@@ -30,7 +31,7 @@ public final class BackupStatusStore {
   /**
    * Changes the status atomically.
    *
-   * @param change gives nothing to leave it as it is; may be called several times
+   * @param change returns empty to leave the status unchanged; may be called several times
    * @return whether it was changed
    */
   public boolean update(Function<BackupStatus, Optional<BackupStatus.Builder>> change) {

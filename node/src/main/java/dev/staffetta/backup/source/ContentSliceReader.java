@@ -51,10 +51,10 @@ final class ContentSliceReader {
       }
     }
     // This replica may lag, so only the leader can say that something is gone.
-    return read(slice, this::atLeader);
+    return read(slice, this::readAtLeader);
   }
 
-  private List<Optional<byte[]>> atLeader(List<byte[]> keys) {
+  private List<Optional<byte[]>> readAtLeader(List<byte[]> keys) {
     return Lists.partition(keys, CHUNKS_PER_REQUEST).stream()
         .flatMap(some -> Blocking.await(store.getAtLeader(partition, some)).stream())
         .toList();
@@ -72,7 +72,7 @@ final class ContentSliceReader {
         Protos.parse(StoredContent.parser(), UnsafeByteOperations.unsafeWrap(stored.get()));
     long end = slice.getOffset() + slice.getLength();
     if (end > head.getSize()) {
-      // The id has been given to other bytes.
+      // The id has been reused for another content.
       return DELETED;
     }
     int chunkBytes = head.getChunkBytes();

@@ -21,7 +21,7 @@ final class LocalExports implements AutoCloseable {
   private static final int MAX_OPEN = 32;
 
   private final Store store;
-  private final Map<String, PartitionExport> open = new ConcurrentHashMap<>();
+  private final Map<String, PartitionExport> openExports = new ConcurrentHashMap<>();
 
   /** Guarded by this. */
   private boolean isClosed;
@@ -36,7 +36,7 @@ final class LocalExports implements AutoCloseable {
     boolean hasMore = false;
     try {
       RecordsReply reply =
-          Optional.ofNullable(open.get(id))
+          Optional.ofNullable(openExports.get(id))
               .orElseThrow(PartitionExport::expired)
               .next()
               .setExport(id)
@@ -53,7 +53,7 @@ final class LocalExports implements AutoCloseable {
   }
 
   void closeIdle() {
-    open.forEach(
+    openExports.forEach(
         (id, export) -> {
           if (export.idleTime().compareTo(MAX_IDLE_TIME) > 0) {
             end(id);
@@ -64,20 +64,20 @@ final class LocalExports implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    open.keySet().forEach(this::end);
+    openExports.keySet().forEach(this::end);
   }
 
   private String begin(int partition) {
     Blocking.await(store.barrier(partition));
     synchronized (this) {
-      if (isClosed || open.size() >= MAX_OPEN) {
+      if (isClosed || openExports.size() >= MAX_OPEN) {
         throw new Refusal(
             Refusal.Code.UNAVAILABLE,
             isClosed ? "the node is stopping" : "too many backups are running");
       }
       String id = UUID.randomUUID().toString();
       try {
-        open.put(id, new PartitionExport(partition, store.view(partition)));
+        openExports.put(id, new PartitionExport(partition, store.view(partition)));
       } catch (StoreException e) {
         throw new Refusal(Refusal.Code.UNAVAILABLE, e.getMessage());
       }
@@ -86,6 +86,6 @@ final class LocalExports implements AutoCloseable {
   }
 
   private void end(String id) {
-    Optional.ofNullable(open.remove(id)).ifPresent(PartitionExport::close);
+    Optional.ofNullable(openExports.remove(id)).ifPresent(PartitionExport::close);
   }
 }

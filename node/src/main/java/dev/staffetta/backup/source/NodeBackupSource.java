@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** The whole cluster as a {@link BackupSource}, on any of its nodes. */
 public final class NodeBackupSource implements BackupSource, AutoCloseable {
-  /** From either of these rates of writing on, a backup gives way to mail. */
+  /** A backup is throttled when the store's write rate reaches either of these. */
   private static final long BUSY_ENTRIES_PER_SECOND = 40;
 
   private static final long BUSY_BYTES_PER_SECOND = 1 << 20;

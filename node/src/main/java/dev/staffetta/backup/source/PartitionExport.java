@@ -35,13 +35,13 @@ final class PartitionExport implements AutoCloseable {
   private static final int BATCH_BYTES = 256 << 10;
 
   /** Chunks are read by id, and the separate header is a copy of their beginning. */
-  private static final Set<Integer> MESSAGE_BYTES =
+  private static final Set<Integer> MESSAGE_DATA_PREFIXES =
       Set.of(KeyFamily.CHUNK.prefix(), KeyFamily.HEADER.prefix());
 
   private final int partition;
   private final ReplicaView view;
   private final int epoch;
-  private final Deque<KeyRange> remaining = new ArrayDeque<>();
+  private final Deque<KeyRange> remainingRanges = new ArrayDeque<>();
   private ByteString pending = ByteString.EMPTY;
   private boolean isClosed;
   private volatile long lastUsedNanos = System.nanoTime();
@@ -52,8 +52,8 @@ final class PartitionExport implements AutoCloseable {
     this.epoch = view.epoch();
     int first = KeyFamily.VERIFICATION_REQUEST.prefix() + 1;
     for (int kind = first; kind < 0xFF; kind++) {
-      if (!MESSAGE_BYTES.contains(kind)) {
-        remaining.add(KeyRange.beginningWith(new byte[] {(byte) kind}));
+      if (!MESSAGE_DATA_PREFIXES.contains(kind)) {
+        remainingRanges.add(KeyRange.beginningWith(new byte[] {(byte) kind}));
       }
     }
   }
@@ -63,7 +63,7 @@ final class PartitionExport implements AutoCloseable {
     if (isClosed) {
       throw expired();
     }
-    while (pending.size() < REPLY_BYTES && !remaining.isEmpty()) {
+    while (pending.size() < REPLY_BYTES && !remainingRanges.isEmpty()) {
       pending = pending.concat(Protos.delimited(readBatch()));
     }
     ByteString data = pending.substring(0, Math.min(REPLY_BYTES, pending.size()));
@@ -72,7 +72,7 @@ final class PartitionExport implements AutoCloseable {
     return RecordsReply.newBuilder()
         .setData(data)
         .setEpoch(epoch)
-        .setIsLast(pending.isEmpty() && remaining.isEmpty());
+        .setIsLast(pending.isEmpty() && remainingRanges.isEmpty());
   }
 
   Duration idleTime() {
@@ -96,8 +96,8 @@ final class PartitionExport implements AutoCloseable {
     TablePage.Builder records = TablePage.newBuilder();
     TablePage.Builder contents = TablePage.newBuilder();
     int bytes = 0;
-    while (bytes < BATCH_BYTES && !remaining.isEmpty()) {
-      KeyRange range = remaining.removeFirst();
+    while (bytes < BATCH_BYTES && !remainingRanges.isEmpty()) {
+      KeyRange range = remainingRanges.removeFirst();
       try (KeyValueScan scan = view.scan(range)) {
         while (bytes < BATCH_BYTES && scan.hasNext()) {
           KeyValueScan.Pair pair = scan.next();
@@ -114,7 +114,7 @@ final class PartitionExport implements AutoCloseable {
           }
           bytes += key.length + value.length;
           if (bytes >= BATCH_BYTES) {
-            remaining.addFirst(range.after(key));
+            remainingRanges.addFirst(range.after(key));
           }
         }
       } catch (ClosedReplicaException e) {

@@ -29,13 +29,13 @@ final class RemoteExports {
   private final ClusterMembership membership;
 
   /** Also starts to serve other nodes. */
-  RemoteExports(ActorSystem<?> typed, LocalExports local, Executor blocking) {
+  RemoteExports(ActorSystem<?> typed, LocalExports local, Executor blockingExecutor) {
     this.membership = ClusterMembership.of(typed);
     membership.runInEach(
         member ->
             ((ExtendedActorSystem) member.classicSystem())
                 .systemActorOf(
-                    Props.create(Server.class, () -> new Server(local, blocking)), ACTOR));
+                    Props.create(Server.class, () -> new Server(local, blockingExecutor)), ACTOR));
   }
 
   /** See {@link BackupSource#records}. */
@@ -75,11 +75,11 @@ final class RemoteExports {
   /** Has no state: it hands each request to a thread that may block. */
   private static final class Server extends AbstractActor {
     private final LocalExports local;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
 
-    Server(LocalExports local, Executor blocking) {
+    Server(LocalExports local, Executor blockingExecutor) {
       this.local = local;
-      this.blocking = blocking;
+      this.blockingExecutor = blockingExecutor;
     }
 
     @Override
@@ -88,16 +88,16 @@ final class RemoteExports {
     }
 
     private void serve(byte[] request) {
-      ActorRef asker = getSender();
+      ActorRef replyTo = getSender();
       var unused =
           CompletableFuture.supplyAsync(
                   () ->
                       local
                           .next(Protos.parse(RecordsRequest.parser(), ByteString.copyFrom(request)))
                           .toByteArray(),
-                  blocking)
+                  blockingExecutor)
               .exceptionally(refused -> new byte[0])
-              .thenAccept(reply -> asker.tell(reply, ActorRef.noSender()));
+              .thenAccept(reply -> replyTo.tell(reply, ActorRef.noSender()));
     }
   }
 }

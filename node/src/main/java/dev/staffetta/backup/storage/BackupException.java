@@ -16,12 +16,12 @@ public class BackupException extends RuntimeException {
   static final String FULL_DESTINATION_ADVICE =
       "; make room there, or remove old backups with 'staffetta backup prune', and run the command again";
 
-  public BackupException(String sentence) {
-    super(sentence);
+  public BackupException(String message) {
+    super(message);
   }
 
-  public BackupException(String sentence, Throwable cause) {
-    super(sentence, cause);
+  public BackupException(String message, Throwable cause) {
+    super(message, cause);
   }
 
   /**

@@ -18,7 +18,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Objects as files that only their owner can read: written aside, synced, and then renamed. */
+/**
+ * Objects as files that only their owner can read: written to a temporary file, synced, and then
+ * renamed.
+ */
 final class DirectoryStorage implements ObjectStorage {
   private static final String UPLOADS = "uploads";
   private static final String UPLOAD_SUFFIX = ".staffetta-upload";
@@ -98,7 +101,7 @@ final class DirectoryStorage implements ObjectStorage {
 
   @Override
   public void deleteAbandonedUploads() {
-    // A young one may be the renewal of the caller's own lock.
+    // A recent upload may be the renewal of the caller's own lock.
     Instant recently = Instant.now().minusSeconds(2);
     list(UPLOADS).stream()
         .filter(upload -> upload.name().endsWith(UPLOAD_SUFFIX))
@@ -140,14 +143,14 @@ final class DirectoryStorage implements ObjectStorage {
   }
 
   private final class FileUpload implements Upload {
-    private final Path draft;
+    private final Path temporaryFile;
     private final Path target;
     private final FileChannel channel;
 
-    FileUpload(Path draft, Path target) throws IOException {
-      this.draft = draft;
+    FileUpload(Path temporaryFile, Path target) throws IOException {
+      this.temporaryFile = temporaryFile;
       this.target = target;
-      this.channel = FileChannel.open(draft, StandardOpenOption.WRITE);
+      this.channel = FileChannel.open(temporaryFile, StandardOpenOption.WRITE);
     }
 
     @Override
@@ -166,7 +169,7 @@ final class DirectoryStorage implements ObjectStorage {
       try {
         channel.force(true);
         createDirectory(target.getParent());
-        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporaryFile, target, StandardCopyOption.ATOMIC_MOVE);
         sync(target.getParent());
       } catch (IOException e) {
         throw cannotWrite(e);
@@ -176,7 +179,7 @@ final class DirectoryStorage implements ObjectStorage {
     @Override
     public void close() {
       try (channel) {
-        Files.deleteIfExists(draft);
+        Files.deleteIfExists(temporaryFile);
       } catch (IOException e) {
         throw cannotWrite(e);
       }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Named objects that appear whole and durably, or not at all. Names are made by this program only,
- * with {@code /} between their parts. Thread-safe. Failures are {@link BackupException}s, and
- * {@code toString} names the place without any secret.
+ * Named objects that are written atomically and durably. Names are made by this program only, with
+ * {@code /} between their parts. Thread-safe. Failures are {@link BackupException}s, and {@code
+ * toString} names the destination without any secret.
  */
 public interface ObjectStorage extends AutoCloseable {
   /** An object in a listing; the time is by the storage's clock. */
@@ -19,7 +19,7 @@ public interface ObjectStorage extends AutoCloseable {
   /**
    * What became of the versions that a storage keeps of deleted and replaced objects.
    *
-   * @param retainedBytes of those that it refused to erase
+   * @param retainedBytes the size of the versions that the storage refused to erase
    * @param areUnlisted it keeps versions, but does not list them, or not which one is current
    */
   record OldVersions(long erasedBytes, long retainedBytes, boolean areUnlisted) {
@@ -38,14 +38,14 @@ public interface ObjectStorage extends AutoCloseable {
   }
 
   /** Opens {@code s3://BUCKET/PREFIX} or a directory. Neither needs to hold anything yet. */
-  static ObjectStorage open(String place, S3Options s3, Path scratchDirectory) {
-    if (place.startsWith(S3Storage.SCHEME)) {
-      return S3Storage.open(place, s3, scratchDirectory);
+  static ObjectStorage open(String destination, S3Options s3, Path scratchDirectory) {
+    if (destination.startsWith(S3Storage.SCHEME)) {
+      return S3Storage.open(destination, s3, scratchDirectory);
     }
-    if (place.isBlank() || place.matches("(?s)[a-zA-Z][a-zA-Z0-9+.-]*://.*")) {
+    if (destination.isBlank() || destination.matches("(?s)[a-zA-Z][a-zA-Z0-9+.-]*://.*")) {
       throw new BackupException("a backup destination is a directory or s3://BUCKET/PREFIX");
     }
-    return new DirectoryStorage(Path.of(place).toAbsolutePath().normalize());
+    return new DirectoryStorage(Path.of(destination).toAbsolutePath().normalize());
   }
 
   Upload create(String name);
@@ -62,7 +62,7 @@ public interface ObjectStorage extends AutoCloseable {
   /** Deletes what killed writers left behind. Nobody else may be writing. */
   void deleteAbandonedUploads();
 
-  /** Erases the old versions of the objects whose names pass a test. */
+  /** Erases the old versions of the objects whose names match the predicate. */
   default OldVersions eraseOldVersions(Predicate<String> names) {
     return OldVersions.NONE;
   }

@@ -22,8 +22,8 @@ final class S3CredentialsFile {
   private S3CredentialsFile() {}
 
   /**
-   * The values of one profile, by upper-case name: of the only one, else of the wanted one, of the
-   * lines before any heading, or of {@code default}.
+   * The values of one profile, by upper-case name. In order of preference: the file's only profile,
+   * the requested one, the lines before any heading, {@code default}.
    */
   static Map<String, String> read(Path file, Optional<String> wanted) {
     Map<String, Map<String, String>> profiles = profiles(file);

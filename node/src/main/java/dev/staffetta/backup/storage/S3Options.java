@@ -9,8 +9,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /**
- * How to reach S3. What is empty comes from the usual {@code AWS_*} environment variables. Instance
- * metadata is never asked.
+ * How to reach S3. Empty options come from the usual {@code AWS_*} environment variables. Instance
+ * metadata is never queried.
  *
  * @param endpoint of another vendor's store, whose buckets are addressed by path unless {@code
  *     usesVirtualHosts}

@@ -15,14 +15,14 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * own retries last well under a second. Thread-safe.
  */
 final class S3Retries {
-  /** Less than the time after which a lock that was not renewed lapses. */
+  /** Shorter than the time after which an unrenewed repository lock expires. */
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final long FIRST_PAUSE_MILLIS = 200;
   private static final long MAX_PAUSE_MILLIS = 8_000;
   private static final int NOT_IMPLEMENTED = 501;
 
-  /** With a 4xx status. The last two are about an upload that was damaged on its way. */
+  /** Retryable error codes with a 4xx status. The last two mean an upload corrupted in transit. */
   private static final Set<String> TEMPORARY_CODES =
       Set.of("RequestTimeout", "OperationAborted", "IncompleteBody", "BadDigest");
 
@@ -31,7 +31,9 @@ final class S3Retries {
 
   private final Duration timeout;
 
-  /** Until then a network error more likely means a wrong endpoint than an outage. */
+  /**
+   * Before the first response, a network error more likely means a wrong endpoint than an outage.
+   */
   private volatile boolean hasAnswered;
 
   /** Set from a timeout to the next success, so that cleaning up does not wait all over again. */

@@ -38,7 +38,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class S3Storage implements ObjectStorage {
   static final String SCHEME = "s3://";
 
-  private static final Pattern PLACE = Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
+  private static final Pattern DESTINATION_PATTERN =
+      Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
   private final S3Client client;
@@ -60,8 +61,8 @@ final class S3Storage implements ObjectStorage {
     this.scratchDirectory = scratchDirectory;
   }
 
-  static ObjectStorage open(String place, S3Options options, Path scratchDirectory) {
-    Matcher parts = PLACE.matcher(place);
+  static ObjectStorage open(String destination, S3Options options, Path scratchDirectory) {
+    Matcher parts = DESTINATION_PATTERN.matcher(destination);
     if (!parts.matches()) {
       throw new BackupException("an S3 destination is written s3://BUCKET or s3://BUCKET/PREFIX");
     }
@@ -180,7 +181,7 @@ final class S3Storage implements ObjectStorage {
         isVersioned = true;
       }
     } catch (NoSuchKeyException e) {
-      // Google Cloud Storage answers so, also to the repetition of a request that succeeded.
+      // Google Cloud Storage returns this for a missing key, as when a delete is retried.
     } catch (SdkException | UncheckedIOException e) {
       throw failure("delete from", e);
     }

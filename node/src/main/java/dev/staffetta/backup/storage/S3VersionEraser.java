@@ -58,7 +58,10 @@ record S3VersionEraser(S3Client client, S3Retries retries, String bucket) {
     return new OldVersions(erased, retained, hasSkipped);
   }
 
-  /** All pages first: a key's versions may span pages, and a deleted version is no cursor. */
+  /**
+   * Lists everything before any deletion: a key's versions may span pages, and a deleted version
+   * cannot serve as a cursor.
+   */
   private Optional<Map<String, List<Version>>> list(String prefix, Predicate<String> isErasable) {
     Map<String, List<Version>> histories = new TreeMap<>();
     ListObjectVersionsRequest.Builder request =

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A temporary file that has no name once it is open, so that a killed process leaves nothing. */
+/** A temporary file that is unlinked once it is open, so that a killed process leaves nothing. */
 public final class ScratchFile implements AutoCloseable {
   private final Path directory;
   private final FileChannel channel;
@@ -30,7 +30,7 @@ public final class ScratchFile implements AutoCloseable {
     }
   }
 
-  /** Appends; not after {@link #read}. */
+  /** Appends. Must not be called after {@link #read}. */
   public void write(ByteBuffer bytes) {
     try {
       while (bytes.hasRemaining()) {

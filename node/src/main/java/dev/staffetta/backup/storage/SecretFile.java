@@ -12,7 +12,7 @@ import java.util.Arrays;
 /** Reads a passphrase, key or credentials file the same way whichever editor saved it. */
 public final class SecretFile {
   private static final int MAX_BYTES = 64 << 10;
-  private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+  private static final byte[] UTF_8_BOM = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
   private SecretFile() {}
 
@@ -31,7 +31,7 @@ public final class SecretFile {
         || startsWith(bytes, (byte) 0xFE, (byte) 0xFF)) {
       bytes = new String(bytes, StandardCharsets.UTF_16).getBytes(UTF_8);
     }
-    int start = startsWith(bytes, UTF_8_MARK) ? UTF_8_MARK.length : 0;
+    int start = startsWith(bytes, UTF_8_BOM) ? UTF_8_BOM.length : 0;
     int end = bytes.length;
     while (end > start && (bytes[end - 1] == '\n' || bytes[end - 1] == '\r')) {
       end--;

@@ -24,7 +24,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a backup is told about a message that the real store has, lacks, or cannot read. */
+/** Reads present, missing and damaged messages from the real store. */
 class ContentSliceReaderTest {
   @Test
   void aDamagedMessageIsToldApartFromADeletedOneAndSparesItsNeighbours(@TempDir Path directory)

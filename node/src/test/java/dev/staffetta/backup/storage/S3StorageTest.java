@@ -152,7 +152,7 @@ class S3StorageTest {
     assertThat(results).containsExactly(new ObjectStorage.OldVersions(20, 0, true));
   }
 
-  /** With a timeout of zero, any first attempt outlasts it, as a slow upload does two minutes. */
+  /** A zero timeout simulates a slow upload whose first attempt outlasts the retry timeout. */
   @Test
   void theTimeForRetriesBeginsWithTheFirstFailure() {
     assertThat(attempts(new S3Retries(Duration.ZERO), status(503))).isEqualTo(2);
