@@ -24,9 +24,7 @@ import dev.staffetta.store.replica.ReplicaManager;
 import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +34,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,26 +98,6 @@ public final class Store implements LocalPartitions, AutoCloseable {
   /** The health of the disk and of the contact with other nodes. */
   public StoreMonitor monitor() {
     return monitor;
-  }
-
-  public void beforeTransfer(IntFunction<CompletionStage<Void>> preparation) {
-    replicas.beforeTransfer(preparation);
-  }
-
-  public CompletionStage<Long> requestVerification(int partition) {
-    return replicas.requestVerification(partition);
-  }
-
-  public Optional<CompletionStage<Void>> cleanUpSome(int partition, Instant due) {
-    return replicas.cleanUpSome(partition, due);
-  }
-
-  public Map<String, Instant> lastHeard() {
-    return monitor.lastHeard();
-  }
-
-  public boolean isDiskSlow() {
-    return monitor.isDiskSlow();
   }
 
   /** The clock by which stored data expires. */

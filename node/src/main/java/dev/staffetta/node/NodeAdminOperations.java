@@ -196,6 +196,7 @@ final class NodeAdminOperations implements AdminOperations {
             .mapToObj(
                 number ->
                     opened
+                        .replicas()
                         .requestVerification(number)
                         .thenApply(round -> new VerificationRounds.Started(number, round))
                         .toCompletableFuture())
@@ -252,7 +253,8 @@ final class NodeAdminOperations implements AdminOperations {
         .members()
         .thenCombine(
             records,
-            (members, wanted) -> new ClusterOverview(members, wanted, there.store().lastHeard()))
+            (members, wanted) ->
+                new ClusterOverview(members, wanted, there.store().monitor().lastHeard()))
         .thenCompose(
             overview ->
                 queued.thenCombine(
@@ -313,7 +315,7 @@ final class NodeAdminOperations implements AdminOperations {
           ClusterOverview overview =
               ClusterOverview.ofWaitingNode(
                   ClusterNodeService.report(open, settings.node().dataDirectory(), isStopping),
-                  open.lastHeard());
+                  open.monitor().lastHeard());
           return new ClusterStatus(
               overview.nodes(),
               List.of(),
@@ -415,7 +417,7 @@ final class NodeAdminOperations implements AdminOperations {
     return !isStopping
         && parts
             .filter(there -> there.store().diskState() == DiskState.ROOMY)
-            .filter(there -> !there.store().isDiskSlow())
+            .filter(there -> !there.store().monitor().isDiskSlow())
             .filter(there -> there.nodes().isMember())
             .filter(there -> there.nodes().state() == DesiredNodeState.JOINED)
             .isPresent();

@@ -83,7 +83,7 @@ public final class ContentSweeper implements AutoCloseable {
   private boolean cleanUpSome(int partition) {
     try {
       Instant due = clock.instant();
-      Optional<CompletionStage<Void>> step = store.cleanUpSome(partition, due);
+      Optional<CompletionStage<Void>> step = store.replicas().cleanUpSome(partition, due);
       if (step.isPresent()) {
         step.get().toCompletableFuture().join();
         // Sweep only this step's markers: the tombstones of all earlier steps precede them.
