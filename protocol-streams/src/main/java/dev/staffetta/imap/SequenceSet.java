@@ -160,14 +160,6 @@ public record SequenceSet(List<Range> ranges) {
     return resolve(table.isEmpty() ? 0 : table.uid(table.size()));
   }
 
-  /**
-   * Interprets the set as UIDs and returns the sequence numbers of the existing messages,
-   * ascending.
-   */
-  public IntStream sequenceNumbersOfUids(MessageTable table) {
-    return table.sequenceNumbers(uids(table));
-  }
-
   /** Interprets the set as sequence numbers and returns those that exist, ascending. */
   public IntStream sequenceNumbers(MessageTable table) {
     return resolve(table.size()).ranges().stream()

@@ -73,7 +73,7 @@ class SequenceSetTest {
   void namesUidsOrSequenceNumbersOfATable() {
     MessageTable table = tableWithUids(10, 20, 30);
     assertThat(SequenceSet.parse("2:*").orElseThrow().sequenceNumbers(table)).containsExactly(2, 3);
-    assertThat(SequenceSet.parse("15:25,99:*").orElseThrow().sequenceNumbersOfUids(table))
+    assertThat(table.sequenceNumbers(SequenceSet.parse("15:25,99:*").orElseThrow().uids(table)))
         .containsExactly(2, 3);
     assertThat(SequenceSet.parse("1:*").orElseThrow().uids(table))
         .isEqualTo(new UidSet(java.util.List.of(new UidSet.Range(1, 30))));

@@ -33,12 +33,6 @@ public final class PushEncryption {
   private static final int SALT_BYTES = 16;
   private static final int RECORD_BYTES = 4096;
 
-  /**
-   * The payload size that a push service must accept (RFC 8030 7.2), minus the overhead of the
-   * content coding.
-   */
-  static final int MAX_PLAINTEXT_BYTES = RECORD_BYTES - 16 - 1 - SALT_BYTES - 4 - 1 - POINT_BYTES;
-
   private PushEncryption() {}
 
   /**
