@@ -14,6 +14,7 @@ import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.jmap.mail.MailMethods;
 import dev.staffetta.model.AccountId;
@@ -216,7 +217,9 @@ class ClientsOfOneAccountTest {
               null,
               null,
               null,
-              Materializer.matFromSystem(node.system()));
+              Materializer.matFromSystem(node.system()),
+              0,
+              JmapAccounts::restrict);
       JmapSettings settings = SettingsLoader.defaults().jmap();
       this.context =
           new JmapCallContext(

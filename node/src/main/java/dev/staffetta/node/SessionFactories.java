@@ -8,6 +8,7 @@ import dev.staffetta.config.Settings;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.ImapProtocol;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.listen.ProtocolFactory;
 import dev.staffetta.listen.SessionFactory;
@@ -172,7 +173,8 @@ final class SessionFactories {
             mail.senderLists(),
             mail.sharing(),
             Materializer.matFromSystem(system),
-            StoreExtension.of(system).store().recoveryEpoch());
+            StoreExtension.of(system).store().recoveryEpoch(),
+            JmapAccounts::restrict);
     return new WebContext(
         system,
         settings,

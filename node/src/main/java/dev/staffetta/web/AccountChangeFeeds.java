@@ -1,7 +1,7 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.server.PushStates;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.EmailIndex;

@@ -3,7 +3,6 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapRequestException;
-import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.Refusal;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +49,7 @@ abstract class JmapRoute extends WebRoute {
   final Route inOwnOrSharedAccount(
       String accountId, WebLogin login, Function<Access, Route> inner) {
     return onComplete(
-        JmapAccounts.find(context().ports(), login.account(), accountId),
+        context().ports().findAccess(login.account(), accountId),
         found ->
             found.isFailure()
                 ? complete(errorResponse(found.failed().get()))

@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.UploadHandler;
-import dev.staffetta.jmap.account.SharedAccountPolicy;
+import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.model.Access;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +52,7 @@ final class JmapUploadRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> storeUpload(Access access, RequestEntity entity) {
-    if (SharedAccountPolicy.isReadOnly(access)) {
+    if (MailboxRights.isReadOnly(access)) {
       return CompletableFuture.completedStage(
           text(StatusCodes.FORBIDDEN, "this account is shared read-only"));
     }

@@ -1,8 +1,8 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.server.PushStates;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;

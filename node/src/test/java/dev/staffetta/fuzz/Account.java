@@ -12,15 +12,16 @@ import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.ImapProtocol;
 import dev.staffetta.jmap.BlobReadBudget;
-import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.account.JmapAccounts;
+import dev.staffetta.jmap.account.JmapCapabilities;
+import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.server.JmapProcessor;
 import dev.staffetta.jmap.server.JmapRequest;
-import dev.staffetta.jmap.UploadHandler;
-import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -96,7 +97,9 @@ final class Account {
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
             mail.sharing(),
-            materializer);
+            materializer,
+            0,
+            JmapAccounts::restrict);
   }
 
   static Account withSamples() {

@@ -157,6 +157,8 @@ class LayersTest {
 
   @ArchTest static final ArchRule domainPackagesHaveNoCycles = noCyclesIn("dev.staffetta.domain");
 
+  @ArchTest static final ArchRule jmapPackagesHaveNoCycles = noCyclesIn("dev.staffetta.jmap");
+
   /** Covers the root package too, which the pattern {@code root.(*)..} would leave out. */
   private static ArchRule noCyclesIn(String root) {
     return slices()

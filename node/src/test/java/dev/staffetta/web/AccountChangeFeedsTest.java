@@ -2,8 +2,9 @@ package dev.staffetta.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.account.JmapAccounts;
+import dev.staffetta.jmap.server.DataTypeStates;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
@@ -101,7 +102,9 @@ final class AccountChangeFeedsTest {
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
             memory.sharing(),
-            null);
+            null,
+            0,
+            JmapAccounts::restrict);
     new AccountChangeFeeds(ports).listen(alice, told::add);
     return follower.join();
   }

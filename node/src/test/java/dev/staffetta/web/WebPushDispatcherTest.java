@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
@@ -82,7 +83,9 @@ final class WebPushDispatcherTest {
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
             memory.sharing(),
-            null);
+            null,
+            0,
+            JmapAccounts::restrict);
     return new WebPushDispatcher(
         ports, new AccountChangeFeeds(ports), this::send, (pause, next) -> later.add(next));
   }

@@ -1,7 +1,6 @@
 package dev.staffetta.jmap;
 
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
@@ -81,7 +80,8 @@ public record JmapCallContext(
    * This context for another account; empty if the user has no access to an account with this id.
    */
   public CompletionStage<Optional<JmapCallContext>> inAccount(String accountId) {
-    return JmapAccounts.find(unrestrictedPorts, user(), accountId)
+    return unrestrictedPorts
+        .findAccess(user(), accountId)
         .thenApply(
             found ->
                 found.map(

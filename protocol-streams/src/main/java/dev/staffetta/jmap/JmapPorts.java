@@ -1,8 +1,7 @@
 package dev.staffetta.jmap;
 
-import dev.staffetta.jmap.account.SharedEmailIndex;
-import dev.staffetta.jmap.account.SharedFolders;
 import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
@@ -17,12 +16,15 @@ import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.smtp.submission.DirectSubmission;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 
 /**
  * The ports that methods need.
  *
- * @param accountData what clients have set that is no mail
+ * @param accountData per-account data other than mail
  * @param materializer runs the streams of messages
  * @param recoveryEpoch names the last rollback of the store behind the ports; 0: there was none
  */
@@ -42,70 +44,38 @@ public record JmapPorts(
     SenderListStore senderLists,
     Sharing sharing,
     Materializer materializer,
-    long recoveryEpoch) {
-  /** Creates the ports for a store that was never rolled back. */
-  public JmapPorts(
-      Accounts accounts,
-      Folders folders,
-      Directory directory,
-      Mailboxes mailboxes,
-      EmailIndex mails,
-      ContentStore contents,
-      Spool spool,
-      DeliveryService deliveries,
-      DirectSubmission submission,
-      AccountDataStore accountData,
-      SieveScriptStore scripts,
-      VacationSettingsStore absence,
-      SenderListStore senderLists,
-      Sharing sharing,
-      Materializer materializer) {
-    this(
-        accounts,
-        folders,
-        directory,
-        mailboxes,
-        mails,
-        contents,
-        spool,
-        deliveries,
-        submission,
-        accountData,
-        scripts,
-        absence,
-        senderLists,
-        sharing,
-        materializer,
-        0);
+    long recoveryEpoch,
+    Restriction restriction) {
+  /**
+   * Implements {@link JmapPorts#limitedTo}. Injected, because it depends on the mail data types.
+   */
+  @FunctionalInterface
+  public interface Restriction {
+    JmapPorts apply(JmapPorts ports, Access access, boolean tracksShareWith);
+  }
+
+  /** The user's access to the account with this id; empty if there is none, or no such account. */
+  public CompletionStage<Optional<Access>> findAccess(AccountId user, String accountId) {
+    if (accountId.equals(JmapIds.of(user))) {
+      return CompletableFuture.completedStage(Optional.of(Access.own(user)));
+    }
+    return sharing
+        .sharedWith(user)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(access -> JmapIds.of(access.owner()).equals(accountId))
+                    .findFirst());
   }
 
   /**
    * Returns the ports for a user of an account, with mail and folders restricted to what is
    * granted.
    *
-   * @param tracksShareWith see {@link SharedEmailIndex}
+   * @param tracksShareWith whether the folder list's state also changes with other users' rights
    */
   public JmapPorts limitedTo(Access access, boolean tracksShareWith) {
-    if (access.isOwn() && !tracksShareWith) {
-      return this;
-    }
-    return new JmapPorts(
-        accounts,
-        access.isOwn() ? folders : new SharedFolders(folders, accountData, sharing, access.user()),
-        directory,
-        mailboxes,
-        new SharedEmailIndex(mails, accountData, sharing, access.user(), tracksShareWith),
-        contents,
-        spool,
-        deliveries,
-        submission,
-        accountData,
-        scripts,
-        absence,
-        senderLists,
-        sharing,
-        materializer,
-        recoveryEpoch);
+    return restriction.apply(this, access, tracksShareWith);
   }
 
   /** The same ports with other views of the folders and the emails. */
@@ -126,6 +96,7 @@ public record JmapPorts(
         senderLists,
         sharing,
         materializer,
-        recoveryEpoch);
+        recoveryEpoch,
+        restriction);
   }
 }

@@ -1,6 +1,5 @@
 package dev.staffetta.jmap;
 
-
 /** The capabilities of RFC 9670 1.5 and of draft-ietf-jmap-mail-sharing. */
 public enum SharingCapability implements JmapCapability {
   PRINCIPALS("urn:ietf:params:jmap:principals"),

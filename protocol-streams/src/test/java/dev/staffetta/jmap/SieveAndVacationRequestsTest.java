@@ -1,13 +1,14 @@
 package dev.staffetta.jmap;
 
-import dev.staffetta.jmap.server.JmapProcessor;
-import dev.staffetta.jmap.server.JmapRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import dev.staffetta.config.JmapSettings;
+import dev.staffetta.jmap.account.JmapAccounts;
+import dev.staffetta.jmap.server.JmapProcessor;
+import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SieveScripts;
@@ -262,7 +263,9 @@ class SieveAndVacationRequestsTest {
             absence,
             senders,
             mail.sharing(),
-            SystemMaterializer.get(system).materializer());
+            SystemMaterializer.get(system).materializer(),
+            0,
+            JmapAccounts::restrict);
     JsonNode request =
         json(
             """

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,7 +18,23 @@ import org.junit.jupiter.api.Test;
 final class StandardMethodsTest {
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          0,
+          JmapAccounts::restrict);
   private static final List<String> ALL = List.of("a", "b", "c", "d", "e");
 
   private final JmapCallContext context =

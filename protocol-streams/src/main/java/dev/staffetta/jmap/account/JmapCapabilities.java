@@ -2,12 +2,12 @@ package dev.staffetta.jmap.account;
 
 import dev.staffetta.jmap.CoreCapability;
 import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.WebSocketCapability;
 import dev.staffetta.jmap.blob.BlobCapability;
 import dev.staffetta.jmap.mail.MailCapability;
 import dev.staffetta.jmap.quota.QuotaMethods;
 import dev.staffetta.jmap.senderlists.SenderListsCapability;
-import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.jmap.vacation.VacationCapability;

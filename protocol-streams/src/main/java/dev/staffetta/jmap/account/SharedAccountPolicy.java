@@ -1,13 +1,14 @@
 package dev.staffetta.jmap.account;
 
-import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.CoreCapability;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.jmap.blob.BlobCapability;
 import dev.staffetta.jmap.mail.MailCapability;
 import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.Rights;
@@ -54,8 +55,6 @@ public final class SharedAccountPolicy {
           "Quota/query",
           "Quota/queryChanges");
 
-  private static final Rights READ_ONLY_RIGHTS = Rights.of("lrp");
-
   private SharedAccountPolicy() {}
 
   /** Whether the account has this capability for the user. */
@@ -76,12 +75,6 @@ public final class SharedAccountPolicy {
             .contains(capability);
   }
 
-  /** Whether the user can change no mail in the account (RFC 8620 2). */
-  public static boolean isReadOnly(Access access) {
-    return READ_ONLY_RIGHTS.has(access.accountRights())
-        && access.folders().values().stream().allMatch(READ_ONLY_RIGHTS::has);
-  }
-
   /**
    * Checks that a method may run.
    *
@@ -97,7 +90,7 @@ public final class SharedAccountPolicy {
           method.name() + " is not available in this shared account");
     }
     if (WRITE_METHODS.contains(method.name())) {
-      if (isReadOnly(access)) {
+      if (MailboxRights.isReadOnly(access)) {
         throw new JmapMethodException("accountReadOnly", "this account is shared read-only");
       }
     } else if (!READ_ONLY_METHODS.contains(method.name())) {

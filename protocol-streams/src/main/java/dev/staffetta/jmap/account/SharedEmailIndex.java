@@ -1,10 +1,10 @@
 package dev.staffetta.jmap.account;
 
-import dev.staffetta.jmap.sharing.MailboxRights;
-import dev.staffetta.jmap.sharing.MailboxShares;
 import com.google.common.collect.Maps;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.mail.index.MailboxStateCodec;
+import dev.staffetta.jmap.sharing.MailboxRights;
+import dev.staffetta.jmap.sharing.MailboxShares;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;

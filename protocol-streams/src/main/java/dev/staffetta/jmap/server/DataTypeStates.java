@@ -1,10 +1,10 @@
 package dev.staffetta.jmap.server;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.quota.QuotaMethods;
 import dev.staffetta.jmap.account.SharedAccountPolicy;
+import dev.staffetta.jmap.quota.QuotaMethods;
 import dev.staffetta.jmap.sieve.SieveMethods;
 import dev.staffetta.jmap.submission.SubmissionStates;
 import dev.staffetta.jmap.vacation.VacationMethods;

@@ -1,10 +1,10 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.JmapJson;
-import dev.staffetta.jmap.JmapRequestException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapRequestException;
 
 /**
  * A method call, or one of the responses to it (RFC 8620 3.2).

@@ -1,9 +1,10 @@
 package dev.staffetta.jmap.server;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.CreatedIds;
 import dev.staffetta.jmap.JmapCallContext;
-import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapMethodResult;
@@ -12,8 +13,7 @@ import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.jmap.JsonSizeEstimator;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.UploadHandler;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.config.JmapSettings;
+import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
@@ -84,9 +84,9 @@ public final class JmapProcessor {
   /**
    * Answers a request.
    *
-   * @param account who asks
-   * @param credential what they logged in by, see {@link AuthenticatedSession#credential}
-   * @param sessionState of his session object
+   * @param account the authenticated user
+   * @param credential what they authenticated with, see {@link AuthenticatedSession#credential}
+   * @param sessionState the state of their session object
    * @param aborted once complete, the calls after the last one that changes data are skipped, and a
    *     search among them is stopped. A user who sends a message and closes the page at once still
    *     expects it to leave

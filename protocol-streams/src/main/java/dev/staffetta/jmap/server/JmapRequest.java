@@ -1,7 +1,7 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.JmapRequestException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.jmap.JmapRequestException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

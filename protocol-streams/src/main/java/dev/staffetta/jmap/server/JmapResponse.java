@@ -1,8 +1,8 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.JmapJson;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

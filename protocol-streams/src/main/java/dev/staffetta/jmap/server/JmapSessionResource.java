@@ -1,14 +1,14 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.account.JmapCapabilities;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.WebSocketCapability;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.hash.Hashing;
-import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.account.JmapAccounts;
+import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.JmapJson;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
+import dev.staffetta.jmap.JmapJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;

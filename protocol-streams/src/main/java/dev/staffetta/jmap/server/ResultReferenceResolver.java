@@ -1,10 +1,10 @@
 package dev.staffetta.jmap.server;
 
-import dev.staffetta.jmap.JmapJson;
-import dev.staffetta.jmap.JmapMethodException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethodException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.staffetta.jmap.server;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.ChangesArguments;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethodException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.Supplier;
 

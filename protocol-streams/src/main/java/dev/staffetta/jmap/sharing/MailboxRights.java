@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.Rights;
 import java.util.Map;
 
@@ -28,7 +29,15 @@ public final class MailboxRights {
           "maySubmit", Rights.POST,
           "mayShare", Rights.ADMINISTER);
 
+  private static final Rights READ_ONLY_RIGHTS = Rights.of("lrp");
+
   private MailboxRights() {}
+
+  /** Whether the user can change no mail in the account (RFC 8620 2). */
+  public static boolean isReadOnly(Access access) {
+    return READ_ONLY_RIGHTS.has(access.accountRights())
+        && access.folders().values().stream().allMatch(READ_ONLY_RIGHTS::has);
+  }
 
   /** The MailboxRights object with all members, including {@code mayShare}. */
   public static ObjectNode json(Rights rights) {

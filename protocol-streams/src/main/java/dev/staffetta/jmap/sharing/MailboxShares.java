@@ -1,11 +1,11 @@
 package dev.staffetta.jmap.sharing;
 
-import dev.staffetta.jmap.SharingCapability;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;

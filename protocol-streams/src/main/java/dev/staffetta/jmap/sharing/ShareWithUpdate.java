@@ -1,6 +1,5 @@
 package dev.staffetta.jmap.sharing;
 
-import dev.staffetta.jmap.SharingCapability;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,6 +8,7 @@ import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.PatchObject;
 import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.jmap.SharingCapability;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;

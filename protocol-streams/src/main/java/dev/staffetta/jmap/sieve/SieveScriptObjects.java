@@ -1,9 +1,9 @@
 package dev.staffetta.jmap.sieve;
 
-import dev.staffetta.jmap.blob.SieveScriptBlob;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.SetError;
+import dev.staffetta.jmap.blob.SieveScriptBlob;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.sieve.CompiledSieveScript;

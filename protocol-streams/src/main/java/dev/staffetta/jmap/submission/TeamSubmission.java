@@ -5,7 +5,7 @@ import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.mail.JmapMailIds;
-import dev.staffetta.jmap.account.SharedAccountPolicy;
+import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -57,7 +57,7 @@ final class TeamSubmission {
 
   /** A read-only member may cancel and destroy only their own submissions. */
   static ObjectNode requireChangeable(ObjectNode submission, JmapCallContext context) {
-    if (SharedAccountPolicy.isReadOnly(context.access())
+    if (MailboxRights.isReadOnly(context.access())
         && !submission.path(SENT_BY).asText().equals(context.user().key())) {
       throw new SetErrorException("forbidden", "this submission is another user's");
     }

@@ -14,10 +14,11 @@ import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapMethodResult;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.server.JmapProcessor;
-import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.account.JmapAccounts;
+import dev.staffetta.jmap.server.JmapProcessor;
+import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -86,7 +87,9 @@ final class JmapAccountFixture implements AutoCloseable {
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
             mail.sharing(),
-            SystemMaterializer.get(system).materializer());
+            SystemMaterializer.get(system).materializer(),
+            0,
+            JmapAccounts::restrict);
     JmapSettings settings =
         new JmapSettings(
             10_000_000, 30_000_000, 4, 32, 500, 500, maxSize, 4, 100_000_000, 30, maxSize);

@@ -2,8 +2,8 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
-import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.TeamGrant;
 import java.util.List;

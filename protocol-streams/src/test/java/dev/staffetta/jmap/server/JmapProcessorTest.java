@@ -1,5 +1,12 @@
 package dev.staffetta.jmap.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.CoreCapability;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
@@ -10,13 +17,7 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.UploadHandler;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.config.JmapSettings;
+import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,7 +37,23 @@ final class JmapProcessorTest {
       new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30, 100_000);
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          0,
+          JmapAccounts::restrict);
 
   /** Answers what a test wants. */
   private record Fixed(String name, Function<ObjectNode, JsonNode> answer) implements JmapMethod {
